@@ -1,4 +1,5 @@
 import module java.base;
+
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Node;
 
@@ -133,7 +134,7 @@ final class Jars {
     files.put(JarFile.MANIFEST_NAME, text.toByteArray());
     write(home, "relais.jar", zip(files));
     write(home, "VERSION", files.get("io/relais/cli/version.txt"));
-    // A build may leave the dashboard out.
+    // The file is missing if the build has left out the dashboard.
     byte[] licenses = files.getOrDefault("io/relais/dashboard/web/licences.txt", new byte[0]);
     write(home, "licenses/dashboard.txt", licenses);
   }

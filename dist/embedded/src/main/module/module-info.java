@@ -1,5 +1,6 @@
-// The module is open because relais-rocksdb and the other optional jars use its internal packages
-// at run time. It finds its built-in features through released-features.txt.
+// The module is open because relais-rocksdb and the other optional jars use this module's internal
+// packages at run time. There is no `provides` clause for the built-in features, such as alarms,
+// because FeatureFactories loads them from the list in the resource released-features.txt.
 
 /// An MQTT broker that runs inside a Java application.
 open module io.relais.embedded {

@@ -266,7 +266,8 @@ public final class AdminServer implements AdminListener {
         timer);
   }
 
-  /// Runs the sweep on its own thread, because it waits for the store and must not block the timer.
+  /// Deletes expired traces on a separate thread, because deleting waits for the store and must not
+  /// block the timer that calls this method.
   private void sweepTraces() {
     var unused = Threads.light().start(() -> traces.sweep(node.clock().instant()));
   }

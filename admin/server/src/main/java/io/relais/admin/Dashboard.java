@@ -148,8 +148,8 @@ final class Dashboard implements WebServer.Handler {
     }
     JarFile jar = jarOf(classes.getResource(FOLDER + LIST));
     for (String name : names) {
-      // Check the jar directly. The class loader would search all jars for each of the hundreds of
-      // files.
+      // Look the file up in the dashboard's jar first, which is faster: the class loader would
+      // search all jars for each of the hundreds of files.
       boolean isInJar = jar != null && jar.getEntry(FOLDER + name) != null;
       if (!isInJar && classes.getResource(FOLDER + name) == null) {
         throw new IOException(
@@ -163,7 +163,8 @@ final class Dashboard implements WebServer.Handler {
             new WebFile(
                 name,
                 typeOf(name),
-                // The names of these files contain a hash of their contents.
+                // The names of files in `assets/` contain a hash of their contents, so browsers may
+                // cache these files for a year.
                 name.startsWith("assets/") ? "public, max-age=31536000, immutable" : "no-cache",
                 names.contains(zipped) ? zipped : null));
       }
@@ -326,8 +327,9 @@ final class Dashboard implements WebServer.Handler {
         && !hasDotSegment(exchange.getRequestURI().getRawPath());
   }
 
-  /// Whether a path has a `.` or `..` segment, which browsers never send. Checks the raw path,
-  /// because encoded segments, such as client IDs, may contain any characters.
+  /// Whether a path has a `.` or `..` segment, which browsers never send. Takes the path before
+  /// percent-decoding, because a segment such as a client ID may contain an encoded `/../` that is
+  /// harmless.
   private static boolean hasDotSegment(String rawPath) {
     for (String part : rawPath.split("/", -1)) {
       String plain = part.replace("%2e", ".").replace("%2E", ".");
@@ -339,8 +341,8 @@ final class Dashboard implements WebServer.Handler {
   }
 
   private void send(Exchange exchange, WebFile file) throws IOException {
-    // The page links its files with paths relative to the dashboard's root, so that it works under
-    // any proxy prefix.
+    // The HTML page links its files with relative paths, so that it works under any proxy prefix.
+    // If the page is served for a nested URL, each link needs one `../` per level of depth.
     int depth =
         file.name().equals(PAGE)
             ? exchange.getRequestURI().getRawPath().split("/", DEPTH_MAX).length - 2

@@ -29,7 +29,8 @@ import javax.tools.ToolProvider;
 /// Each line of the output is `NAME=description`. The name is that of a type (`Board.Tile`), a
 /// record component (`Board.Tile#title`) or an enum constant (`Role#VIEWER`).
 public final class ApiDescriptions extends TreePathScanner<Void, Void> {
-  /// A code span, which stays unchanged, or a Javadoc link to a type.
+  /// Matches a Markdown code span, which is left unchanged, or a Javadoc link to a type, which is
+  /// rewritten.
   private static final Pattern CODE_OR_LINK = Pattern.compile("`[^`]*`|\\[([A-Z][\\w.]*)]");
 
   private final Trees trees;
@@ -81,14 +82,16 @@ public final class ApiDescriptions extends TreePathScanner<Void, Void> {
 
   @Override
   public Void visitMethod(MethodTree method, Void unused) {
-    return null; // the document describes no methods or local variables
+    // skip methods and their local variables, which the OpenAPI document does not describe
+    return null;
   }
 
   private String comment() {
     return Objects.requireNonNullElse(trees.getDocComment(getCurrentPath()), "");
   }
 
-  /// Joins the lines, and replaces each link with the name of its schema.
+  /// Records the description of `name`. Joins the lines of the Javadoc comment into one, and
+  /// replaces each link to a type with the name of that type's OpenAPI schema.
   private void add(String name, String markdown) {
     String line = markdown.strip().replaceAll("\\s+", " ");
     if (!line.isEmpty()) {

@@ -18,18 +18,20 @@ import org.jspecify.annotations.Nullable;
 /// @param severity How serious the alarm is.
 /// @param message A description of what is wrong and how to fix it.
 /// @param value The measured value, in a unit that depends on the kind of alarm. The list of active
-///   alarms has the current value. The alarm history and events have the value that raised the
-///   alarm.
+///   alarms has the current value. The alarm history and `$events` messages have the value that
+///   raised the alarm.
 /// @param threshold The value at which the alarm is raised, in the same unit as `value`.
 /// @param raisedAt When the alarm was raised.
 /// @param clearedAt When the alarm was cleared. Null if it is still active.
-/// @param node The name of the node that raised the alarm. Null if an earlier release raised it.
-/// @param watch The condition and series that an active alarm of a data rule watches. Null for
-///   other alarms, for cleared alarms, and in events.
+/// @param node The name of the node that raised the alarm. Null if an earlier release of Relais
+///   raised the alarm.
+/// @param watch For an active alarm that a data rule ([RuleDefinition]) has raised, the alarm
+///   condition and the time series that meets it. Null for other alarms, for cleared alarms, and in
+///   `$events` messages.
 /// @param acknowledgedBy The account or API key that acknowledged the alarm. Null if the alarm is
-///   unacknowledged or cleared, and in events.
+///   unacknowledged or cleared, and in `$events` messages.
 /// @param mutedUntil When notifications for the alarm resume. Null if the alarm is not muted, and
-///   in events.
+///   in `$events` messages.
 public record Alarm(
     String id,
     String name,
@@ -45,7 +47,7 @@ public record Alarm(
     @JsonInclude(NON_NULL) @Nullable Watch watch,
     @JsonInclude(NON_NULL) @Nullable String acknowledgedBy,
     @JsonInclude(NON_NULL) @Nullable Instant mutedUntil) {
-  /// Creates an alarm that has no watch, and is neither acknowledged nor muted.
+  /// Creates an alarm with `watch`, `acknowledgedBy` and `mutedUntil` set to null.
   public Alarm(
       String id,
       String name,
@@ -63,8 +65,8 @@ public record Alarm(
         null, null, null);
   }
 
-  /// Creates an alarm without a client ID, node, watch, acknowledgement or muting, for programs
-  /// written for earlier releases.
+  /// Creates an alarm with `clientId`, `node`, `watch`, `acknowledgedBy` and `mutedUntil` set to
+  /// null, for programs written for earlier releases.
   public Alarm(
       String id,
       String name,
@@ -80,21 +82,23 @@ public record Alarm(
         null, null, null);
   }
 
-  /// The alarm condition of a data rule that has raised an alarm, and the series that meets it.
+  /// The cause of an alarm on recorded values: an alarm condition of a data rule
+  /// ([RuleDefinition]), and the time series that meets the condition.
   ///
   /// @param title The name of the condition, followed by the tag values that identify the series,
   ///   such as `Too warm (cellar)`.
-  /// @param series The watched measurement, field and tags. The field is empty if the condition
-  ///   names none.
+  /// @param series The measurement, field and tags that identify the watched time series. The field
+  ///   is empty if the alarm condition names no field.
   /// @param unit The unit of the field, such as `°C`. Null if the data rule specifies no unit.
   /// @param binary Whether the field has only two states, such as open and closed, so that its
   ///   numeric value is not worth showing.
-  /// @param seconds How long the condition must hold, or the series must be silent, before the
-  ///   alarm is raised, in seconds.
+  /// @param seconds How long the value must stay beyond a threshold, or the series must receive no
+  ///   value, before the alarm is raised, in seconds.
   public record Watch(
       String title, StoredField series, @Nullable String unit, boolean binary, long seconds) {}
 
-  /// Returns a copy of this alarm with the given watch, acknowledgement and end of muting.
+  /// Returns a copy of this alarm in which `watch`, `acknowledgedBy` and `mutedUntil` are replaced
+  /// by the arguments.
   public Alarm with(
       @Nullable Watch watch, @Nullable String acknowledgedBy, @Nullable Instant mutedUntil) {
     return new Alarm(

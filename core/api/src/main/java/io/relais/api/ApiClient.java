@@ -63,8 +63,9 @@ public final class ApiClient implements AutoCloseable {
   public static final String NODE_HEADER = "Relais-Node";
 
   /// The response header that lists the declared entries that a request has changed, such as
-  /// `users/ann, users/bob`. Declared entries are those that `relais ctl apply` manages. The names
-  /// are percent-encoded, and a list that is too long ends with `...`.
+  /// `users/ann, users/bob`. Declared entries are the users, settings and other items that `relais
+  /// ctl apply` manages from YAML files. The names are percent-encoded, and a list that is too long
+  /// ends with `...`.
   public static final String DECLARED_HEADER = "Relais-Declared";
 
   private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
@@ -107,8 +108,9 @@ public final class ApiClient implements AutoCloseable {
     this.http = builder.build();
   }
 
-  /// Returns a placeholder context for plain HTTP. Without one, the JDK's client would load all
-  /// trusted certificates. The context is not initialized, so any use of it fails.
+  /// Returns a placeholder TLS context for a plain HTTP URL. Without a context, the JDK's HTTP
+  /// client would needlessly load all trusted certificates. The placeholder is not initialized, so
+  /// any use of it fails.
   private static SSLContext unusedContext() {
     try {
       return SSLContext.getInstance("TLS");
@@ -156,7 +158,8 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /// Returns the declared entries that this client's requests have changed so far, such as
-  /// `users/ann`. The next `relais ctl apply` will undo those changes.
+  /// `users/ann`. Declared entries are the users, settings and other items that `relais ctl apply`
+  /// manages from YAML files, so the next `apply` will undo these changes.
   public List<String> changedDeclaredEntries() {
     return List.copyOf(changedDeclaredEntries);
   }
@@ -223,12 +226,12 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /// Sends bytes unchanged as the request body. The timeout is five minutes, plus one second per 32
-  /// KiB.
+  /// KiB of the request body.
   ///
   /// @param method The HTTP method, such as `POST`.
   /// @param path The percent-encoded path and query.
   /// @param file The content to send.
-  /// @return The JSON response, which is a missing node if the response has no body.
+  /// @return The JSON response, or Jackson's `MissingNode` if the response has no body.
   /// @throws ApiFailure If the node responds with an error.
   /// @throws IOException If the node cannot be reached, or does not respond in time.
   public JsonNode send(String method, String path, byte[] file) throws IOException {
@@ -236,12 +239,12 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /// Streams a file of any size as the request body. The timeout is five minutes, plus one second
-  /// per 32 KiB.
+  /// per 32 KiB of the request body.
   ///
   /// @param method The HTTP method, such as `POST`.
   /// @param path The percent-encoded path and query.
   /// @param file The file to send.
-  /// @return The JSON response, which is a missing node if the response has no body.
+  /// @return The JSON response, or Jackson's `MissingNode` if the response has no body.
   /// @throws ApiFailure If the node responds with an error.
   /// @throws IOException If the file cannot be read, or the node cannot be reached or does not
   ///   respond in time.
@@ -251,7 +254,8 @@ public final class ApiClient implements AutoCloseable {
 
   private JsonNode upload(String method, String path, HttpRequest.BodyPublisher file)
       throws IOException {
-    // The node responds when it has processed the file, which may be compressed twentyfold.
+    // The timeout grows with the file size, because the node responds only after it has processed
+    // the file, and a compressed file may expand twentyfold.
     Duration uploadTimeout = LONG_TIMEOUT.plusSeconds(file.contentLength() / (32 << 10));
     HttpResponse<byte[]> response =
         send(
@@ -327,9 +331,9 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// Returns the status of the node's stored secrets. A node older than 1.1.0 lacks this endpoint.
-  /// For such a node, the result lists no secrets, and says that its backups need no separate
-  /// encryption key.
+  /// Returns the status of the passwords, tokens and private keys that the node stores encrypted. A
+  /// node older than 1.1.0 lacks this endpoint. For such a node, the result lists no secrets, and
+  /// `keyInBackups` is true, because its backups need no separate encryption key.
   ///
   /// @throws ApiFailure If the node responds with an error.
   /// @throws IOException If the node cannot be reached.
@@ -409,8 +413,8 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// Creates a file that only its owner can access, if the file system has POSIX permissions. A
-  /// backup contains password hashes.
+  /// Creates a file that only its owner can access, if the file system has POSIX permissions. The
+  /// download may be a backup, which contains password hashes.
   private static OutputStream createPrivate(Path file) throws IOException {
     Files.deleteIfExists(file);
     if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {

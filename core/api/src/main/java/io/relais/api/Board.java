@@ -7,7 +7,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A dashboard page with charts and current values from the history and from discovered devices.
+/// A board: a dashboard page made of tiles, each of which shows a chart or a current value. The
+/// data comes from the history (the built-in time series database) or from a [DiscoveredDevice].
 /// Listed by `GET /api/v1/boards`, and accepted by `PUT /api/v1/boards/{name}`. There can be up to
 /// 50 boards.
 ///
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param tiles The tiles, in display order. A board can have up to 1,000 tiles.
 /// @param start Whether the board is the dashboard's start page for all accounts. If null or
 ///   omitted in a request, the start page is unchanged.
-/// @param shared Whether the board has a read-only link. Set by the server, and can be null or
-///   omitted in requests.
+/// @param shared Whether the board has a read-only link, which shows the board without an account.
+///   Set by the server, and can be null or omitted in requests.
 public record Board(
     @Nullable String name, List<Tile> tiles, @Nullable Boolean start, @Nullable Boolean shared) {
   /// What a tile shows.
@@ -44,19 +45,23 @@ public record Board(
     /// A large card. This is the default for charts.
     @JsonProperty("large")
     LARGE,
-    /// Part of a card that all compact tiles of a device in the same room share. Allowed only for a
-    /// value of a discovered device.
+    /// The tile has no card of its own, but shares one card with the other compact tiles of the
+    /// same device and room. Allowed only for a tile that shows the current value of a
+    /// [DiscoveredDevice].
     @JsonProperty("compact")
     COMPACT
   }
 
-  /// The definition of one chart or value on a board. A tile shows one field of up to ten series.
+  /// The definition of one chart or value on a board. A tile shows one field of up to ten time
+  /// series from the history (the built-in time series database), or one entity (a value or
+  /// control) of a [DiscoveredDevice].
   ///
   /// @param kind Whether the tile shows a chart or the current value.
   /// @param title The title, with up to 200 characters. It can be empty if `device` is set, and the
   ///   tile then shows the current names of the device and its entity.
-  /// @param measurement The measurement in the history. If `device` is set, `measurement` and
-  ///   `field` can both be empty.
+  /// @param measurement The measurement to read from the history, which has the name of the data
+  ///   rule ([RuleDefinition]) that records it. If `device` is set, `measurement` and `field` can
+  ///   both be empty.
   /// @param field The field of the measurement. If `device` is set, `measurement` and `field` can
   ///   both be empty.
   /// @param tags Up to 16 tag filters that select the series, such as `site:lyon`. If null or
@@ -68,12 +73,14 @@ public record Board(
   /// @param aggregate The aggregate function of a chart: `mean`, `time-weighted-mean`, `min`,
   ///   `max`, `last`, `count`, `sum`, `increase`, or `p1` to `p99`. If null or omitted, Relais uses
   ///   `mean`, or `last` for strings and for tiles with `states`.
-  /// @param timeZone The time zone in which the steps of a chart begin, such as `Europe/Paris`. It
-  ///   determines the days of the `increase` aggregate. If null or omitted, Relais uses UTC.
+  /// @param timeZone The time zone to which the aggregation intervals of a chart are aligned, such
+  ///   as `Europe/Paris`. It determines when each day begins for the `increase` aggregate. If null
+  ///   or omitted, Relais uses UTC.
   /// @param thresholds Up to 16 values at which a chart draws a horizontal line. If null or
   ///   omitted, there are no lines.
-  /// @param band Whether a chart also shows the minimum and maximum. Ignored for states and for the
-  ///   `increase`, `sum` and `count` aggregates. If null or omitted, the default is false.
+  /// @param band Whether a chart also shows the minimum and maximum. Ignored for string values, for
+  ///   tiles with `states`, and for the `increase`, `sum` and `count` aggregates. If null or
+  ///   omitted, the default is false.
   /// @param states Up to 16 labels for the values 0, 1 and so on, such as `Closed` and `Open`. If
   ///   null or omitted, the tile defines no labels.
   /// @param size The size of the tile. If null or omitted, a chart is `large` and a value is
@@ -83,11 +90,12 @@ public record Board(
   /// @param device The ID of the discovered device that provides the tile's status and controls.
   ///   Must be set together with `entity`. If null or omitted, the tile is defined by `measurement`
   ///   and `field` alone.
-  /// @param entity The ID of the device's entity that the tile shows. Required if `device` is set,
-  ///   and must otherwise be null or omitted.
+  /// @param entity The ID of the entity that the tile shows. An entity is one value or control of
+  ///   `device`. Required if `device` is set, and must otherwise be null or omitted.
   /// @param staleSeconds The age after which the value is marked as stale, in seconds, from 1 to
-  ///   4,294,967,295. If null or omitted, a value of a discovered device follows the device's own
-  ///   rules, and other numbers are stale after two hours unless the tile has `states`.
+  ///   4,294,967,295. If null or omitted, a tile of a discovered device shows the `status` of its
+  ///   entity, and any other tile marks a number as stale after two hours, unless the tile has
+  ///   `states`.
   public record Tile(
       Kind kind,
       String title,
@@ -106,7 +114,7 @@ public record Board(
       @JsonInclude(NON_NULL) @Nullable String device,
       @JsonInclude(NON_NULL) @Nullable String entity,
       @JsonInclude(NON_NULL) @Nullable Long staleSeconds) {
-    /// Creates a tile with the default size and staleness limit, and without a room or device.
+    /// Creates a tile with `size`, `room`, `device`, `entity` and `staleSeconds` set to null.
     public Tile(
         Kind kind,
         String title,
@@ -141,8 +149,8 @@ public record Board(
     }
   }
 
-  /// A read-only link to a board, which works without an account until it is revoked. Returned by
-  /// `POST /api/v1/boards/{name}/link`.
+  /// A read-only link to a board, which shows the board without an account until the link is
+  /// revoked. Returned by `POST /api/v1/boards/{name}/link`.
   ///
   /// @param token The secret token, which is returned only once. Send it as the bearer token to
   ///   `GET /api/v1/wall`, or open the dashboard at `/wall#TOKEN`.

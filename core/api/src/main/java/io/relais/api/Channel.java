@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///   and `insecure` are unchanged.
 /// @param insecure Whether to allow connections to another machine without TLS. If null or omitted,
 ///   the default is false.
-/// @param nodeAlarms Whether the channel also receives the alarms about Relais itself. If null or
+/// @param nodeAlarms Whether the channel receives the alarms about Relais itself, such as
+///   `memory-high`, in addition to the alarms of data rules that name this channel. If null or
 ///   omitted, the default is false.
 /// @param problem Why the channel is currently failing. Null if no failure is known. Ignored in
 ///   requests.
@@ -42,8 +43,9 @@ import org.jspecify.annotations.Nullable;
 ///   or omitted, Relais sends the machine's host name.
 /// @param language The language of the notifications: `en`, `es` or `fr`. If null or omitted, the
 ///   default is `en`.
-/// @param dashboardUrl The base URL of the dashboard, which adds a link to the alarms to each
-///   notification, except for `mqtt`. If null or omitted, notifications have no link.
+/// @param dashboardUrl The base URL of the dashboard. If it is set, each notification links to the
+///   alarms in the dashboard, unless `type` is `mqtt`. If null or omitted, notifications have no
+///   link.
 public record Channel(
     @Nullable String name,
     Kind type,
@@ -61,8 +63,8 @@ public record Channel(
     @JsonInclude(NON_NULL) @Nullable String ehloName,
     @JsonInclude(NON_NULL) @Nullable String language,
     @JsonInclude(NON_NULL) @Nullable String dashboardUrl) {
-  /// Creates a channel without TLS files, EHLO name, language or dashboard URL, for programs
-  /// written for earlier releases.
+  /// Creates a channel with `ca`, `certificate`, `certificateKey`, `ehloName`, `language` and
+  /// `dashboardUrl` set to null, for programs written for earlier releases.
   public Channel(
       @Nullable String name,
       Kind type,

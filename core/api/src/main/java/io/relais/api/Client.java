@@ -48,7 +48,8 @@ public record Client(
     boolean persistent,
     double messagesPerSecond,
     double bytesPerSecond) {
-  /// Creates a client without message rates, for programs written for earlier releases.
+  /// Creates a client with `messagesPerSecond` and `bytesPerSecond` set to 0, for programs written
+  /// for earlier releases.
   public Client(
       String clientId,
       @Nullable String username,

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// /api/v1/configuration`, `POST /api/v1/configuration/reload` and `POST
 /// /api/v1/configuration/revisions/{number}/revert`.
 ///
-/// @param revision The number of the revision that was created, or of the current revision if the
-///   request changes no stored value. Null for a reload, for a dry run that would create a
-///   revision, and if no revision exists.
+/// @param revision The number of the [ConfigurationRevision] that records this change, or of the
+///   current revision if the request changes no stored value. Null for a reload, for a dry run that
+///   would create a revision, and if no revision exists.
 /// @param changes The settings whose values change, either now or after a restart.
 /// @param restart The names of the changed settings that take effect only after a restart.
 /// @param missing The names of the cluster nodes that did not respond to a reload. Null if all
 ///   nodes responded, and for other requests.
-/// @param warnings Warnings about data that the change deletes or strands, and about clients that
-///   it affects.
+/// @param warnings Warnings about stored data that the change deletes or leaves unused, such as the
+///   messages of a removed queue, and about clients that the change affects.
 public record ConfigurationResult(
     @Nullable Long revision,
     List<ConfigurationChange> changes,
@@ -26,7 +26,7 @@ public record ConfigurationResult(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing,
     List<String> warnings) {
   public ConfigurationResult {
-    warnings = requireNonNullElse(warnings, List.of()); // an older node sends none
+    warnings = requireNonNullElse(warnings, List.of()); // null in responses from earlier releases
   }
 
   /// Creates a result without warnings, for programs written for earlier releases.
@@ -38,7 +38,8 @@ public record ConfigurationResult(
     this(revision, changes, restart, missing, List.of());
   }
 
-  /// Creates a result without missing nodes or warnings, for programs written for earlier releases.
+  /// Creates a result with `missing` set to null and an empty list of `warnings`, for programs
+  /// written for earlier releases.
   public ConfigurationResult(
       @Nullable Long revision, List<ConfigurationChange> changes, List<String> restart) {
     this(revision, changes, restart, null);

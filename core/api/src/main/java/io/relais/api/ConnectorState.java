@@ -3,8 +3,10 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The status and counters of a bridge or source. Listed by `GET /api/v1/bridges` and `GET
-/// /api/v1/sources`. In a cluster, the leader runs all bridges and sources.
+/// The status and counters of a bridge or source. A bridge exchanges messages with another MQTT
+/// broker. A source reads records from a system such as Kafka, and publishes them as MQTT messages.
+/// Listed by `GET /api/v1/bridges` and `GET /api/v1/sources`. In a cluster, the leader node runs
+/// all bridges and sources.
 ///
 /// @param name The name of the bridge or source.
 /// @param type The type of the remote system. The built-in types are `mqtt`, `kafka`, `rabbitmq`
@@ -13,13 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// @param setIn Where the bridge or source is configured outside the API, such as a position in the
 ///   configuration file. The API cannot change it in that case. Null if it is configured through
 ///   the API.
-/// @param connected Whether it is connected to the remote system.
+/// @param connected Whether the bridge or source is connected to the remote system.
 /// @param failing Whether a problem currently prevents messages from flowing.
-/// @param received The number of messages that it has received and published locally since it
-///   started on this node.
+/// @param received The number of messages that the bridge or source has received from the remote
+///   system and published in Relais since it started on this node.
 /// @param sent The number of messages that a bridge has published to the remote broker since it
 ///   started on this node.
-/// @param rejected The number of messages that it could not forward since it started on this node.
+/// @param rejected The number of messages that the bridge or source could not forward since it
+///   started on this node.
 /// @param backlog The number of messages that are queued locally for the remote broker of a bridge.
 ///   Always 0 for a source.
 /// @param lastError The most recent error message. Null if there has been no error.

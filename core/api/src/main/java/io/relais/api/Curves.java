@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The values of one field over time, with one curve per series. Returned by `GET
-/// /api/v1/history/query`.
+/// The values of one field over time, from the history (the built-in time series database), with
+/// one curve per time series. Returned by `GET /api/v1/history/query`.
 ///
 /// @param series The curves of the matching series. A response has up to 100 series and 100,000
 ///   points.
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param upTo The time up to which the responding node's history is complete. All messages that
 ///   arrived earlier have been written, except for those in `gaps`.
 /// @param truncated Whether more series or points match than fit in the response.
-/// @param gaps The periods in the time range during which the responding node's history missed
-///   messages.
+/// @param gaps The periods within the queried time range for which the responding node's history is
+///   incomplete, because it did not store all messages that arrived then.
 /// @param aggregate The aggregate function of the query: `mean`, `time-weighted-mean`, `min`,
 ///   `max`, `last`, `count`, `sum`, `increase`, `p1` to `p99`, `changes` or `none`. Null only in
 ///   responses from earlier releases.
@@ -30,7 +30,7 @@ public record Curves(
     boolean truncated,
     List<Gap> gaps,
     @Nullable String aggregate) {
-  /// Creates a result that does not name its aggregate, for programs written for earlier releases.
+  /// Creates a result with `aggregate` set to null, for programs written for earlier releases.
   public Curves(
       List<Curve> series,
       Instant from,
@@ -45,14 +45,18 @@ public record Curves(
   /// The values of one series over time.
   ///
   /// @param tags The tag values that identify the series, by tag name.
-  /// @param points The points as `[epochMillis, value]`, oldest first. Steps without a value are
-  ///   omitted. With the `last`, `changes` and `none` aggregates, a value can be a string. With
-  ///   `changes`, a third element `true` means that changes before the next point are omitted.
+  /// @param points The points as `[epochMillis, value]`, oldest first. Aggregation intervals
+  ///   without a value are omitted. With the `last`, `changes` and `none` aggregates, a value can
+  ///   be a string. With `changes`, a point has a third element `true` if the value changed again
+  ///   before the next listed point, and the response omits those changes.
   public record Curve(Map<String, String> tags, List<List<Object>> points) {}
 
-  /// A period during which a node's history missed messages, by their time of arrival.
+  /// A period for which a node's history (the built-in time series database) is incomplete:
+  /// messages arrived at the broker during this period, but this history did not store all of them.
   ///
-  /// @param from The start of the period.
-  /// @param to The end of the period.
+  /// @param from The start of the period, as an arrival time at the broker rather than a timestamp
+  ///   from a payload.
+  /// @param to The end of the period, as an arrival time at the broker rather than a timestamp from
+  ///   a payload.
   public record Gap(Instant from, Instant to) {}
 }

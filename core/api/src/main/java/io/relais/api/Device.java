@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param clientId The client ID. Refused logins with an empty or unknown client ID share the entry
 ///   `(no client ID)`.
-/// @param state Whether the device is connected, is offline, or has only been refused.
+/// @param state Whether the device is connected, is offline, or is known only from refused logins.
 /// @param lastSeen When the last packet of the latest accepted connection arrived. Null if no
 ///   connection is remembered.
 /// @param address The client address of the latest accepted connection. Null if no connection is
@@ -29,11 +29,13 @@ import org.jspecify.annotations.Nullable;
 ///   True if the session was taken over at least four times in the last two minutes.
 /// @param refusedLogin The latest refused login with this client ID, which may have come from a
 ///   different device. Null if none is remembered.
-/// @param refusedMessage A recently refused message or subscription. A subscription has the reason
-///   `subscription-not-authorized` or `subscription-refused`. Null if none is remembered.
-/// @param connections The last six accepted connections at most, newest first.
-/// @param values The latest sampled message on each of up to 32 topics, newest first. In a list of
-///   devices, only the newest message is included.
+/// @param refusedMessage A recently refused message or subscription of this client. For a
+///   subscription, its `reason` is `subscription-not-authorized` or `subscription-refused`. Null if
+///   no such refusal is remembered.
+/// @param connections Up to six of the most recent accepted connections, newest first.
+/// @param values The latest known message on each of up to 32 topics that the device has published
+///   to, newest first. Relais samples the messages, so newer ones may exist. In a list of devices,
+///   only the newest message is included.
 /// @param missing The names of the cluster nodes that did not respond to a request for this device.
 ///   Null if all nodes responded, and in a list of devices.
 public record Device(
@@ -81,17 +83,22 @@ public record Device(
       @Nullable String username,
       String node) {}
 
-  /// A login, message or subscription that Relais refused.
+  /// A login, published message or subscription of an MQTT client that Relais refused.
   ///
-  /// @param time When it was refused.
+  /// @param time When Relais refused the request.
   /// @param address The client's network address.
   /// @param topic The topic of the message, or the topic filter of the subscription. Null for a
   ///   login.
-  /// @param reason Why it was refused: the name of an MQTT reason code, such as `not-authorized`,
-  ///   or `handshake-failed`, `subscription-not-authorized` or `subscription-refused`.
-  /// @param detail An explanation, such as the access rule that decided. Null if there is none, or
-  ///   the caller may not see it. It requires the `operator` role and, for an API key with scopes,
-  ///   `users:read` for logins or `authorization:read` for other refusals.
+  /// @param reason Why Relais refused the request. This is the name of an MQTT reason code, such as
+  ///   `not-authorized`, or one of three other values: `handshake-failed` (a handshake before the
+  ///   MQTT login failed, such as the TLS handshake), `subscription-not-authorized` (the client
+  ///   lacks permission for the topic filter) or `subscription-refused` (another cause, such as an
+  ///   invalid topic filter).
+  /// @param detail An explanation of the refusal, such as the access rule that denied the request.
+  ///   Null if there is no explanation, or if the API caller may not see it. To see the
+  ///   explanation, the caller needs the `operator` role. An API key with scopes also needs
+  ///   `users:read` for a refused login, or `authorization:read` for a refused message or
+  ///   subscription.
   public record Refusal(
       Instant time,
       String address,
@@ -99,7 +106,8 @@ public record Device(
       String reason,
       @Nullable String detail) {}
 
-  /// The latest sampled message that a device published on a topic.
+  /// The latest known message that a device published on a topic. Relais keeps only a sample of
+  /// each device's messages, so a newer message may exist.
   ///
   /// @param topic The topic.
   /// @param time When the message arrived.

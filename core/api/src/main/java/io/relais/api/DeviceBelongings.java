@@ -2,17 +2,19 @@ package io.relais.api;
 
 import java.util.List;
 
-/// The tiles, data rules and alarm conditions that belong to a discovered device. Returned by `GET
-/// /api/v1/discovery/devices/{device}/belongings` and `GET /api/v1/discovery/leftovers`.
+/// The items that belong to a [DiscoveredDevice], and can be removed with it: its tiles on
+/// dashboard boards, the data rules that record its values, and its alarm conditions. Returned by
+/// `GET /api/v1/discovery/devices/{device}/belongings` and `GET /api/v1/discovery/leftovers`.
 ///
 /// @param id The ID of the discovered device.
 /// @param name The current or last known name of the device.
-/// @param announced Whether the device is still announced. False if it was removed, or has
-///   withdrawn its discovery messages.
-/// @param boards The boards that have tiles for the device.
-/// @param rules The device's own data rules.
-/// @param alarms The alarm conditions of the device's own data rules, and those of other rules that
-///   watch only this device.
+/// @param announced Whether the device is still announced in MQTT discovery messages. False if it
+///   was removed, or has withdrawn its discovery messages.
+/// @param boards The boards (dashboard pages) that have tiles for the device.
+/// @param rules The data rules ([RuleDefinition]) that were created for this device, and record no
+///   other device.
+/// @param alarms All alarm conditions of the data rules in `rules`, plus the conditions in other
+///   data rules that watch only this device.
 public record DeviceBelongings(
     String id,
     String name,
@@ -20,27 +22,30 @@ public record DeviceBelongings(
     List<BoardTiles> boards,
     List<DataRule> rules,
     List<RuleAlarm> alarms) {
-  /// A board that has tiles for a device.
+  /// A [Board] (a dashboard page) that has tiles for a [DiscoveredDevice].
   ///
   /// @param name The board name.
   /// @param tiles The number of tiles on the board that show the device.
-  /// @param declared Whether the board is declared in a file, so that removing the device leaves it
-  ///   unchanged.
+  /// @param declared Whether `relais ctl apply` manages the board from a file. If so, removing the
+  ///   device does not change the board.
   public record BoardTiles(String name, int tiles, boolean declared) {}
 
-  /// A data rule that records a device.
+  /// A data rule ([RuleDefinition]) that records the values of a [DiscoveredDevice] as time series.
   ///
-  /// @param name The name of the rule, which is also the name of its measurement in the history.
-  /// @param to The destinations of the rule: `history` and the names of sinks.
-  /// @param declared Whether the rule is declared in a file, so that removing the device leaves it
-  ///   unchanged.
+  /// @param name The name of the data rule, which is also the name of the measurement that holds
+  ///   its points.
+  /// @param to Where the rule writes its points: `history` (the built-in time series database) and
+  ///   the names of sinks (external destinations, such as InfluxDB or Kafka).
+  /// @param declared Whether the data rule comes from the configuration file, the environment or
+  ///   `relais ctl apply`. If so, removing the device does not change the rule.
   public record DataRule(String name, List<String> to, boolean declared) {}
 
-  /// An alarm condition of a data rule that watches a device.
+  /// An alarm condition that watches the values of a [DiscoveredDevice]. Each condition is part of
+  /// a data rule ([RuleDefinition]).
   ///
   /// @param rule The name of the data rule.
   /// @param name The name of the alarm condition.
-  /// @param declared Whether the rule is declared in a file, so that removing the device leaves it
-  ///   unchanged.
+  /// @param declared Whether the data rule comes from the configuration file, the environment or
+  ///   `relais ctl apply`. If so, removing the device does not change the rule.
   public record RuleAlarm(String rule, String name, boolean declared) {}
 }

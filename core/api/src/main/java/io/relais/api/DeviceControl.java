@@ -4,36 +4,37 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The commands that an operator can send to an entity of a discovered device, such as a switch or
-/// dimmer. A discovery message can name any topic, so Relais sends commands only after they have
-/// been confirmed.
+/// The commands that an operator can send to an entity of a [DiscoveredDevice], such as a switch or
+/// dimmer. A discovery message can name any command topic, even that of another device, so Relais
+/// sends the commands only after an operator has confirmed their topics and payloads.
 ///
-/// @param commands The messages that each action publishes. An action can have several. The `level`
-///   action is shown with 50% as an example.
+/// @param commands The MQTT messages that each action publishes. One action can publish several
+///   messages. For the `level` action, the list shows the messages for 50% as an example.
 /// @param fingerprint A hash of the commands, which changes whenever a topic or payload changes. To
-///   confirm the commands, send it as `confirm` with a command.
+///   confirm the commands, send this hash in the `confirm` field of a command request.
 /// @param confirmed Whether the commands with this fingerprint have been confirmed.
 /// @param sharedWith The names of up to five other devices that use one of the same command topics.
 public record DeviceControl(
     List<Sent> commands, String fingerprint, boolean confirmed, List<String> sharedWith) {
-  /// An action that a control can perform.
+  /// An action that an operator can perform on an entity of a [DiscoveredDevice], such as a switch
+  /// or dimmer.
   public enum Action {
-    /// Switches the entity on.
+    /// Turns on a switch, light or similar entity.
     @JsonProperty("on")
     ON,
-    /// Switches the entity off.
+    /// Turns off a switch, light or similar entity.
     @JsonProperty("off")
     OFF,
     /// Presses a button.
     @JsonProperty("press")
     PRESS,
-    /// Opens a cover.
+    /// Opens a cover, such as a blind or garage door.
     @JsonProperty("open")
     OPEN,
-    /// Stops a moving cover.
+    /// Stops a moving cover, such as a blind or garage door.
     @JsonProperty("stop")
     STOP,
-    /// Closes a cover.
+    /// Closes a cover, such as a blind or garage door.
     @JsonProperty("close")
     CLOSE,
     /// Sets a percentage, such as a brightness or position.
@@ -51,16 +52,16 @@ public record DeviceControl(
   /// @param retain Whether the message is published as a retained message.
   public record Sent(Action action, String topic, String payload, int qos, boolean retain) {}
 
-  /// A command for an entity of a discovered device. Accepted by `POST
+  /// A command for an entity of a [DiscoveredDevice], such as a switch or dimmer. Accepted by `POST
   /// /api/v1/discovery/devices/{device}/commands`.
   ///
   /// @param entity The ID of the entity to control.
-  /// @param action The action to perform, which must be one that the entity's control offers.
+  /// @param action The action to perform, which must be listed in the entity's [DeviceControl].
   /// @param level The level in percent, from 0 to 100, or from 1 to 100 for a brightness. Required
   ///   for the `level` action, and must otherwise be null or omitted.
-  /// @param confirm The `fingerprint` of the entity's control, to confirm that a person has
-  ///   reviewed its commands. If null or omitted, the request fails with status 409 unless the
-  ///   commands are already confirmed.
+  /// @param confirm The `fingerprint` from the entity's [DeviceControl]. Send it to confirm that a
+  ///   person has reviewed the topics and payloads of the entity's commands. If null or omitted,
+  ///   the request fails with status 409 unless the commands are already confirmed.
   public record Request(
       String entity, Action action, @Nullable Integer level, @Nullable String confirm) {}
 }

@@ -2,7 +2,8 @@ package io.relais.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/// The direction of a packet in a timeline or trace.
+/// The direction of the MQTT packet in a [TimelineEntry], which is one entry of a client's packet
+/// log or of a [Trace].
 public enum Direction {
   /// A packet from the client to the broker.
   @JsonProperty("in")

@@ -23,18 +23,20 @@ import tools.jackson.databind.JsonNode;
 /// @param clientId The ID of the MQTT client that publishes the device's messages, which can be a
 ///   gateway. Null if it is unknown.
 /// @param ghost Whether the device is still announced, but has been silent for longer than
-///   `admin.ghost-after` (seven days by default).
-/// @param detached Whether the device's topics or templates have changed, so that a data rule that
-///   records it no longer gets values.
+///   `admin.ghost-after` (seven days by default). A device that is connected and reports itself as
+///   online is never a ghost.
+/// @param detached Whether the device now announces different topics or value templates than its
+///   data rule ([RuleDefinition]) uses, so that the rule no longer records the device's values.
 /// @param entities The device's values and controls, most important first.
 /// @param announcedName The name that the device announces. Null if it is the same as `name`.
 /// @param room The room that an operator has chosen, or else the room that the device suggests.
 ///   Null if the device has no room.
 /// @param hidden Whether an operator has hidden the device. Null only in responses from earlier
 ///   releases.
-/// @param status The overall status: the most urgent problem of the device's main entities, a
-///   hazard reported by any entity, or else the status that follows from its availability. Null
-///   only in responses from earlier releases.
+/// @param status The overall status of the device. This is the most urgent problem among its main
+///   entities (those that are not `minor`), or a hazard that any entity reports. If there is no
+///   such problem, the status follows from `availability`. Null only in responses from earlier
+///   releases.
 /// @param problem Why the device's availability cannot be read, or which recorded values it no
 ///   longer announces. Null if there is no problem, or the caller lacks the `operator` role or the
 ///   `subscribe:read` scope.
@@ -57,7 +59,7 @@ public record DiscoveredDevice(
     @JsonInclude(NON_NULL) @Nullable ValueStatus status,
     @JsonInclude(NON_NULL) @Nullable String problem,
     @JsonInclude(NON_NULL) @Nullable Boolean batteryLow) {
-  /// Creates a device without a battery status, for programs written for earlier releases.
+  /// Creates a device with `batteryLow` set to null, for programs written for earlier releases.
   public DiscoveredDevice(
       String id,
       String name,
@@ -129,8 +131,8 @@ public record DiscoveredDevice(
     /// The device reports that it is online, or has sent a value recently.
     @JsonProperty("online")
     ONLINE,
-    /// The device is reported offline, all of its values have expired, or its last report is
-    /// outdated.
+    /// The device is reported offline, or all of its values have expired, or its last availability
+    /// message is too old to be trusted.
     @JsonProperty("offline")
     OFFLINE,
     /// Nothing shows whether the device is online.
@@ -141,7 +143,7 @@ public record DiscoveredDevice(
     ASLEEP
   }
 
-  /// One value or control of a discovered device, such as a temperature or a switch.
+  /// An entity: one value or control of a [DiscoveredDevice], such as a temperature or a switch.
   ///
   /// @param name The display name of the entity.
   /// @param topic The topic on which the entity reports its state. Empty if it reports no state, as
@@ -150,18 +152,21 @@ public record DiscoveredDevice(
   /// @param deviceClass The Home Assistant device class, such as `temperature` or `door`. Empty if
   ///   there is none.
   /// @param minor Whether the entity is a setting or a diagnostic, rather than a main value.
-  /// @param binary Whether the value is a boolean, with true for on and false for off. The history
-  ///   stores it as 1 and 0.
-  /// @param readable Whether Relais can read the value. False if its template or topic is not
-  ///   supported.
-  /// @param recordable Whether the value is included when the device's history is recorded.
-  ///   Settings are never included.
+  /// @param binary Whether the value is a boolean, with true for on and false for off. Relais
+  ///   records such a value as 1 or 0.
+  /// @param readable Whether Relais can read the value. False if Relais does not support the value
+  ///   template or the topic that the device announces.
+  /// @param recordable Whether Relais includes this value when it records the device's values as
+  ///   time series. Entities that are settings of the device are never included.
   /// @param value The current value: a number, string or boolean. Null if no value is known, or the
   ///   caller lacks the `operator` role or the `subscribe:read` scope.
-  /// @param history Where a data rule stores the value in the history. Null if no rule stores it.
+  /// @param history The measurement, field and tags under which a data rule ([RuleDefinition])
+  ///   records the value in the history (the built-in time series database). Null if no rule
+  ///   records it.
   /// @param id The entity ID, which is unique within the device. Null only in responses from
   ///   earlier releases.
-  /// @param status How far the value can be trusted. Null only in responses from earlier releases.
+  /// @param status Whether the value is current or needs attention, for example because it is stale
+  ///   or its device is offline. Null only in responses from earlier releases.
   /// @param updatedAt When the value last arrived. Null if no value has arrived.
   /// @param problem Why the entity has no value, or why its commands cannot be used. Null if there
   ///   is no problem, or the explanation could reveal a payload that the caller may not see.
@@ -173,7 +178,7 @@ public record DiscoveredDevice(
   ///   2`. A user interface may translate these terms. The rest of the name comes from the device.
   ///   Null only in responses from earlier releases.
   /// @param stateClass The Home Assistant state class, such as `total_increasing` for a meter. Null
-  ///   if none is announced.
+  ///   if the device announces no state class.
   public record Entity(
       String name,
       String topic,
@@ -193,8 +198,8 @@ public record DiscoveredDevice(
       @JsonInclude(NON_NULL) @Nullable DeviceControl control,
       @JsonInclude(NON_NULL) @Nullable List<String> nameTerms,
       @JsonInclude(NON_NULL) @Nullable String stateClass) {
-    /// Creates an entity without name terms or a state class, for programs written for earlier
-    /// releases.
+    /// Creates an entity with `nameTerms` and `stateClass` set to null, for programs written for
+    /// earlier releases.
     public Entity(
         String name,
         String topic,

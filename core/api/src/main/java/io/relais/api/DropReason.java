@@ -3,9 +3,14 @@ package io.relais.api;
 /// The number of messages that were dropped for one reason. Listed by `GET /api/v1/drops/reasons`.
 /// In a cluster, the numbers are summed over all nodes unless the request selects a `node`.
 ///
-/// @param reason The reason: `disk-full`, `events`, `expired`, `no-member`, `node-behind`,
-///   `not-authorized`, `not-recorded`, `queue-deleted`, `queue-full`, `replay-behind`,
-///   `session-ended`, `slow-consumer`, `store-full`, `tenant-full`, `too-large` or `will-outdated`.
+/// @param reason Why the messages were dropped: `disk-full`, `events` (too many `$events` messages
+///   were waiting), `expired`, `no-member` (a shared subscription had no member to receive the
+///   message), `node-behind` (another cluster node could not accept the message), `not-authorized`,
+///   `not-recorded` (the message was delivered, but could not be stored for a data rule or a replay
+///   stream), `queue-deleted`, `queue-full`, `replay-behind` (the message was deleted before a
+///   `$replay` subscriber reached it), `session-ended`, `slow-consumer`, `store-full`,
+///   `tenant-full` (a tenant reached its storage limit), `too-large` or `will-outdated` (a delayed
+///   will would have replaced a newer retained message).
 /// @param count The number of messages dropped for this reason since each node started.
 /// @param recorded The number of these drops that `GET /api/v1/drops` currently lists, up to 256
 ///   per node.

@@ -7,18 +7,18 @@ import org.jspecify.annotations.Nullable;
 /// /api/v1/explain/publish`.
 ///
 /// @param clientId The client ID of the publisher. If this client is connected and `username`,
-///   `address` and `listener` are all omitted, Relais uses the identity of its connection. If null
-///   or omitted, no particular client ID is assumed.
+///   `address` and `listener` are all omitted, Relais takes these three values from its connection.
+///   If null or omitted, no particular client ID is assumed.
 /// @param username The user name of the publisher. If null or omitted, the publisher is anonymous,
-///   unless the identity of a connected client is used.
+///   unless the value is taken from the connected client that `clientId` names.
 /// @param address The IPv4 or IPv6 address of the publisher. If null or omitted, Relais assumes the
-///   loopback address, unless the identity of a connected client is used.
+///   loopback address, unless the value is taken from the connected client that `clientId` names.
 /// @param topic The topic of the message, without wildcards. If null or omitted, the request is
 ///   rejected.
 /// @param qos The QoS level: 0, 1 or 2. If null or omitted, the default is 0.
 /// @param retain Whether the message has the retain flag. If null or omitted, the default is false.
 /// @param listener The name of the publisher's listener. If null or omitted, Relais assumes the
-///   first listener, unless the identity of a connected client is used.
+///   first listener, unless the value is taken from the connected client that `clientId` names.
 public record ExplainPublish(
     @Nullable String clientId,
     @Nullable String username,
@@ -27,7 +27,7 @@ public record ExplainPublish(
     @Nullable Integer qos,
     @Nullable Boolean retain,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String listener) {
-  /// Creates a request that names no listener.
+  /// Creates a request with `listener` set to null.
   public ExplainPublish(
       @Nullable String clientId,
       @Nullable String username,

@@ -7,7 +7,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Past values of broker metrics, for up to the last day. Returned by `GET
 /// /api/v1/metrics/history`. In a cluster, the values of all nodes are combined unless the request
-/// selects a `node`. For the telemetry history, see [Curves].
+/// selects a `node`. For recorded values from MQTT payloads, see [Curves] instead.
 ///
 /// @param stepSeconds The interval between points, in seconds. Relais keeps a sample every 5
 ///   seconds for an hour, and every 60 seconds for a day.
@@ -21,7 +21,8 @@ public record History(
     series = List.copyOf(series);
   }
 
-  /// Creates a history without missing nodes, for programs written for earlier releases.
+  /// Creates a result with `missing` set to null, which means that all cluster nodes responded, for
+  /// programs written for earlier releases.
   public History(int stepSeconds, List<Series> series) {
     this(stepSeconds, series, null);
   }

@@ -5,28 +5,29 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The result of importing a file into the history, or of a dry run. Returned by `POST
-/// /api/v1/history/import`.
+/// The result of importing a file into the history (the built-in time series database), or of a dry
+/// run. Returned by `POST /api/v1/history/import`.
 ///
 /// @param points The number of points in the file, including points that the history already had.
-/// @param rejected The number of the data rule's points that the history rejected during the import
-///   because it reached a limit. This can include points from live messages. Always 0 for a dry
-///   run.
+/// @param rejected The number of points that the history rejected during the import because it
+///   reached a limit. The count covers the whole measurement that the file is imported into, so it
+///   can include points from live MQTT messages. Always 0 for a dry run.
 /// @param reading How Relais interpreted the file. Null only in responses from earlier releases.
-/// @param skipped The number of points that are skipped, wholly or in part, because 15-minute
-///   summaries already cover their series and times.
-/// @param summarized The number of other points that are older than the retention for points, so
-///   that only their 15-minute summaries will remain.
+/// @param skipped The number of points that are skipped, wholly or in part, because the history
+///   keeps only a 15-minute summary (aggregated values) for their series and time, and so cannot
+///   tell whether they are new.
+/// @param summarized The number of points that are not skipped, but are older than the retention
+///   period for points. Only their 15-minute summaries (aggregated values) will remain.
 public record HistoryImport(
     long points, long rejected, @Nullable Reading reading, long skipped, long summarized) {
-  /// Creates a result without skipped or summarized points, for programs written for earlier
+  /// Creates a result with `skipped` and `summarized` set to 0, for programs written for earlier
   /// releases.
   public HistoryImport(long points, long rejected, @Nullable Reading reading) {
     this(points, rejected, reading, 0, 0);
   }
 
-  /// Creates a result without a reading and without skipped or summarized points, for programs
-  /// written for earlier releases.
+  /// Creates a result with `reading` set to null, and `skipped` and `summarized` set to 0, for
+  /// programs written for earlier releases.
   public HistoryImport(long points, long rejected) {
     this(points, rejected, null);
   }
@@ -44,8 +45,9 @@ public record HistoryImport(
   /// @param series The number of series in the file, counted up to 100,000.
   /// @param tags The names of the tags, sorted.
   /// @param fields The type and unit of each field by field name, such as `number`, `number in °C`,
-  ///   `text` or `number and text`. For a database, the types are `floats`, `integers`, `booleans`
-  ///   and `strings`.
+  ///   `text` or `number and text`. If the file is imported into a database for InfluxDB clients (a
+  ///   [RuleDefinition] with `database` set), the types are `floats`, `integers`, `booleans` and
+  ///   `strings`.
   /// @param notes Notes on what was left out, converted or guessed.
   /// @param firstRows A preview of up to five points from the start of the file.
   public record Reading(

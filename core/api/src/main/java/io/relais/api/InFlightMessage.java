@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param topic The topic, which may be truncated if it is longer than 256 characters. Null if the
 ///   node no longer knows the topic.
 /// @param payloadBytes The size of the payload, in bytes.
-/// @param stuck Whether the message has been waiting for at least 30 seconds, or the client has
-///   acknowledged at least 100 later messages.
+/// @param stuck Whether the acknowledgement is overdue: the message has been waiting for at least
+///   30 seconds, or the client has acknowledged at least 100 later messages.
 public record InFlightMessage(
     long sequence,
     int packetId,
@@ -24,8 +24,8 @@ public record InFlightMessage(
     @Nullable String topic,
     int payloadBytes,
     boolean stuck) {
-  /// Creates a message that is not stuck and has a payload size of 0, for programs written for
-  /// earlier releases.
+  /// Creates a message with `payloadBytes` set to 0 and `stuck` (whether its acknowledgement is
+  /// overdue) set to false, for programs written for earlier releases.
   public InFlightMessage(
       long sequence, int packetId, int qos, String state, @Nullable String topic) {
     this(sequence, packetId, qos, state, topic, 0, false);

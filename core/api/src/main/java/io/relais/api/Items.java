@@ -22,7 +22,7 @@ public record Items<T>(
     missing = missing == null ? null : List.copyOf(missing);
   }
 
-  /// Creates a page with no missing nodes.
+  /// Creates a page with `missing` set to null, which means that all cluster nodes responded.
   public Items(List<T> items, @Nullable String next) {
     this(items, next, null);
   }

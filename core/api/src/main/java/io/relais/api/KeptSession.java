@@ -26,7 +26,7 @@ public record KeptSession(
     long queuedBytes,
     boolean will,
     @Nullable String node) {
-  /// Creates a session without a node, for programs written for earlier releases.
+  /// Creates a session with `node` set to null, for programs written for earlier releases.
   public KeptSession(
       String clientId,
       boolean connected,

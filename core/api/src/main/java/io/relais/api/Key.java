@@ -36,7 +36,7 @@ public record Key(
     @Nullable List<String> scopes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant lastUsedAt,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String createdBy) {
-  /// Creates an API key without a creator, for programs written for earlier releases.
+  /// Creates an API key with `createdBy` set to null, for programs written for earlier releases.
   public Key(
       @Nullable String id,
       @Nullable String name,
@@ -49,7 +49,7 @@ public record Key(
     this(id, name, role, key, createdAt, expiresAt, scopes, lastUsedAt, null);
   }
 
-  /// Creates an API key without a time of last use and without a creator.
+  /// Creates an API key with `lastUsedAt` and `createdBy` set to null.
   public Key(
       @Nullable String id,
       @Nullable String name,

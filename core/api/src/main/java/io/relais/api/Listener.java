@@ -68,7 +68,8 @@ public record Listener(
         allowAnonymous);
   }
 
-  /// Creates a listener without a path, whose `allowRemoteAnonymous` equals `allowAnonymous`.
+  /// Creates a listener with `path` set to null, and `allowRemoteAnonymous` equal to
+  /// `allowAnonymous`.
   public Listener(
       String name,
       String transport,

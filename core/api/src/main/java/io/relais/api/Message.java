@@ -46,8 +46,8 @@ public record Message(
     this(topic, payload, encoding, qos, retain, time, clientId, null, null, null);
   }
 
-  /// Creates a message without a publisher, a decoded payload or properties, for programs written
-  /// for earlier releases.
+  /// Creates a message with `clientId`, `decoded`, `format` and `properties` set to null, for
+  /// programs written for earlier releases.
   public Message(
       String topic, String payload, Encoding encoding, int qos, boolean retain, Instant time) {
     this(topic, payload, encoding, qos, retain, time, null, null, null, null);

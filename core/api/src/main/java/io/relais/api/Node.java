@@ -8,16 +8,18 @@ import org.jspecify.annotations.Nullable;
 /// @param version The Relais version that the node runs. Null if the node is unreachable or has not
 ///   joined the cluster yet.
 /// @param state The node's state: `ready`, `starting` (which includes catching up with the
-///   cluster), `no-quorum`, `draining` or `gone` (unreachable).
+///   cluster), `no-quorum` (it cannot write to the cluster's replicated log, for example because it
+///   cannot reach a majority of the nodes), `draining` (it disconnects its clients and refuses new
+///   ones) or `gone` (unreachable).
 /// @param role The node's role: `single`, `leader`, `follower` or `learner`. A learner does not
-///   vote, because it is still copying the state or was added as non-voting.
+///   vote, because it is still copying the cluster's data or was added as non-voting.
 /// @param address The address at which other nodes reach the node. For a single node, the address
 ///   of its API. Null if the address is unknown.
 /// @param connections The number of clients connected to the node, or 0 if the node is unreachable.
 /// @param uptimeSeconds The time since the node started, in seconds, or 0 if the node is
 ///   unreachable.
-/// @param lag The number of committed log entries that the node has not applied yet. Null if the
-///   node is unreachable or has not joined the cluster yet.
+/// @param lag The number of committed entries in the cluster's replicated log that the node has not
+///   applied yet. Null if the node is unreachable or has not joined the cluster yet.
 /// @param leaderChanges The number of leader changes that the node has seen since it started. Null
 ///   if the node is unreachable, is a single node, or has not measured this yet.
 /// @param replicationMillisP99 The 99th percentile of the time until a change from this node was
@@ -29,18 +31,22 @@ import org.jspecify.annotations.Nullable;
 ///   5 seconds. Null if the node is unreachable or has not measured this yet.
 /// @param cpuPercent The CPU usage of the node's process, from 0 to 100 percent of all processors
 ///   available to it. Null if the node is unreachable or has not measured this.
-/// @param log The address of the external log that the cluster uses. Null if the nodes keep the log
-///   themselves, or if the node is unreachable or is a single node.
+/// @param log The address of the external server, such as Kafka, that stores the cluster's
+///   replicated log. Null if the nodes keep the log themselves, or if the node is unreachable or is
+///   a single node.
 /// @param heapUsedBytes The Java heap in use, in bytes. Null if the node is unreachable or has not
 ///   measured this yet.
 /// @param heapMaxBytes The maximum size of the Java heap, in bytes. Null if the node is unreachable
 ///   or has not measured this yet.
 /// @param diskFreeBytes The free space on the disk of the data directory, in bytes. Null if the
-///   store is in memory, or if the node is unreachable or has not measured this yet.
+///   node keeps its data only in memory, or if the node is unreachable or has not measured this
+///   yet.
 /// @param diskTotalBytes The total size of the disk of the data directory, in bytes. Null if the
-///   store is in memory, or if the node is unreachable or has not measured this yet.
-/// @param upgradePending Whether all nodes run a new version, but the upgrade is not finalized yet.
-///   Null if the node is unreachable or has not joined the cluster yet.
+///   node keeps its data only in memory, or if the node is unreachable or has not measured this
+///   yet.
+/// @param upgradePending Whether all nodes run a new version, but the upgrade has not been
+///   finalized with `relais ctl cluster finalize` yet. Null if the node is unreachable or has not
+///   joined the cluster yet.
 public record Node(
     String id,
     @Nullable String version,
@@ -62,8 +68,8 @@ public record Node(
     @Nullable Long diskTotalBytes,
     @Nullable Boolean upgradePending) {
 
-  /// Creates a node without memory and disk figures or upgrade status, for programs written for
-  /// earlier releases.
+  /// Creates a node with `heapUsedBytes`, `heapMaxBytes`, `diskFreeBytes`, `diskTotalBytes` and
+  /// `upgradePending` set to null, for programs written for earlier releases.
   public Node(
       String id,
       @Nullable String version,

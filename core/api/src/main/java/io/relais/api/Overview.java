@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///   started, and a cluster reports the sum over its nodes.
 /// @param gauges The current values by name, such as `heapUsedBytes`. A cluster reports the sum
 ///   over its nodes, or the maximum for values that cannot be added, such as percentiles, CPU usage
-///   and the size of the shared state.
+///   and the size of the data that is replicated to every node.
 /// @param rates The increase of each counter per second, averaged over the last 5 seconds, by
 ///   counter name. A cluster reports the sum over its nodes.
 /// @param missing The cluster nodes that did not respond, and whose metrics are therefore not
@@ -36,7 +36,8 @@ public record Overview(
     rates = Collections.unmodifiableMap(rates);
   }
 
-  /// Creates a snapshot with no missing nodes, for programs written for earlier releases.
+  /// Creates a snapshot with `missing` set to null, which means that all cluster nodes responded,
+  /// for programs written for earlier releases.
   public Overview(
       Instant time,
       String node,

@@ -4,8 +4,9 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A recently sampled message, and what happened to it. Listed by `GET /api/v1/explain/messages`,
-/// and returned with its steps by `GET /api/v1/explain/messages/{id}`.
+/// A recently published message, and what happened to it. Each node records only a sample of its
+/// messages in this way. Listed by `GET /api/v1/explain/messages`, and returned with its processing
+/// steps by `GET /api/v1/explain/messages/{id}`.
 ///
 /// @param id The ID of this sample. IDs sort by time.
 /// @param time When the message arrived.

@@ -8,15 +8,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param matched The number of sessions with a matching subscription on all nodes, including
 ///   offline sessions. Each shared subscription group counts once. Always 0 for a delayed message.
-/// @param acknowledged The acknowledgement level that the message reached: `received` (in memory),
-///   `persisted` (synced to disk) or `replicated` (synced on a majority of the cluster).
+/// @param acknowledged How safely the message was stored before this response: `received` (in
+///   memory), `persisted` (synced to disk) or `replicated` (synced on a majority of the cluster).
 /// @param missing The cluster nodes that did not respond, so `matched` may be too low. Null if all
 ///   nodes responded.
 public record PublishResult(
     int matched,
     String acknowledged,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {
-  /// Creates a result with no missing nodes, for programs written for earlier releases.
+  /// Creates a result with `missing` set to null, which means that all cluster nodes responded, for
+  /// programs written for earlier releases.
   public PublishResult(int matched, String acknowledged) {
     this(matched, acknowledged, null);
   }

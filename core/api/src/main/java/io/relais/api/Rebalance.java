@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// @param running Whether rebalancing is in progress.
 /// @param sent The number of clients that this rebalancing has disconnected so far in order to move
 ///   them.
-/// @param problem Why rebalancing ended before the nodes were balanced, or a note that the current
-///   leader has not started any. Null if it is still running or has succeeded.
-/// @param lost The number of moved clients that had not reconnected when rebalancing stopped
-///   because of them. Null if it has not stopped for that reason.
+/// @param problem Why rebalancing ended before the nodes were balanced, or a note that no
+///   rebalancing has been started on the current cluster leader. Null if rebalancing is still
+///   running or has succeeded.
+/// @param lost The number of moved clients that failed to reconnect, if that failure stopped the
+///   rebalancing. Null if rebalancing has not stopped for that reason.
 public record Rebalance(
     boolean running,
     int sent,

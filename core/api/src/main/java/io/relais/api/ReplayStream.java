@@ -7,8 +7,8 @@ package io.relais.api;
 /// @param filter The topic filter that selects the messages to record.
 /// @param messages The number of stored messages.
 /// @param bytes The total size of the stored messages, in bytes.
-/// @param firstOffset The offset of the oldest stored message.
-/// @param nextOffset The offset that the next message will get.
+/// @param firstOffset The offset (sequence number in the stream) of the oldest stored message.
+/// @param nextOffset The offset (sequence number in the stream) that the next message will get.
 /// @param consumers The number of replay subscriptions of connected clients, on all nodes.
 public record ReplayStream(
     String name,

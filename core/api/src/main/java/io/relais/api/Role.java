@@ -5,16 +5,16 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 /// The permissions of an account or API key. An `administrator` can do everything that an
 /// `operator` can, and an `operator` everything that a `viewer` can.
 public enum Role {
-  /// Can do everything, including managing accounts, API keys, MQTT users, rules and the
-  /// configuration.
+  /// Can do everything, including managing accounts, API keys, MQTT users, access rules and the
+  /// rest of the configuration.
   @JsonProperty("administrator")
   ADMINISTRATOR,
-  /// Can run the broker: disconnect and ban clients, publish, subscribe, and use the explain and
-  /// trace tools.
+  /// Can operate the broker: disconnect and ban clients, publish, subscribe, record traces of
+  /// client traffic, and ask Relais to explain how it handles a packet.
   @JsonProperty("operator")
   OPERATOR,
   /// Has read-only access to nodes, clients, subscriptions, retained messages, metrics, alarms and
-  /// the history.
+  /// recorded time series.
   @JsonProperty("viewer")
   VIEWER;
 

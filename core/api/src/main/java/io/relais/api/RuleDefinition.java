@@ -7,16 +7,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The settings of a data rule, which turns MQTT messages into time series points. They correspond
-/// to an entry of `telemetry.rules` in the configuration, with names in camel case and durations in
-/// seconds. Accepted by `PUT /api/v1/rules/{name}`.
+/// The settings of a data rule, which turns MQTT messages into time series points. As in InfluxDB,
+/// a point has a time, tags that identify its series, and fields that hold its values. The settings
+/// correspond to an entry of `telemetry.rules` in the configuration, with names in camel case and
+/// durations in seconds. Accepted by `PUT /api/v1/rules/{name}`.
 ///
-/// @param filter The topic filter. Named levels become tags, as in `plant/{site}/{machine}`, and a
-///   `{field}` level provides the field name. Empty for a database.
-/// @param to The destinations of the points: `history` or the names of sinks. Use an empty list for
-///   a rule that only republishes. If null or omitted, the points go to the history.
-/// @param retentionSeconds How long the history keeps the points, in seconds. 4294967295 means
-///   forever. If null or omitted, `telemetry.history.retention` applies.
+/// @param filter The topic filter that selects the messages. A level can be a name in braces, as in
+///   `plant/{site}/{machine}`, which matches any value and stores it as a tag. A level named
+///   `{field}` provides the field name instead. The filter is empty if `database` is true.
+/// @param to The destinations of the points: `history` (the built-in time series database) or the
+///   names of sinks (external destinations, such as InfluxDB or Kafka). Use an empty list for a
+///   rule that only publishes new messages with `republish`. If null or omitted, the points go to
+///   the history.
+/// @param retentionSeconds How long the history (the built-in time series database) keeps the
+///   points, in seconds. 4294967295 means forever. If null or omitted,
+///   `telemetry.history.retention` applies.
 /// @param fields The fields to keep, up to 200. If null or omitted, all fields are kept.
 /// @param otherFields Whether to also keep the fields that `fields` does not list. If null or
 ///   omitted, it is false.
@@ -33,39 +38,43 @@ import tools.jackson.databind.JsonNode;
 ///   omitted, the rule has no Protobuf schema.
 /// @param protoMessage The name of the payload's message type in `proto`. If null or omitted,
 ///   Relais uses the message type that no other message contains.
-/// @param readings The path of an array whose elements are separate readings, such as `values` or
-///   `devices.*.values`. If null or omitted, `readingPath` locates the readings, or else they are
-///   at the top level of the payload.
-/// @param nameField The field of a reading whose value is the reading's name. If null or omitted,
-///   values are named by their paths in the payload.
-/// @param valueField The field of a reading that contains its values. Other fields are then not
-///   read as values. If null or omitted, all fields are read.
+/// @param readings For payloads that contain several readings (sets of measured values), the path
+///   of the array that has one element per reading, such as `values` or `devices.*.values`. If null
+///   or omitted, the rule uses `readingPath`, or reads the top level of the payload if that is not
+///   set either.
+/// @param nameField The payload field that holds the name of each reading, such as `id` in `{"id":
+///   "speed", "v": 1450}`. If null or omitted, values are named by their paths in the payload.
+/// @param valueField The payload field that holds the values of each reading, such as `v` in
+///   `{"id": "speed", "v": 1450}`. Other fields are then not read as values. If null or omitted,
+///   all fields are read.
 /// @param tags The payload fields to store as tags, to distinguish devices that share a topic. If
 ///   null or omitted, no fields become tags.
-/// @param ignore The fields or whole parts of the payload to ignore, and bad quality codes such as
-///   `qc=0`. If null or omitted, the list is empty.
+/// @param ignore The fields or whole parts of the payload to ignore. An entry can also be a quality
+///   code that marks a value as bad, such as `qc=0`, which skips values that have a `qc` field of 0
+///   next to them. If null or omitted, the list is empty.
 /// @param timeZone The time zone of timestamps without an offset, such as `Europe/Paris`. If null
 ///   or omitted, it is UTC.
 /// @param timeFormat The pattern of timestamp strings, such as `dd/MM/yyyy HH:mm:ss`. If null or
 ///   omitted, Relais detects common formats.
-/// @param summaryRetentionSeconds How long the history keeps the 15-minute summaries of numeric
-///   values, in seconds. 4294967295 means forever. If null or omitted, summaries are kept as long
-///   as the points.
+/// @param summaryRetentionSeconds How long the history keeps summaries, in seconds. A summary holds
+///   the aggregated numeric values of 15 minutes, and can outlive the original points. 4294967295
+///   means forever. If null or omitted, summaries are kept as long as the points.
 /// @param schema A JSON Schema that payloads must match, as an object or a string. Responses
-///   contain a string. A payload that does not match counts as a failure. If null or omitted,
-///   payloads are not validated.
+///   contain a string. A payload that does not match is not processed, and counts as one of the
+///   rule's failures. If null or omitted, payloads are not validated.
 /// @param condition A JSONata expression, such as `temp > 30`. The rule processes only messages for
 ///   which it is true. If null or omitted, the rule processes all messages.
 /// @param computed The fields to compute from expressions, up to 20. If null or omitted, there are
 ///   none.
-/// @param republish How to publish the result as a new message. If null or omitted, the rule does
-///   not republish.
-/// @param readingPath The path to the readings through arrays and objects, such as `{device}.*`.
-///   Use it instead of `readings` if object keys are devices or times. If null or omitted,
+/// @param republish How to publish the data that the rule has read as a new MQTT message. If null
+///   or omitted, the rule publishes nothing.
+/// @param readingPath The path to the readings (sets of measured values) in a payload whose object
+///   keys are device names or times, such as `{device}.*`. A name in braces matches each object
+///   key, and `*` matches each array element. Use it instead of `readings`. If null or omitted,
 ///   `readings` applies.
-/// @param database Whether the rule is a database that InfluxDB clients write to. A database reads
-///   no messages, and uses only `to`, `retentionSeconds`, `summaryRetentionSeconds` and `alarms`.
-///   If null or omitted, it is false.
+/// @param database Whether the rule acts as an InfluxDB database: it receives its points from
+///   InfluxDB clients over HTTP, instead of from MQTT messages. Such a rule uses only `to`,
+///   `retentionSeconds`, `summaryRetentionSeconds` and `alarms`. If null or omitted, it is false.
 public record RuleDefinition(
     String filter,
     @Nullable List<String> to,
@@ -93,7 +102,8 @@ public record RuleDefinition(
     @JsonInclude(NON_NULL) @Nullable String readingPath,
     @JsonInclude(NON_NULL) @Nullable Boolean database) {
 
-  /// Creates a rule that is not a database.
+  /// Creates a rule with `database` set to null, so the rule reads MQTT messages rather than writes
+  /// from InfluxDB clients.
   public RuleDefinition(
       String filter,
       @Nullable List<String> to,
@@ -147,7 +157,7 @@ public record RuleDefinition(
         null);
   }
 
-  /// Creates a rule that is not a database and has no `readingPath`.
+  /// Creates a rule with `readingPath` and `database` set to null.
   public RuleDefinition(
       String filter,
       @Nullable List<String> to,
@@ -235,11 +245,12 @@ public record RuleDefinition(
         null);
   }
 
-  /// A payload field that a data rule keeps, and how the rule converts it. A number is stored as
-  /// `number * scale + offset`.
+  /// A payload field that a data rule ([RuleDefinition]) stores in its time series points, and how
+  /// the rule converts the value. A number is stored as `number * scale + offset`.
   ///
   /// @param from The field's path in the payload, such as `ENERGY.Power`. The path of an object
-  ///   selects all values in that object. With `template`, this is a topic filter instead.
+  ///   selects all values in that object. If `template` is set, `from` is instead a topic filter
+  ///   that selects the messages to which the template applies.
   /// @param name The name to store the field under. Required with `template`. If null or omitted,
   ///   the field keeps its name from the payload.
   /// @param scale The factor to multiply a number by. If null or omitted, it is 1.
@@ -280,16 +291,20 @@ public record RuleDefinition(
     }
   }
 
-  /// A field whose value a data rule computes with a JSONata expression.
+  /// A field whose value a data rule ([RuleDefinition]) computes from the payload with a JSONata
+  /// expression.
   ///
   /// @param name The name to store the field under.
   /// @param expression The JSONata expression, such as `volts * amperes`, up to 4,096 characters.
   public record Computed(String name, String expression) {}
 
-  /// The settings with which a data rule publishes its result as a new message.
+  /// The settings with which a data rule ([RuleDefinition]) publishes the data that it reads from
+  /// each MQTT message as a new message.
   ///
-  /// @param topic The topic of the new message. It can contain named levels and fields, as in
-  ///   `home/{room}`, as well as `{topic}` and `{client}`. It cannot begin with `$`.
+  /// @param topic The topic of the new message, such as `home/{room}`. A name in braces is replaced
+  ///   by the topic level that has this name in the rule's `filter`, or else by the payload field
+  ///   of this name. `{topic}` stands for the original topic, and `{client}` for the publisher's
+  ///   client ID. The topic cannot begin with `$`.
   /// @param split Whether to publish each value to its own subtopic of `topic`. If null or omitted,
   ///   it is false.
   /// @param payload A JSONata expression for the new payload. If null or omitted, the payload is
@@ -299,10 +314,11 @@ public record RuleDefinition(
   ///   omitted, it is false.
   /// @param addPublisher Whether to add the publisher's client ID to the payload as `client_id`. If
   ///   null or omitted, it is false.
-  /// @param onChange Whether to skip a message whose payload equals the previous payload on its
-  ///   topic. If null or omitted, it is false.
-  /// @param throttleSeconds How long to drop further messages on a topic after one is republished,
-  ///   in seconds. If null or omitted, it is 0, which drops nothing.
+  /// @param onChange Whether to skip a new message if its payload equals the last payload that the
+  ///   rule published to the same destination topic. If null or omitted, it is false.
+  /// @param throttleSeconds The minimum interval between two new messages to the same destination
+  ///   topic, in seconds. New messages within this interval are dropped, not delayed. If null or
+  ///   omitted, it is 0, which drops nothing.
   /// @param expirySeconds The expiry interval of the new message, in seconds from the arrival of
   ///   the original message. If null or omitted, the new message expires with the original message.
   /// @param qos The QoS of the new message: 0, 1 or 2. If null or omitted, it is the QoS of the
@@ -321,12 +337,14 @@ public record RuleDefinition(
       @Nullable Integer qos,
       @Nullable Boolean retain) {}
 
-  /// An alarm condition that Relais evaluates for each series of a data rule. It has either
-  /// thresholds (`above`, `below` or both) or `silenceSeconds`.
+  /// An alarm condition that Relais evaluates for each time series that a data rule
+  /// ([RuleDefinition]) records. It has either thresholds (`above`, `below` or both) or
+  /// `silenceSeconds`.
   ///
   /// @param name The name of the alarm that operators see.
-  /// @param field The stored name of the field to watch. Required with a threshold. If null or
-  ///   omitted with `silenceSeconds`, a value of any field ends the silence.
+  /// @param field The stored name of the field to watch. Required with a threshold. It can be null
+  ///   or omitted if `silenceSeconds` is set, and the alarm is then raised only if no field of the
+  ///   series receives a value.
   /// @param tags The tags that a series must all have, each in the form `site:lyon`. If null or
   ///   omitted, all series are watched.
   /// @param above The upper threshold. A greater value raises the alarm. If null or omitted, there
@@ -338,7 +356,7 @@ public record RuleDefinition(
   /// @param silenceSeconds How long a series must have no value before the alarm is raised, in
   ///   seconds. If null or omitted, `above` or `below` is required.
   /// @param channels The names of the notification channels to notify about this alarm. If null or
-  ///   omitted, the condition adds no channels.
+  ///   omitted, no notifications are sent for this alarm.
   /// @param hysteresis How far the value must move back past the threshold before the alarm clears,
   ///   in the unit of the field. If null or omitted, the alarm clears at the threshold.
   public record Condition(

@@ -9,19 +9,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// What a data rule would store and publish for one sample message. `POST /api/v1/rules/preview`
-/// returns one preview per message.
+/// What a data rule ([RuleDefinition]) would store and publish for one sample message. `POST
+/// /api/v1/rules/preview` returns one preview per message.
 ///
 /// @param topic The topic of the sample message.
 /// @param matches Whether the rule's filter matches the topic.
-/// @param rows The points that the rule would store. The list ends after about 200 tags and fields
-///   in total.
+/// @param rows The time series points that the rule would store. The list ends after about 200 tags
+///   and fields in total.
 /// @param error Why the rule cannot read the message. Null if there is no error.
 /// @param warning Why the rule leaves out part of the message. Null if there is no warning.
 /// @param skipped True if the message does not meet the rule's `condition`, and null otherwise.
 /// @param published The messages that the rule would publish, up to about 64 KiB. Earlier messages
-///   are not considered, so `onChange` and `throttleSeconds` have no effect. Null if the rule does
-///   not republish, or does not process this message.
+///   are not considered, so `onChange` and `throttleSeconds` have no effect. Null if the rule has
+///   no `republish` settings, or does not process this message.
 public record RulePreview(
     String topic,
     boolean matches,
@@ -35,14 +35,15 @@ public record RulePreview(
     this(topic, matches, rows, error, null, null, null);
   }
 
-  /// A point in the preview of a data rule or of an import.
+  /// A time series point in the preview of a data rule ([RuleDefinition]) or of a file import.
   ///
   /// @param time The point's timestamp.
   /// @param tags The tag values, by tag name.
   /// @param fields The field values, by field name. Each value is a number or a string.
   public record Row(Instant time, Map<String, String> tags, Map<String, JsonNode> fields) {}
 
-  /// A message that a data rule would publish.
+  /// An MQTT message that a data rule ([RuleDefinition]) would publish because of its `republish`
+  /// settings.
   ///
   /// @param topic The topic.
   /// @param payload The payload, truncated to 64 KiB and encoded as `encoding` specifies.

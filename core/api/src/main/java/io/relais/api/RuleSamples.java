@@ -6,12 +6,14 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A data rule and sample messages to test it on. Accepted by `POST /api/v1/rules/preview`.
+/// A data rule and sample messages to test it on. A data rule turns MQTT messages into time series
+/// points. Accepted by `POST /api/v1/rules/preview`.
 ///
 /// @param rule The rule to test. It is not saved.
 /// @param messages The sample messages, up to 100.
 public record RuleSamples(RuleDefinition rule, List<Sample> messages) {
-  /// A sample message for previewing or proposing a data rule.
+  /// A sample MQTT message for previewing or proposing a data rule, which turns messages into time
+  /// series points.
   ///
   /// @param topic The topic.
   /// @param payload The payload, encoded as `encoding` specifies.

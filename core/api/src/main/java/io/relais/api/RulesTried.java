@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param checkedSubscriptions The number of existing subscriptions that were checked, summed over
 ///   all nodes. Each node checks up to 100,000.
-/// @param checkedPublishes The number of recently sampled messages that were checked, summed over
-///   all nodes. Each node checks up to 10,000.
+/// @param checkedPublishes The number of recently published messages that were checked, summed over
+///   all nodes. Each node keeps only a sample of its recent messages, and checks up to 10,000.
 /// @param truncated Whether the result is incomplete, because a node reached a limit or did not
 ///   respond.
 /// @param changes The decisions that would change, up to about 500 per node.
@@ -25,7 +25,8 @@ public record RulesTried(
     changes = List.copyOf(changes);
   }
 
-  /// Creates a result with no missing nodes, for programs written for earlier releases.
+  /// Creates a result with `missing` set to null, which means that all cluster nodes responded, for
+  /// programs written for earlier releases.
   public RulesTried(
       int checkedSubscriptions,
       int checkedPublishes,

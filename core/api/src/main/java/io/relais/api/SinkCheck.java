@@ -1,7 +1,7 @@
 package io.relais.api;
 
-/// The result of testing a sink, a bridge, a webhook or another configuration entry, for example
-/// with `POST /api/v1/sinks/{name}/test`.
+/// The result of testing a configuration entry, such as a sink (an external destination for
+/// recorded data), a bridge or a webhook, for example with `POST /api/v1/sinks/{name}/test`.
 ///
 /// @param works Whether the test succeeded.
 /// @param detail A description of the service that responded, or of the error.

@@ -3,9 +3,11 @@ package io.relais.api;
 import java.util.List;
 import java.util.Map;
 
-/// A reference to a field in the history, with the tags that select its series.
+/// A reference to recorded values in the history (the built-in time series database): one field of
+/// a measurement, with the tags that select its time series.
 ///
-/// @param measurement The name of the measurement, which is also the name of its data rule.
+/// @param measurement The name of the measurement. A measurement holds the points of one data rule
+///   ([RuleDefinition]), and has the name of that rule.
 /// @param field The name of the field.
 /// @param tags The tags that select the series, each in the form `site:lyon`.
 public record StoredField(String measurement, String field, List<String> tags) {

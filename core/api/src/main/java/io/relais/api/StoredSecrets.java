@@ -2,10 +2,10 @@ package io.relais.api;
 
 import java.util.List;
 
-/// The status of the passwords, tokens and private keys that Relais keeps encrypted in the store.
+/// The status of the passwords, tokens and private keys that Relais stores in encrypted form.
 /// Returned by `GET /api/v1/store/secrets`.
 ///
-/// @param any Whether the store contains at least one secret.
+/// @param any Whether at least one secret is stored.
 /// @param keyInBackups Whether backups contain the encryption key, so that anyone with a backup can
 ///   read the secrets.
 /// @param missing The names of the secrets that this node cannot decrypt. You must enter these

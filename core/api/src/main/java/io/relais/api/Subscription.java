@@ -25,7 +25,7 @@ public record Subscription(
     int retainHandling,
     @Nullable Integer subscriptionId,
     @Nullable String node) {
-  /// Creates a subscription without a node, for programs written for earlier releases.
+  /// Creates a subscription with `node` set to null, for programs written for earlier releases.
   public Subscription(
       String clientId,
       String filter,

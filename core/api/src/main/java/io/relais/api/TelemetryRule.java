@@ -7,30 +7,33 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A data rule with its counters. Listed by `GET /api/v1/rules`. In a cluster, the leader responds.
+/// A data rule, which turns MQTT messages into time series points, with its counters. Listed by
+/// `GET /api/v1/rules`. In a cluster, the response comes from the leader node.
 ///
-/// @param name The name of the rule, which is also the name of its measurement.
+/// @param name The name of the rule, which is also the name of the measurement that holds its
+///   points.
 /// @param definition The rule's settings.
 /// @param setIn Where the rule is defined outside the API, such as a position in the configuration
 ///   file. Null if the API can change the rule.
 /// @param received The number of messages that the rule has recorded on all nodes since it was
 ///   created.
-/// @param written The number of messages that all destinations have finished processing since the
-///   rule was created, excluding failed and lost messages.
+/// @param written The number of messages that all of the rule's destinations have finished
+///   processing since the rule was created, excluding the messages in `failed` and `lost`.
 /// @param failed The number of messages that the rule could not read since it was created.
 /// @param backlog The number of messages that the slowest destination has not written yet.
-/// @param backlogBytes The size of the rule's backlog, in bytes.
+/// @param backlogBytes The size of the rule's backlog (the messages that are waiting for its
+///   slowest destination), in bytes.
 /// @param lost The number of messages that a destination has missed since the rule was created,
-///   because the backlog reached a limit.
+///   because the backlog of waiting messages reached a limit and Relais deleted the oldest.
 /// @param failures The number of unreadable messages by reason, such as `invalid-json`, since the
 ///   responding node started. It also contains reasons that do not count in `failed`, such as
-///   `no-point`.
+///   `no-point` (the message had no value that the rule keeps).
 /// @param lastError The most recent error in reading a message or writing to a destination. Null if
 ///   there was none since the responding node started.
 /// @param lastErrorAt When the most recent error occurred. Null if there was none since the
 ///   responding node started.
-/// @param republished The number of messages that the rule has published since republishing was
-///   enabled. Null if the rule does not republish.
+/// @param republished The number of new MQTT messages that the rule has published since its
+///   `republish` settings were added. Null if the rule has no `republish` settings.
 public record TelemetryRule(
     String name,
     RuleDefinition definition,
@@ -45,7 +48,7 @@ public record TelemetryRule(
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
     @JsonInclude(NON_NULL) @Nullable Long republished) {
-  /// Creates the status of a rule that does not republish.
+  /// Creates a status with `republished` set to null, as for a rule that publishes no new messages.
   public TelemetryRule(
       String name,
       RuleDefinition definition,

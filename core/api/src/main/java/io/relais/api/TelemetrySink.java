@@ -4,11 +4,13 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A destination of data rules, with its counters. Listed by `GET /api/v1/sinks`. The history is a
-/// sink too, and is listed once for each node of a cluster. The counters are sums over the sink's
-/// current rules, each counted since the rule began writing to the sink.
+/// A sink, with its counters. A sink is a destination, such as InfluxDB or Kafka, to which data
+/// rules ([RuleDefinition]) write their points or messages. Listed by `GET /api/v1/sinks`. The
+/// history (the built-in time series database) is a sink too, and is listed once for each node of a
+/// cluster. Each counter is a sum over the rules that currently write to the sink, and counts from
+/// the time when each rule began to do so.
 ///
-/// @param name The name of the sink, or `history`.
+/// @param name The name of the sink, or `history` for the built-in time series database.
 /// @param type The type of the sink: `history`, `influxdb`, `postgresql`, `http`, `kafka`,
 ///   `rabbitmq`, `redis`, or a type that a plugin provides.
 /// @param address The address of the destination, without secrets.
@@ -23,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// @param failed The number of points that the sink has rejected or stored only in part, since each
 ///   of its rules began writing to it.
 /// @param backlog The number of messages waiting to be written to the sink.
-/// @param lost The number of messages that the sink has missed because the backlog reached a limit,
-///   since each of its rules began writing to it.
+/// @param lost The number of messages that the sink has missed since each of its rules began
+///   writing to it. Messages are missed when the backlog of waiting messages reaches a limit, and
+///   Relais deletes the oldest.
 /// @param lastError The sink's most recent error on `node`. Null if there was none since that node
 ///   started.
 /// @param lastErrorAt When the most recent error occurred. Null if there was none since `node`

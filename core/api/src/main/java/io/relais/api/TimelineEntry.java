@@ -3,20 +3,21 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A packet or event in a client's timeline or in a [Trace]. It never contains passwords or
-/// authentication data. Listed by `GET /api/v1/clients/{clientId}/timeline`.
+/// A packet or event in a client's timeline (the log of its recent packets) or in a [Trace]. It
+/// never contains passwords or authentication data. Listed by `GET
+/// /api/v1/clients/{clientId}/timeline`.
 ///
 /// @param time When the packet or event occurred, with microsecond precision. For an outgoing
 ///   packet, when it was sent.
 /// @param clientId The client ID. Empty if it is not known, or if the entry belongs to no client.
 /// @param username The authenticated user name. Null if the client is anonymous or not
-///   authenticated yet, and in the entries of a topic trace.
+///   authenticated yet, and in a trace that selects messages by topic filter.
 /// @param address The client's network address. Empty if the entry does not belong to a connection.
 /// @param direction Whether the entry is a packet from the client (`in`), a packet to the client
 ///   (`out`), or a note from Relais (`note`).
 /// @param packet The MQTT packet type, such as `PUBLISH`. Null if the entry is not about a packet.
-/// @param bytes The size of the packet, in bytes. It is 0 for notes and in the entries of a topic
-///   trace.
+/// @param bytes The size of the packet, in bytes. It is 0 for notes and in a trace that selects
+///   messages by topic filter.
 /// @param packetId The MQTT packet identifier. Null if there is none.
 /// @param topic The topic of a PUBLISH. Null for other entries, and for a PUBLISH that has only a
 ///   topic alias.
@@ -41,7 +42,7 @@ public record TimelineEntry(
     @Nullable Encoding encoding,
     @Nullable String node) {
 
-  /// Creates an entry without a node, for programs written for earlier releases.
+  /// Creates an entry with `node` set to null, for programs written for earlier releases.
   public TimelineEntry(
       Instant time,
       String clientId,

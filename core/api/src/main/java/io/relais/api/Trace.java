@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///   be written, summed over the recording nodes.
 /// @param by Who started the trace: the name of an account, or `key NAME` for an API key.
 /// @param node The node that records the trace. Null if several nodes record it.
-/// @param missing The cluster nodes that did not respond. Null if all nodes responded, and in a
-///   list, where the page names the missing nodes.
+/// @param missing The cluster nodes that did not respond. Null if all nodes responded. Also null in
+///   a list of traces, because the list has its own `missing` field.
 public record Trace(
     String name,
     @Nullable String clientId,
@@ -123,7 +123,10 @@ public record Trace(
         missing);
   }
 
-  /// Returns a copy of this trace with the given recording node and missing nodes.
+  /// Returns a copy of this trace in which `node` and `missing` are replaced by the arguments.
+  ///
+  /// @param node The node that records the trace, or null if several nodes record it.
+  /// @param missing The cluster nodes that did not respond, or null if all nodes responded.
   public Trace on(@Nullable String node, @Nullable List<String> missing) {
     return new Trace(
         name,

@@ -2,8 +2,8 @@ package io.relais.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// A request to start a [Trace]. Accepted by `POST /api/v1/traces`. Set exactly one of `clientId`,
-/// `username`, `address` and `topic`.
+/// A request to start a [Trace], which records the traffic of selected clients or topics. Accepted
+/// by `POST /api/v1/traces`. Set exactly one of `clientId`, `username`, `address` and `topic`.
 ///
 /// @param name A unique name of up to 64 letters, digits, `.`, `_` and `-`, which cannot begin with
 ///   `.`. Required, so it must not be null.

@@ -6,19 +6,22 @@ import org.jspecify.annotations.Nullable;
 /// The result of importing MQTT users. Returned by `POST /api/v1/users/import` and `POST
 /// /api/v1/users/copy-to-store`.
 ///
-/// @param dryRun Whether this was a dry run, which changes nothing and reports what the import
-///   would do.
-/// @param added The number of new users.
-/// @param replaced The number of existing users that were replaced.
-/// @param refused The number of entries that were refused.
-/// @param refusals The refused entries with their reasons, in the order of the input.
+/// @param dryRun Whether the import was a dry run, which changes nothing and only reports what
+///   would happen.
+/// @param added The number of new users that the import added.
+/// @param replaced The number of existing users that the import replaced.
+/// @param refused The number of users in the input that could not be imported.
+/// @param refusals The users that could not be imported, each with the reason, in the order of the
+///   input.
 public record UsersImported(
     boolean dryRun, int added, int replaced, int refused, List<Refusal> refusals) {
 
-  /// A user that could not be imported or generated.
+  /// An MQTT user that a request to import or generate users could not create or replace.
   ///
-  /// @param line The line in the file, or the position in the JSON array, counted from 1.
-  /// @param username The user name. Null if the entry has none.
-  /// @param reason Why the entry was refused. It never contains a password or a hash.
+  /// @param line The user's line in the imported file, or position in the JSON array, counted from
+  ///   1.
+  /// @param username The user name. Null if the input gives no name for this user.
+  /// @param reason Why the user could not be created or replaced. The reason never contains a
+  ///   password or a hash.
   public record Refusal(int line, @Nullable String username, String reason) {}
 }

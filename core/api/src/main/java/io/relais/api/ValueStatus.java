@@ -5,20 +5,22 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 /// The status of a device's value, which shows whether the value is current and needs attention.
 /// The statuses are ordered from most to least urgent.
 public enum ValueStatus {
-  /// The device reports a hazard, such as water, smoke or gas, or a problem. This status applies
-  /// even if the device is offline.
+  /// The device reports a hazard: it has detected water, smoke or gas, or it signals a problem. The
+  /// value keeps this status even if the device goes offline.
   @JsonProperty("hazard")
   HAZARD,
-  /// The device is offline, or the value has expired.
+  /// The device is offline, or the value was not updated within the expiry time that the device
+  /// announced (`expire_after`).
   @JsonProperty("offline")
   OFFLINE,
   /// The most recent message contained null or something unreadable instead of the value.
   @JsonProperty("missing")
   MISSING,
-  /// The value has not been updated for a long time, by default two hours.
+  /// The value is outdated: it has not been updated for a long time (two hours by default), or the
+  /// device's messages have omitted it for 15 minutes.
   @JsonProperty("stale")
   STALE,
-  /// There is no value yet, or nothing indicates that the device is still working.
+  /// No value has arrived yet, or Relais cannot tell whether the device is online.
   @JsonProperty("unknown")
   UNKNOWN,
   /// The device has reported that it is asleep.

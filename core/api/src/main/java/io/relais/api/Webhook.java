@@ -8,25 +8,28 @@ import org.jspecify.annotations.Nullable;
 /// each node has its own queue and counters. Listed by `GET /api/v1/webhooks`.
 ///
 /// @param name The name of the webhook.
-/// @param url The beginning of the service's URL. The query and the later path segments are hidden,
-///   because they can contain secrets.
+/// @param url The beginning of the URL that the webhook sends to. The query and the later path
+///   segments are hidden, because they can contain secrets.
 /// @param events The types of events that the webhook sends, such as `client.connected` or
 ///   `message.published`.
-/// @param topics The topic filters that select the messages for `message.published`.
-/// @param queuedEvents The number of events on this node that are queued or being sent.
-/// @param sentEvents The number of events that the service has accepted from this node since the
-///   webhook started there.
-/// @param retries The number of requests that this node has retried since the webhook started
-///   there.
-/// @param droppedQueueFull The number of events that this node has dropped because the queue was
-///   full, since the webhook started there.
-/// @param droppedFailed The number of events that this node has dropped after their last attempt
-///   failed, since the webhook started there.
-/// @param droppedRefused The number of events that this node has dropped because the service
-///   refused them permanently, since the webhook started there.
+/// @param topics The topic filters that select which MQTT messages the webhook sends as
+///   `message.published` events.
+/// @param queuedEvents The number of events that are waiting in the webhook's queue on this node,
+///   or are being sent.
+/// @param sentEvents The number of events that the HTTP service has accepted from this node,
+///   counted since the webhook started on the node.
+/// @param retries The number of HTTP requests that this node has retried, counted since the webhook
+///   started on the node.
+/// @param droppedQueueFull The number of events that this node has dropped because the webhook's
+///   queue was full, counted since the webhook started on the node.
+/// @param droppedFailed The number of events that this node has dropped because all attempts to
+///   send them failed, counted since the webhook started on the node.
+/// @param droppedRefused The number of events that this node has dropped because the HTTP service
+///   refused them permanently, counted since the webhook started on the node.
 /// @param lastError The webhook's most recent error on this node. Null if there was none.
-/// @param lastErrorAt When the most recent error occurred. Null if there was none.
-/// @param node The node that this status describes.
+/// @param lastErrorAt When the webhook's most recent error on this node occurred. Null if there was
+///   none.
+/// @param node The name of the node that this status describes.
 public record Webhook(
     String name,
     String url,
@@ -41,7 +44,8 @@ public record Webhook(
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
     String node) {
-  /// Creates a status whose `node` is empty, for programs written for earlier releases.
+  /// Creates a webhook status with `node` set to an empty string, for programs written for earlier
+  /// releases.
   public Webhook(
       String name,
       String url,

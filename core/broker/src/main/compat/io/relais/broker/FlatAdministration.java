@@ -168,8 +168,8 @@ public sealed interface FlatAdministration permits Administration {
     parts().messages().untap(filter, tap);
   }
 
-  /// Returns the recorded drops, except for drops whose reason is missing from the deprecated
-  /// [Counter]. [History#drops] returns all drops.
+  /// Returns the recently dropped messages. Omits drops with a newer reason that the deprecated
+  /// [Counter] enum cannot express. [History#drops] returns all drops.
   default List<Drop> drops() {
     return parts().history().drops().stream()
         .filter(

@@ -4,8 +4,9 @@ import io.relais.broker.released.Conversion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The accessors that [BrokerSettings] had before release 1.0.0. The accessors for node settings
-/// work only if the settings were created with the API of release 5b12257.
+/// The accessors that [BrokerSettings] had before release 1.0.0. Some of them return values that
+/// have since moved to [NodeSettings]. Those accessors work only if the `BrokerSettings` object was
+/// created with the deprecated API of release 5b12257.
 @SuppressWarnings("deprecation") // this interface exists to return the deprecated types
 public sealed interface FlatSettings permits BrokerSettings {
   BrokerSettings.Limits limits();

@@ -16,8 +16,9 @@ public record Watch(
     @Nullable String filter,
     int payloadBytesMax,
     Consumer<TimelineEntry> told) {
-  /// This is a record so that repeated calls of [#successor] return equal watches, which `unwatch`
-  /// needs to find and end the watch.
+  /// Adapts the old callback to the current entry type. This is a record instead of a lambda, so
+  /// that each call of [#successor] returns an equal watch. Otherwise, `unwatch` could not find the
+  /// watch to end it.
   private record Receiver(Consumer<TimelineEntry> told)
       implements Consumer<io.relais.broker.trace.TimelineEntry> {
     @Override

@@ -73,28 +73,29 @@ public final class AccessControl {
     this.adminExecutor = adminExecutor;
   }
 
-  /// Replaces the access rules, which apply to all clients immediately. The other policies have not
-  /// changed, so subscriptions and wills are not rechecked against those policies.
+  /// Replaces the access rules. The new rules apply to all clients immediately. Subscriptions and
+  /// wills are not rechecked against the other policies, such as those of plugins, unless the list
+  /// of those policies changes as a result.
   public void setRules(Rules next) {
     List<NamedPolicy> before = policies();
     rules.policy().setRules(next);
     if (before.equals(policies())) {
       eachConnection(connection -> connection.admission().onPolicy());
-      // the application's own rules switched between acting as the access rules and as another
-      // policy
     } else {
+      // The embedding application's rules act as the access rules while none are configured, and as
+      // an extra policy otherwise. They have just switched roles, so recheck all policies.
       askPoliciesAgain();
     }
   }
 
-  /// Checks whether each client may stay connected, and starts a paced recheck of all subscriptions
-  /// and wills.
+  /// Asks the policies whether each client may stay connected, and starts to recheck the
+  /// permissions for all subscriptions and wills, a few clients at a time.
   public void askPoliciesAgain() {
     eachConnection(connection -> connection.admission().onPolicy());
     recheck(null);
   }
 
-  /// Starts a paced recheck of subscriptions and wills.
+  /// Starts to recheck the permissions for subscriptions and wills, a few clients at a time.
   ///
   /// @param username the user whose clients to check, or null for all clients
   public void recheck(@Nullable String username) {
@@ -118,9 +119,10 @@ public final class AccessControl {
     rules.policy().add(policy);
   }
 
-  /// Sets the message interception for clients that connect afterwards.
+  /// Sets the hook that can change or refuse published messages. It applies only to clients that
+  /// connect afterwards.
   ///
-  /// @param interception the interception, or null for none
+  /// @param interception the hook, or null to intercept no messages
   public void setInterception(@Nullable Interception interception) {
     rules.interception().set(interception);
   }
@@ -152,8 +154,8 @@ public final class AccessControl {
     eachConnection(connection -> connection.admission().onUsersChanged(changed));
   }
 
-  /// Whether a client may subscribe to a plain filter even if it may read only some of the matching
-  /// topics.
+  /// Whether a client may subscribe to a filter even if it may read only some of the matching
+  /// topics. This applies only to filters without a prefix such as `$share`.
   public boolean narrowsFilters() {
     return settings.get().narrowsFilters() && policies().isEmpty();
   }
@@ -211,8 +213,8 @@ public final class AccessControl {
         });
   }
 
-  /// Disconnects the clients whose tenant has changed, including clients that another node has
-  /// recorded as members of a tenant.
+  /// Disconnects the clients that no longer belong to the tenant that they connected with. This
+  /// includes a client whose membership in a tenant was stored by another node.
   public void recheckTenants() {
     eachConnection(connection -> connection.admission().onTenancy());
   }
@@ -231,7 +233,8 @@ public final class AccessControl {
   public void setBans(BanList bans, BanList added) {
     rules.bans().set(bans);
     if (added.isOfClientIds()) {
-      // also check tenants' clients with these IDs: a ban that misses them raises an alarm
+      // A ban on the ID `a` does not apply to a tenant's client `a`, whose full ID has the tenant's
+      // prefix. Check those clients too, so that an alarm can warn that the ban misses them.
       List<Tenant> tenants = tenancy().all();
       added.clientIds().stream()
           .flatMap(
@@ -249,8 +252,8 @@ public final class AccessControl {
     eachConnection(connection -> connection.admission().onBans(added));
   }
 
-  /// Returns the bans that miss a client only because it belongs to a tenant, each with an example
-  /// of such a client.
+  /// Returns the client ID bans that fail to match a tenant's client only because the client's full
+  /// ID starts with the tenant's prefix. Each ban is mapped to one such client.
   public Map<Ban, Client> bansThatMissTenants() {
     return tenancy().admitted().missedBy(rules.bans().now(), store.logTimeMillis());
   }
@@ -266,8 +269,8 @@ public final class AccessControl {
     flapping.onFound(ban);
   }
 
-  /// Returns how many client IDs could not be tracked for long enough to detect flapping, for lack
-  /// of room.
+  /// Returns how many client IDs the flapping detector had to forget early because its table was
+  /// full. Flapping (reconnecting too often) by those clients may have gone unnoticed.
   public long unwatchedForFlapping() {
     return flapping.forgotten();
   }

@@ -42,9 +42,10 @@ public enum AckLevel {
     return store.isDurable() ? PERSISTED : RECEIVED;
   }
 
-  /// Returns the level that a PUBLISH requests, or null if it requests none. Returns [#RECEIVED] if
-  /// the client only wants the level to be reported (`?`, or an unknown value). If the PUBLISH
-  /// requests several levels, the highest applies.
+  /// Returns the level that a PUBLISH requests in its `relais-ack` user property, or null if the
+  /// property is absent. The value `?` only asks the broker to report the level that it reached, so
+  /// it yields the lowest level, [#RECEIVED]. So does an unknown value. If the PUBLISH requests
+  /// several levels, the highest applies.
   public static @Nullable AckLevel asked(PublishView view) {
     if (!view.hasUserProperty()) {
       return null;

@@ -139,7 +139,8 @@ public final class Administration implements FlatAdministration, AutoCloseable {
     return subscriptions;
   }
 
-  /// Returns the filter checks that apply to a client that connects now.
+  /// Returns the checks that the topic filters in a SUBSCRIBE would have to pass if the client
+  /// connected now.
   public FilterCheck filterCheck() {
     return current.get().newFilterCheck();
   }

@@ -91,7 +91,8 @@ public final class Broker implements AutoCloseable {
   private final List<OpenListener> listeners = new CopyOnWriteArrayList<>();
   private final ListenerCounters listenerCounters = new ListenerCounters();
   private final AtomicInteger connectionCount = new AtomicInteger();
-  private volatile Services services; // read once per connection
+  // Each connection reads this field once, so changed settings apply only to new connections.
+  private volatile Services services;
   private volatile boolean holdsClients;
   private final SystemTopics system;
   private final Administration administration;
@@ -373,7 +374,8 @@ public final class Broker implements AutoCloseable {
   /// Disconnects up to `count` clients, so that they use another node. Does not wait for the
   /// connections to close.
   ///
-  /// @param address the Server Reference to send to clients that can get one, or null for none
+  /// @param address the server to which MQTT 5 clients are pointed with a Server Reference, or null
+  ///   to name no server
   /// @return the IDs of the disconnected clients
   public CompletableFuture<List<String>> moveClients(@Nullable String address, int count) {
     var left = new AtomicInteger(count);
@@ -424,8 +426,8 @@ public final class Broker implements AutoCloseable {
 
   private long storeAndBufferBytes() {
     StateSizes sizes = store.sizes();
-    // With in-memory tables, the messages are on the heap too, and sessions take three times the
-    // space.
+    // If the store is not on disk, its tables are on the heap too. They add the stored messages,
+    // and triple the memory that sessions use.
     long storeBytes = store.isDurable() ? sizes.heapBytes() : 3 * sizes.heapBytes() + sizes.bytes();
     return storeBytes + parts.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum();
   }

@@ -32,7 +32,8 @@ public record BrokerSettings(
     /// limit.
     int maxInflight();
 
-    /// Whether clients without a Receive Maximum get fewer messages in flight if they read slowly.
+    /// Whether the broker sends fewer messages at a time to a client that reads slowly. Applies
+    /// only to clients that did not set a Receive Maximum.
     default boolean inflightPacing() {
       return true;
     }
@@ -53,7 +54,8 @@ public record BrokerSettings(
     /// The maximum number of subscriptions per session.
     int subscriptions();
 
-    /// The number of named queues at which subscriptions stop creating new queues.
+    /// A subscription to `$queue/...` creates a new named queue only while the number of named
+    /// queues is below this limit.
     int queues();
 
     /// The maximum number of messages that can wait for a transient session.
@@ -61,8 +63,9 @@ public record BrokerSettings(
 
     long queueBytes();
 
-    /// The maximum session expiry interval, which persistent MQTT 3.x sessions always use. A value
-    /// of 0xFFFFFFFF seconds means that sessions never expire.
+    /// The maximum session expiry interval. MQTT 3.x clients cannot choose an interval, so their
+    /// persistent sessions always get this value. A value of 0xFFFFFFFF seconds means that sessions
+    /// never expire.
     Duration sessionExpiry();
 
     /// The maximum keep-alive interval, or 0 for no limit.
@@ -94,8 +97,8 @@ public record BrokerSettings(
     /// Whether control characters are refused in topics, wills and properties.
     boolean refusesControlCharacters();
 
-    /// Which clients get a reason code during maintenance, or null to use
-    /// [MaintenanceReasonCodes#DEFAULT].
+    /// Which clients get a reason code, instead of just a closed connection, when the node is
+    /// temporarily unable to serve them. Null means [MaintenanceReasonCodes#DEFAULT].
     default @Nullable MaintenanceReasonCodes maintenanceReasonCodes() {
       return null;
     }

@@ -58,8 +58,8 @@ public final class Clients {
     List<String> ids = ids(all, after, limit + 1);
     List<String> pageIds = ids.subList(0, Math.min(limit, ids.size()));
     String next = ids.size() > limit ? pageIds.getLast() : null;
-    // Omits a client that no longer matches because it connected or disconnected in the meantime.
-    // The next page still begins after its ID.
+    // Omit clients that have connected or disconnected since their IDs were selected, and so no
+    // longer match the query. The cursor for the next page is not affected.
     return states(pageIds)
         .thenApply(states -> new Page<>(states.stream().filter(query::matches).toList(), next));
   }
@@ -258,7 +258,8 @@ public final class Clients {
     Predicate<String> all =
         id ->
             store.hasSession(id)
-                // Skip transient sessions, which a cluster also stores to record their node.
+                // Skip transient sessions. A cluster stores them too, to record which node the
+                // client is connected to.
                 && (!store.isShared() || store.isPersistent(id))
                 && idFilter.test(id)
                 && (connected == null || connected == (nodeOf(id) != null));

@@ -26,8 +26,8 @@ public final class Devices {
 
   /// Returns the facts about these client IDs. Unknown IDs are omitted.
   public CompletableFuture<List<DeviceFacts>> of(List<String> clientIds) {
-    // Query the sessions first, so that a client that is just disconnecting appears in at least one
-    // of the results.
+    // Query the open sessions before the past activity. A client that disconnects between the two
+    // queries is then found by the first, whereas the opposite order could miss it.
     return adminExecutor
         .querySessions(clientIds, session -> session.visit(DeviceFacts.Visit.OPEN, null))
         .thenCompose(

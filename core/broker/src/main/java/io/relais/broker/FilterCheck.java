@@ -18,11 +18,13 @@ import io.relais.storage.StreamState;
 ///
 /// Owner: any thread.
 public final class FilterCheck {
-  // so that the filter fits in the URL that deletes the queue
+  // The maximum length of a `$queue` filter. The filter must fit in the URL of the API request that
+  // deletes the queue.
   private static final int QUEUE_CHARS_MAX = 512;
 
-  /// The refusal while a cluster upgrade is not finalized. Nodes of the previous version would
-  /// store `$queue` and `$replay` as plain filters.
+  /// The refusal for `$queue` and `$replay` subscriptions until the cluster's upgrade has been
+  /// finalized. Until then, the cluster may contain older nodes, which would store such filters as
+  /// ordinary topic filters.
   private static final Refused NOT_FINALIZED =
       new Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Store.NOT_FINALIZED);
 
@@ -90,7 +92,8 @@ public final class FilterCheck {
     SubscriptionFilter configured = configuredQueues.withNameOf(filter);
     if (configured != null
         && !configured.equals(filter)
-        && !isRewritten // tenants use the same name for different queues
+        // allow rewritten filters: each tenant may have its own queue with this name
+        && !isRewritten
         && !store.durable().hasQueue(filter)) {
       return invalid(
           "this queue is configured with another filter; subscribe to %s, or choose another name"

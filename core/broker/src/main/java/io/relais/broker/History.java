@@ -74,8 +74,8 @@ public final class History {
     return drops.recent();
   }
 
-  /// Records everything that the watch selects, until [#unwatch] is called. This includes clients
-  /// that are already connected.
+  /// Starts to record the client packets or messages that the [Watch] selects, until [#unwatch] is
+  /// called. The watch also applies to clients that are already connected.
   ///
   /// @return a future that completes when the watch is active on all loops
   public CompletableFuture<Void> watch(Watch watch) {

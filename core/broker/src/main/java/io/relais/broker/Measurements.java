@@ -72,7 +72,8 @@ public final class Measurements {
     return counters.drops();
   }
 
-  /// Returns the other nodes that have recently delayed subscriptions on this node.
+  /// Returns the other nodes that have recently kept this node's subscribers waiting, by being slow
+  /// to confirm new subscriptions.
   public Set<String> delayingNodes() {
     return remote.delayingNodes();
   }
@@ -125,7 +126,8 @@ public final class Measurements {
 
   // ---- topics
 
-  /// Returns the latest message or will with control characters, or null if there was none.
+  /// Returns which client last sent control characters in the topic or properties of a message or
+  /// will, or null if none has.
   public @Nullable ControlCharacterUse controlCharacters() {
     return loops.stream()
         .map(LoopParts::loop)
@@ -161,7 +163,8 @@ public final class Measurements {
 
   // ---- slow subscribers
 
-  /// Replaces the limits, and forgets the slow subscribers that were found with the old limits.
+  /// Replaces the settings for detecting slow subscribers, and forgets the slow subscribers that
+  /// were found with the old settings.
   public void setSlowLimits(SlowLimits limits) {
     slowLimits = limits;
     for (LoopParts parts : loops) {
@@ -190,8 +193,9 @@ public final class Measurements {
                                 .toList()));
   }
 
-  /// Corrects the number of waiting messages from the stored session. A loop derives that number
-  /// from the queue's sequence numbers, and so includes messages that the store dropped.
+  /// Replaces a slow subscriber's number of waiting messages with the exact number from its stored
+  /// session. The loop's own number can be too high, because it is derived from the queue's
+  /// sequence numbers, and so includes messages that the store dropped.
   private static SlowSubscriber withStored(
       SlowSubscriber subscriber, @Nullable KeptSession session) {
     return session == null

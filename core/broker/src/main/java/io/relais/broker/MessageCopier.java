@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 /// before later messages from the same publisher, and nothing waits for the copy to be stored. The
 /// broker finds copiers with `ServiceLoader` and calls them on its loops, so they must not block.
 public interface MessageCopier {
-  /// Whether messages on this topic are copied. Called once per route, not per message. A cached
-  /// route outlives changes to the tenants, so the result must not depend on the tenants.
+  /// Whether messages on this topic are copied. The result is cached with the topic's route, so
+  /// this is not called for each message. That cache is not cleared when the tenant settings
+  /// change, so the result must not depend on those settings.
   boolean wants(String topic);
 
-  /// @param topic the topic of the original, split at the mount point of its tenant
+  /// @param topic the topic of the original message, split into its tenant and the topic that the
+  ///   tenant's clients see
   /// @param mayRetain whether the publisher would have been allowed to retain the original
   /// @return the copy, or null if this message is not copied
   @Nullable Message copy(Message original, LocalName topic, boolean mayRetain);

@@ -209,13 +209,15 @@ public final class Messages {
     }
   }
 
-  /// Passes all messages that match the filter to the tap, until [#untap].
+  /// Passes all messages that match the filter to the [Tap], a receiver without a session, until
+  /// [#untap] is called.
   public void tap(String filter, Tap tap) {
     tree.add(filter, tap);
   }
 
-  /// Completes when messages from all nodes reach this node's taps, and the messages that were
-  /// retained earlier on those nodes are stored on this node.
+  /// Completes when the other nodes know about this node's taps (see [Tap]), and so forward
+  /// matching messages to them. Also waits until this node has stored the messages that were
+  /// retained earlier on those nodes.
   public CompletableFuture<Boolean> afterAllKnow() {
     var known = new CompletableFuture<Boolean>();
     Loop loop = distributors.getFirst().loop();
@@ -224,9 +226,9 @@ public final class Messages {
     return known;
   }
 
-  /// Completes when the messages that have already arrived have reached the taps: each loop has
-  /// read its sockets once more, the store has responded to the loop's commands, and the messages
-  /// have been delivered.
+  /// Completes when all messages that clients have already sent to this node have been delivered to
+  /// the taps (see [Tap]). It waits until each loop has read its sockets once more, the store has
+  /// responded to the loop's commands, and the messages have been delivered.
   public CompletableFuture<?> afterArrived() {
     return CompletableFuture.allOf(
             distributors.stream()
@@ -235,7 +237,9 @@ public final class Messages {
         .thenCompose(unused -> afterStoredAreDelivered());
   }
 
-  /// Stored messages reach taps through the inbox of the first loop.
+  /// Completes when the messages that the store has already processed have been delivered to the
+  /// taps (see [Tap]). Those deliveries are tasks in the first loop's inbox, so this method queues
+  /// one more task behind them.
   private CompletableFuture<Boolean> afterStoredAreDelivered() {
     var done = new CompletableFuture<Boolean>();
     Inbox inbox = distributors.getFirst().loop().inbox();
@@ -255,8 +259,8 @@ public final class Messages {
             done.complete(true);
           }
         };
-    // Use two nested timers, because a loop reads its sockets between two timers, but not between
-    // two tasks.
+    // Make sure that the loop reads its sockets before `awaitStore` runs. A loop reads its sockets
+    // between two nested timers, but not between two ordinary tasks.
     loop.eventLoop()
         .schedule(
             () -> loop.eventLoop().schedule(awaitStore, 1, TimeUnit.MILLISECONDS),

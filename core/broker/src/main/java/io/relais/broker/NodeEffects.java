@@ -83,7 +83,8 @@ final class NodeEffects implements Effects {
 
   private long heldBytes; // memory used by the entries that wait for the next flush
   private boolean isOwnEntry = true;
-  // position of the last message for which this node was chosen, or 0 if none
+  // The position of the last message that another node assigned to this node for a shared group.
+  // The next flush confirms it to the other nodes. 0 if there is nothing to confirm.
   private long chosenAt;
   private final DocumentChanges documents;
   private final Set<String> changedUsers = new HashSet<>();
@@ -154,7 +155,7 @@ final class NodeEffects implements Effects {
   @Override
   public void dropped(String clientId, Message message, DropReason reason) {
     if (!isOwnEntry) {
-      return; // another node counts this drop
+      return; // the node that sent this log entry counts the drop, so that it is counted once
     }
     Counter counter = Counter.of(reason);
     counters.increment(counter);
@@ -173,7 +174,8 @@ final class NodeEffects implements Effects {
   public void published(Message message, List<SubscriptionFilter> groups) {
     boolean once = isOwnEntry;
     if (!once && message.qos() == 1 && !remote.isLinked(sender)) {
-      // The sending node is not linked, so it cannot choose members of shared groups on this node.
+      // The sending node does not know this node's subscriptions, so it cannot have considered the
+      // members of shared groups here. Let this node pick such members itself.
       published.add(
           message, to -> to.publishFromNode(message, List.of(), group -> !groups.contains(group)));
     } else {
@@ -211,7 +213,8 @@ final class NodeEffects implements Effects {
   public void taken(String clientId, long epoch) {
     Session session = sessionRegistry.get(clientId);
     if (session != null) {
-      // Run as a task, because the response to the older claim may not have reached this loop yet.
+      // Compare epochs in a task on the session's loop. The session learns its epoch from the
+      // store's response to its own claim, and that response may still be waiting for the loop.
       session.loop().eventLoop().execute(() -> session.connection().life().onSessionTaken(epoch));
     }
   }

@@ -56,12 +56,15 @@ public final class OpenListener {
     listener().close();
   }
 
-  /// See [Listener#setAccepting].
+  /// Temporarily closes the listening socket, or reopens it. Blocks, so it must not be called on an
+  /// event loop. See [Listener#setAccepting].
   public void setAccepting(boolean accepts) throws IOException {
     listener().setAccepting(accepts);
   }
 
-  /// See [Listener#connectRelay].
+  /// Connects a socket to this WebSocket listener, on behalf of a browser that cannot reach the
+  /// listener's port. Blocks, so it must not be called on an event loop. See
+  /// [Listener#connectRelay].
   public void connectRelay(Socket socket, RelayedClient client)
       throws IOException, InterruptedException {
     listener().connectRelay(socket, client);

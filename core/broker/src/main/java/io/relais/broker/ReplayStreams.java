@@ -64,8 +64,8 @@ public final class ReplayStreams {
               if (isSame) {
                 done.complete(null);
               } else {
-                // only the leader trims, because a node's own limit would delete messages on all
-                // nodes
+                // Only the leader deletes messages to enforce the size limit. Each node has its own
+                // limit, but a deletion affects all nodes.
                 if (store.leads()) {
                   submit(new Command.TrimReplayStreams(bytesMax(), List.of()), () -> {});
                 }
@@ -85,8 +85,8 @@ public final class ReplayStreams {
     return done;
   }
 
-  /// Returns the name under which this node requests streams. A single node uses an empty name,
-  /// because its real name can change.
+  /// Returns the name that identifies this node when it tells the store which streams it needs.
+  /// Outside a cluster, the name is empty, because the node can be renamed.
   private String self() {
     return store.isShared() ? store.node() : "";
   }
@@ -166,8 +166,9 @@ public final class ReplayStreams {
     return store.replayStreams().all().stream().mapToLong(StreamState::first).sum();
   }
 
-  /// Returns the size limit of the streams. They use at most half of the disk space available to
-  /// them, so they shrink before publishers are refused.
+  /// Returns the limit on the total size of the streams. Above [#GUARANTEED_BYTES], they may use at
+  /// most half of the sum of their current size and the spare disk space. As the disk fills up, the
+  /// streams therefore shrink before the broker has to refuse publishers.
   private long bytesMax() {
     long used = store.replayStreams().all().stream().mapToLong(StreamState::bytes).sum();
     long room = store.isDurable() ? store.spareBytes() / 2 + used / 2 : 0;

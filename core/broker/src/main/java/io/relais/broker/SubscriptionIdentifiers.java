@@ -19,8 +19,9 @@ public enum SubscriptionIdentifiers {
         || this == AUTO && (clientId.startsWith("nodered") || isOfNodeRed(connect));
   }
 
-  /// Recognizes Node-RED by its CONNECT properties. Node-RED requests response information and then
-  /// problem information, although the latter is the default. It announces no limits.
+  /// Recognizes Node-RED by its CONNECT properties. Node-RED sends Request Response Information =
+  /// 1, followed by a redundant Request Problem Information = 1. It sends no other properties,
+  /// apart from user properties and the session expiry.
   private static boolean isOfNodeRed(Properties connect) {
     return connect.intValue(Property.REQUEST_RESPONSE_INFORMATION, 0) == 1
         && connect.intValue(Property.REQUEST_PROBLEM_INFORMATION, 0) == 1

@@ -112,7 +112,8 @@ public final class Subscriptions {
                     ? CompletableFuture.completedFuture(found)
                     : list(idFilter, ids.getLast(), null, limit - found.size(), CLIENTS_AT_ONCE)
                         .thenApply(more -> Stream.concat(found.stream(), more.stream()).toList()),
-            // continue off the loop, because the next batch scans all client IDs
+            // continue on a virtual thread, because finding the next batch scans all client IDs,
+            // which would block the event loop
             Threads.light()::start);
   }
 
@@ -335,7 +336,8 @@ public final class Subscriptions {
     return parse(filter).filter();
   }
 
-  /// Whether a filter in the format of [FilterState] matches a topic.
+  /// Whether a filter matches a topic. A `$share` or `$queue` prefix and its group name are
+  /// ignored.
   public static boolean matches(String filter, String topic) {
     return Topics.matches(parse(filter).filter(), topic);
   }

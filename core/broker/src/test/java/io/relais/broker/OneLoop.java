@@ -158,7 +158,8 @@ public final class OneLoop implements AutoCloseable {
     this(owner, memoryBytes, Options.DEFAULT, false);
   }
 
-  /// Creates a node whose dispatchers move every entry through the store, as in a cluster.
+  /// Creates a node that behaves as in a cluster: a dispatcher moves each shared queue entry to the
+  /// member's session through the store, even if that session is transient.
   public static OneLoop withClusteredDispatchers() {
     return new OneLoop(null, 1 << 30, Options.DEFAULT, true);
   }
@@ -235,8 +236,8 @@ public final class OneLoop implements AutoCloseable {
       return inbound(new SingleNodePaths(parts.distributor(), applied, AckLevel.PERSISTED));
     }
 
-    /// Creates the inbound side as in a cluster. The node has no leases, so it does not know the
-    /// subscribers of other nodes.
+    /// Creates this client's `Inbound` with the publish paths of a cluster. The node holds no
+    /// leases from other nodes (see `Barrier`), so it does not know their subscribers.
     public Inbound inboundInCluster() {
       return inbound(new ClusterPaths(connection, parts.distributor(), store, remote, applied));
     }
@@ -356,12 +357,15 @@ public final class OneLoop implements AutoCloseable {
     state.commit(nowMillis);
   }
 
+  /// Completes the pending reads of retained messages from the node's state.
+  ///
   /// @return the number of reads
   public int answerRetainedReads() {
     return lane.answerRetainedReads(state);
   }
 
-  /// Simulates other sessions that use this much of the memory for waiting messages.
+  /// Takes memory for a payload of this size from the node's budget for waiting messages, as
+  /// another session's backlog would.
   public void holdElsewhere(int payloadBytes) {
     MessageMemory memory = parts.budgets().messages();
     assertThat(

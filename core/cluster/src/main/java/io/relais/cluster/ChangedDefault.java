@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// default until the operator configures the setting.
 ///
 /// @param setting the name of the setting in the configuration
-/// @param since the first `Generation` that has the new default
+/// @param since the first `Generation` that has the new default. A generation is the version number
+///   of the defaults, which is stored when an installation is created
 public record ChangedDefault<T>(String setting, int since, T oldValue, T newValue) {
   /// Returns the value that applies. May be called from any thread.
   ///

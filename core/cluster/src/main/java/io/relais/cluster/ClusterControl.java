@@ -70,12 +70,12 @@ public final class ClusterControl {
   /// @param sendAway disconnects all clients, without blocking
   public record Service(Supplier<String> address, Runnable sendAway) {}
 
-  /// The state of this node that is preserved when its log is closed and reopened.
+  /// The status of this node. It stays available while the node's log is closed and reopened.
   interface Self {
     Presence presence();
 
-    /// Whether this node refuses clients because it is stepping aside, see
-    /// `StepAside.refusesClients`.
+    /// Whether this node refuses clients because it has left the log due to a full disk, or is
+    /// still catching up afterwards. See `StepAside.refusesClients`.
     boolean refusesClients();
 
     List<NodeProblem> problems();
@@ -212,8 +212,8 @@ public final class ClusterControl {
     store(roster.with(member, address, votes));
   }
 
-  /// Removes a member's vote. Runs on the leader. Until the previous membership change is
-  /// committed, the log refuses this request even if the voters would not change.
+  /// Removes a member's vote. Runs on the leader. The log refuses the request until the previous
+  /// membership change is committed, even if the member has no vote to remove.
   private void revokeVote(String member) throws Refused {
     lockVoters();
     try {
@@ -323,14 +323,14 @@ public final class ClusterControl {
     return other != null && other.standing() == Presence.Standing.MEMBER;
   }
 
-  /// Removes a member. Runs on the leader. The vote is removed before the roster changes, because
-  /// the member stops when it sees the new roster, and changing the voters may still need that
-  /// member.
+  /// Removes a member. Runs on the leader. The member loses its vote first, and is then deleted
+  /// from the member list ([Roster]). The order matters, because the member stops when it sees the
+  /// new list, and removing its vote may still need the member to be running.
   private void dismiss(String member) throws Refused {
     Set<String> joined = joined();
     if (!joined.contains(member) && joined.size() > 1) {
-      // Do not take the lock, because a learner that fails to copy the log acquires it again with
-      // each retry.
+      // The member has not joined the log, so the voters do not change. Do not take the lock,
+      // because a joining node that fails to copy the log acquires it again with each retry.
       store(members.roster().without(member));
       return;
     }
@@ -388,7 +388,8 @@ public final class ClusterControl {
 
   // ---- upgrading
 
-  /// The cluster format that all members write.
+  /// Returns the version of the cluster's data format that all members currently write, see
+  /// [#finalizeUpgrade].
   public int format() {
     return members.roster().format();
   }
@@ -417,7 +418,8 @@ public final class ClusterControl {
     store(roster.withFormat(ClusterFormats.OWN.newest()));
   }
 
-  /// Returns the other members that are unreachable or run one of the first two releases.
+  /// Returns the other members that may lack newer features, because they are unreachable or run
+  /// one of the first two releases of Relais.
   public List<String> olderNodes() {
     Map<String, Presence> present = peers.present();
     return members.roster().names().stream()
@@ -505,7 +507,8 @@ public final class ClusterControl {
     if (!draining) {
       draining = true;
       try {
-        requireOtherServer(); // again, because the others may have begun to drain meanwhile
+        // check again, because the other nodes may have begun to drain meanwhile
+        requireOtherServer();
       } catch (Refused e) {
         draining = false;
         throw e;
@@ -527,7 +530,7 @@ public final class ClusterControl {
   /// stay connected.
   public void drainToStop() {
     stopping = true;
-    draining = true; // set first, so that nodes that stop together do not choose each other
+    draining = true; // set first, so that nodes that stop together do not hand over to each other
     if (service != null && !serving(peers.presentNow()).isEmpty()) {
       handOver();
     }
@@ -592,7 +595,9 @@ public final class ClusterControl {
     }
   }
 
-  /// Executes a change request on this node, see [io.relais.cluster.peer.Peers.Duties#onChange].
+  /// Executes a cluster change, such as removing or draining a member, on this node.
+  ///
+  /// @return the reason if the change was refused, or an empty string if it is done
   String onChange(Change change, String member) {
     try {
       switch (change) {

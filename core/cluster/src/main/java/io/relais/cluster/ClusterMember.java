@@ -62,9 +62,8 @@ import org.slf4j.LoggerFactory;
 final class ClusterMember {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMember.class);
 
-  /// How often [#watch] must be called.
-  ///
-  /// As often as the other nodes are polled.
+  /// How often [#watch] must be called. This is also the interval at which the other nodes are
+  /// polled.
   static final Duration WATCH_PERIOD = Duration.ofMillis(500);
 
   private static final Duration START_WATCH_PERIOD = Duration.ofMillis(200);
@@ -74,7 +73,8 @@ final class ClusterMember {
 
   private final ClusterSettings settings;
   private final KnownMembers members;
-  private final AtomicReference<Verdict> verdict; // updated by Startup
+  // the result of inspecting the data directory; updated by Startup
+  private final AtomicReference<Verdict> verdict;
   private final Machine machine;
   private final StoreHealth health;
   private final Clock clock;
@@ -89,7 +89,8 @@ final class ClusterMember {
   private final ClusterSearch search;
   private final Startup startup;
   private volatile boolean isRepairing;
-  // whether this node can step aside, see Majority.hasRoomWithout
+  // whether the other voters with free disk space form a majority, so that this node may leave the
+  // log if its disk is full
   private volatile boolean canStepAside;
   private volatile boolean hasStarted;
   private volatile @Nullable Long repairedNanos;
@@ -113,7 +114,8 @@ final class ClusterMember {
     this.machine = machine;
     this.health = health;
     this.clock = clock;
-    this.process = machine.random().nextLong() | 1; // 0 means unknown
+    // a random process ID; never 0, which means unknown
+    this.process = machine.random().nextLong() | 1;
     this.addresses = new ClusterAddresses(settings, members.roster());
     this.problems = new NodeProblems(clock);
     this.monitor = new HealthMonitor(settings.data(), members, clock);
@@ -139,7 +141,8 @@ final class ClusterMember {
     return monitor.isStopping() ? START_WATCH_PERIOD : startup.step();
   }
 
-  /// Returns the open parts of this node, or null until startup has finished.
+  /// Returns the node's state and the objects that use the open log, or null until startup has
+  /// finished.
   @Nullable Open started() {
     return startup.currentStep() == Startup.Step.READY ? open : null;
   }
@@ -159,12 +162,14 @@ final class ClusterMember {
         openLog == null ? localPresence.roster().voters() : Majority.voters(openLog);
     problems.update(localPresence, cluster.nodes(), peers.claims().clones());
     String unreadable = openLog == null ? null : openLog.takeReadFailure();
-    // the next startup inspects the log, and decides whether it is corrupt
+    // Report a read error rather than corruption. The next startup inspects the log, and decides
+    // whether it is corrupt.
     if (unreadable != null) {
       health.onDamage(StoreException.readError(unreadable, null));
     }
     StoreException damage = started() == null ? null : health.failure();
-    // In its other steps, the startup reopens a closed log itself.
+    // A closed log is a reason to stop only after startup, or while a node with damaged data is
+    // still voting (WITNESS). In all other steps, the startup reopens the log itself.
     boolean needsLog = started() != null || startup.currentStep() == Startup.Step.WITNESS;
     monitor.onLog(needsLog && openLog != null ? openLog.closeReason() : null);
     monitor.step(localPresence, cluster, voters, peers.claims().original(), damage);
@@ -197,8 +202,10 @@ final class ClusterMember {
     return running != null && running.order.space().isFull();
   }
 
-  /// Whether all nodes must refuse messages. A node that starts with a full disk steps aside as
-  /// soon as its log is open, so its restart need not disturb the publishers again.
+  /// Whether this node's full disk requires all nodes to refuse messages. That is not the case once
+  /// the node has stepped aside, which means that it has stopped taking part in the log. Nor is it
+  /// the case for a starting node that can step aside as soon as its log is open, so a restart with
+  /// a full disk does not disturb the publishers again.
   private boolean needsRefusals() {
     return isDiskFull() && !stepAside.isAside() && (hasStarted || !canStepAside);
   }
@@ -232,8 +239,10 @@ final class ClusterMember {
     }
   }
 
-  /// @param waitsForLog the reason why the node cannot use its external log, or null if there is
-  ///   none
+  /// Collects the facts from which [StartDiagnosis] explains why the startup is waiting.
+  ///
+  /// @param waitsForLog the reason why the node cannot use its external log, or null if there is no
+  ///   such problem
   StartDiagnosis.Situation situation(@Nullable String waitsForLog) {
     return new StartDiagnosis.Situation(
         members.membership(),
@@ -264,7 +273,7 @@ final class ClusterMember {
           if (change == Change.STEP_ASIDE
               && running != null
               && running.control.onChange(change, settings.node()).isEmpty()) {
-            return true; // this node is the leader
+            return true; // this node is itself the leader, and has granted the request
           }
           return peers.present().keySet().stream()
               .sorted()
@@ -482,8 +491,9 @@ final class ClusterMember {
           health(membership, data));
     }
 
-    /// Describes this node's health. With an external log, no milestones are reported, because that
-    /// log can lose entries and so milestones prove nothing.
+    /// Describes this node's health. With an external log, the description omits the applied
+    /// entries that nodes compare to detect diverged logs ([Milestone]). An external log can lose
+    /// entries, so the comparison would prove nothing.
     private Health health(@Nullable Membership membership, @Nullable EntryApplier data) {
       ReplicatedLog openLog = log;
       Open running = open;

@@ -70,6 +70,8 @@ public final class ClusterNode {
   private final StoreHealth health = new StoreHealth();
   private @Nullable Connections connections; // null until the member is created
 
+  /// The objects through which this node communicates with the other nodes.
+  ///
   /// @param external the startup support for an external log, or null if the nodes keep the log
   ///   themselves
   private record Connections(
@@ -90,7 +92,7 @@ public final class ClusterNode {
     this.members = new KnownMembers(settings, membership, storage, failed);
     requireUsable(verdict);
     if (membership != null) {
-      storage.write(membership); // replaces a missing or corrupt file
+      storage.write(membership); // restores a membership file that is missing or corrupt
     }
     this.data = new NodeFiles(settings.data(), engines);
     data.follow(verdict);
@@ -110,7 +112,8 @@ public final class ClusterNode {
         return new ClusterNode(settings, engines, inspect(settings, engines), failed).open();
       } catch (StartAgainException e) {
         LOG.info(e.getMessage());
-        var unused = Thread.interrupted(); // clears the interrupt from StartWatch
+        // clear the interrupt with which StartWatch aborted the last attempt
+        var unused = Thread.interrupted();
       }
     }
   }
@@ -211,7 +214,8 @@ public final class ClusterNode {
 
   private final class RealMachine implements Machine {
     private final RandomGenerator random = new SecureRandom();
-    private boolean hasFoundCheckpoint; // a checkpoint that matches the external log
+    // whether a checkpoint was found whose last entry the external log still has
+    private boolean hasFoundCheckpoint;
 
     @Override
     public PeerView connect(Peers.Duties duties, ClusterAddresses addresses) throws IOException {

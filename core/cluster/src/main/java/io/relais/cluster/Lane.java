@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /// outcomes do not wait for the sync. Nothing is sent to the store before [#flush], which the loop
 /// calls once per turn.
 ///
-/// Reads of queues, replays and retained messages take turns across all lanes. Their pages may
-/// therefore arrive after the outcomes of later commands, and then include the changes of those
-/// commands.
+/// Reads of queues, replays and retained messages share one memory limit across all lanes, so a
+/// read may have to wait. Its page may then arrive after the outcomes of later commands, and
+/// include the changes of those commands.
 ///
 /// Owner: the loop.
 public interface Lane {
-  /// The messages of one publisher that resends refused messages. If the disk has no room for one
-  /// message of the series, the store also refuses all later messages, which would otherwise
-  /// overtake the refused message.
+  /// Groups the messages of one publisher, to keep them in order if the publisher resends refused
+  /// messages. If the disk has no room for one message of the series, the store also refuses all
+  /// later messages, which would otherwise overtake the refused message.
   ///
   /// Owner: the applier.
   final class Series {
@@ -38,6 +38,8 @@ public interface Lane {
 
   /// Like the two-argument `submit`, but for a caller that depends on the order of messages.
   ///
+  /// @param series the series that the message belongs to, or null. Once the disk has no room for
+  ///   one message of a series, the later messages are refused too
   /// @param applied also receives the outcome, on the applier's thread, before the next command is
   ///   applied. It is not called if the command is refused before it is applied
   void submit(
@@ -60,8 +62,9 @@ public interface Lane {
   /// so readers never see two different messages at the same offset.
   void readStream(long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page);
 
-  /// Like [#readStream], but takes turns with the reads of queues. The caller may use only the
-  /// messages that the stream had before this call, because later messages may not be synced yet.
+  /// Like [#readStream], but shares the memory limit for pages with the reads of queues, so it may
+  /// have to wait. The caller may use only the messages that the stream had before this call,
+  /// because later messages may not be synced yet.
   default void readStreamInTurn(
       long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
     readStream(stream, from, bytesMax, page);

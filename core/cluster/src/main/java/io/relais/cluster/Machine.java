@@ -33,7 +33,8 @@ interface Machine {
   /// @param hasData whether the disk has the data of a standalone node
   void prepare(Membership found, boolean hasData) throws IOException, InterruptedException;
 
-  /// Moves this node's data aside before a repair, see `NodeFiles.setDataAside`.
+  /// Moves this node's tables, checkpoints and log into a separate folder, so that the node can be
+  /// repaired with a copy of another node's data.
   void setDataAside() throws IOException;
 
   boolean hasDataSetAside();
@@ -44,12 +45,12 @@ interface Machine {
   /// Opens the state from this node's local data, which may be behind the other nodes.
   EntryApplier openData(Membership membership) throws IOException, InterruptedException;
 
-  /// Empties the log if a checkpoint from another node replaces its entries, see
-  /// `NodeFiles.useDownloaded`. [#openData] includes this step.
+  /// If a checkpoint was downloaded from another node, empties this node's log, because the
+  /// checkpoint replaces its entries. [#openData] includes this step.
   void useDownloadedCheckpoint() throws IOException;
 
-  /// Stores `Milestones.termStarts` for the next [#openData]. May be called from any thread, but
-  /// from only one.
+  /// Stores the first entry of each recent Raft term (`Milestones.termStarts`), for the next
+  /// [#openData] to read. Any thread may call this, but it must always be the same thread.
   void storeTerms(List<Milestone> starts);
 
   CheckpointStorage checkpoints();

@@ -109,8 +109,8 @@ final class SharedLimits {
     if (!mayChange || !leads.getAsBoolean() || agreed(peers.present()).equals(state.limits())) {
       return;
     }
-    // Query the nodes again, because their cached responses could undo a change that was just made
-    // through the API.
+    // Query the nodes again. Their cached responses may still contain the old limits, and storing
+    // those would undo a change that was just made through the API.
     StoreLimits limits = agreed(peers.presentNow());
     if (!limits.equals(state.limits())) {
       mayChange = false;

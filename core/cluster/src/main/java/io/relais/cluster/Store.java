@@ -61,7 +61,8 @@ public final class Store implements AutoCloseable {
           SyncSchedule.SHORTEST,
           Duration.ofSeconds(10));
 
-  /// A node whose commands have waited this long for the cluster refuses new clients.
+  /// How long this node's commands may wait for the cluster's log before the node refuses new
+  /// clients.
   public static final long SILENCE_MILLIS_MAX = Order.SILENCE_MILLIS_MAX;
 
   private final String node;
@@ -277,10 +278,10 @@ public final class Store implements AutoCloseable {
     return cluster == null || cluster.hasQuorum();
   }
 
-  /// Requests another node's description of itself. May be called from any thread, but may block
-  /// for a second.
+  /// Requests another node's status report, which that node supplies through [#tellAbout]. May be
+  /// called from any thread, but may block for a second.
   ///
-  /// @return the description, or an empty string if the node has not joined the cluster yet
+  /// @return the report, or an empty string if the node has not joined the cluster yet
   /// @throws IOException if the node does not respond
   public String about(String other) throws IOException {
     if (peers == null) {
@@ -289,22 +290,21 @@ public final class Store implements AutoCloseable {
     return peers.about(other);
   }
 
-  /// Sets the supplier of the description that other nodes get when they call [#about] for this
-  /// node.
+  /// Sets the supplier of this node's status report, which other nodes request with [#about].
   public void tellAbout(Supplier<String> about) {
     if (peers != null) {
       peers.setAbout(about);
     }
   }
 
-  /// Returns the service that copies files between the nodes, or null on a single node and on a
-  /// node that supplies its own log.
+  /// Returns the service that copies files between the nodes. Returns null on a single node, and
+  /// for a store that was opened with [#ofCluster], which has no peers.
   public @Nullable Transfers transfers() {
     return peers == null ? null : peers.transfers();
   }
 
-  /// Returns the operations that change the cluster, or null on a single node and on a node that
-  /// supplies its own log.
+  /// Returns the operations that change the cluster. Returns null on a single node, and for a store
+  /// that was opened with [#ofCluster], which has no peers.
   public @Nullable ClusterControl control() {
     return control;
   }
@@ -315,7 +315,8 @@ public final class Store implements AutoCloseable {
     return format() == ClusterFormats.OWN.newest();
   }
 
-  /// Returns the cluster format whose features are enabled. May be called from any thread.
+  /// Returns the version of the data format that all nodes currently write, which determines the
+  /// features that are enabled. May be called from any thread.
   public int format() {
     return control == null ? ClusterFormats.OWN.newest() : control.format();
   }
@@ -336,7 +337,7 @@ public final class Store implements AutoCloseable {
     return bus;
   }
 
-  /// May be called from any thread.
+  /// Returns the stored users. May be called from any thread.
   public Users users() {
     return local.state.users();
   }
@@ -347,13 +348,14 @@ public final class Store implements AutoCloseable {
     return local.state.documents();
   }
 
-  /// Returns the [Generation] of this installation. May be called from any thread.
+  /// Returns the version of the defaults that this installation was created with, see [Generation].
+  /// May be called from any thread.
   public int generation() {
     return Generation.of(documents());
   }
 
-  /// Whether the store has no documents other than the cluster's members and the generation. May be
-  /// called from any thread.
+  /// Whether the store has no documents other than the list of cluster members and the version of
+  /// the defaults ([Generation]). May be called from any thread.
   ///
   /// @deprecated use [#generation] to recognize a new installation
   @Deprecated
@@ -368,12 +370,13 @@ public final class Store implements AutoCloseable {
     return local.state.clientIds();
   }
 
-  /// May be called from any thread.
+  /// Returns the streams that sinks read. May be called from any thread.
   public Streams streams() {
     return local.state.streams();
   }
 
-  /// May be called from any thread.
+  /// Returns the metric definitions from the birth messages of Sparkplug devices. May be called
+  /// from any thread.
   public Births births() {
     return local.state.births();
   }
@@ -400,12 +403,12 @@ public final class Store implements AutoCloseable {
     return isShared() || interval.compareTo(SyncSchedule.SHORTEST) <= 0 ? Duration.ZERO : interval;
   }
 
-  /// May be called from any thread.
+  /// Returns the metrics of disk syncs. May be called from any thread.
   public SyncTimes syncs() {
     return local.syncs;
   }
 
-  /// May be called from any thread.
+  /// Returns the metrics of log replication. May be called from any thread.
   public Replication replication() {
     return local.replication;
   }
@@ -437,13 +440,14 @@ public final class Store implements AutoCloseable {
     try {
       local.tables.verifyCheckpoint(copy);
     } catch (StoreException e) {
-      // if this throws, the error names the original file, which the operator can find
+      // Verify the original tables too. If they are damaged, this throws an error that names the
+      // original file rather than the copy, so that the operator can find it.
       local.tables.verify();
       throw e;
     }
   }
 
-  /// May be called from any thread.
+  /// Returns the tracker of known damage to this node's store. May be called from any thread.
   public StoreHealth health() {
     return health;
   }

@@ -50,7 +50,8 @@ public final class TimeCounts {
     return (doublings - PARTS_BITS + 1) * PARTS + part;
   }
 
-  /// Adds all counters to an array of [#COUNTS] sums.
+  /// Adds each bucket's count to the corresponding element of `sums`, which must have [#COUNTS]
+  /// elements.
   public void addTo(long[] sums) {
     for (int i = 0; i < COUNTS; i++) {
       sums[i] += counts.getAcquire(i);

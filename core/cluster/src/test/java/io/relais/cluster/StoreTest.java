@@ -247,7 +247,8 @@ class StoreTest {
         outcome -> outcomes.add(outcome.getClass().getSimpleName()));
     lane.flush();
     loop.runOne();
-    long epoch = 4; // follows the commands NodeUp, the generation and SetLimits
+    // the claim is the fourth command, after the three that the store applies at startup
+    long epoch = 4;
     var queue = new StoredSubscription(SubscriptionFilter.parse("q"), 1, false, false, 0, 0);
     effects.notes.clear();
 
@@ -272,7 +273,7 @@ class StoreTest {
   void a_delayed_message_is_published_when_due_without_further_commands() throws Exception {
     delay("later", 50);
 
-    // caused by the Delay command
+    // the first flush comes from the batch that stores the delayed message
     assertThat(effects.notes.poll(10, TimeUnit.SECONDS)).isEqualTo("flush");
     assertThat(effects.notes.poll(10, TimeUnit.SECONDS)).isEqualTo("published later");
   }

@@ -55,7 +55,7 @@ public interface Connector {
   /// Creates the running connector. Called once per thread. Must not block or connect.
   Attempts open(ConnectorThread thread);
 
-  /// Makes a single attempt.
+  /// Makes a single attempt to connect and transfer messages. See [Attempts#run].
   default void run(ConnectorThread thread) throws IOException, InterruptedException {
     open(thread).run();
   }

@@ -142,7 +142,8 @@ public final class ConnectorThread {
     return !worker.isStopped() && broker.administration().store().leads();
   }
 
-  /// Returns the reason why this node does not accept a message, or null if it accepts the message.
+  /// Returns why this node cannot accept a message with this topic and payload size, or null if it
+  /// can.
   public @Nullable String problemWith(String topic, int payloadBytes) {
     int levelsMax = broker.settings().limits().topicLevels();
     if (payloadBytes > payloadBytesMax) {
@@ -189,7 +190,8 @@ public final class ConnectorThread {
     onLost(1, reason);
   }
 
-  /// Records lost messages that Relais could not read.
+  /// Records messages that were lost before Relais could read them, for example because the remote
+  /// server deleted them.
   public void onLost(long messages, String reason) {
     failures.onLost(Remote.oneLine(reason));
     count(messages, reason);

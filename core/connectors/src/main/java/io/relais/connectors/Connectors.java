@@ -79,9 +79,9 @@ public final class Connectors implements AutoCloseable {
     }
   }
 
-  /// Deletes the session and the record of a bridge that is not configured. A cluster node that
-  /// never had the bridge may just have an older configuration file, so it does not delete the
-  /// backlog.
+  /// Deletes the session, with its queued messages, and the [BridgeRecord] of a bridge that is not
+  /// configured. In a cluster, only the leader does so, and only if its configuration had the
+  /// bridge before. A node that never had the bridge may just have an older configuration file.
   private void removeBridge(String name, boolean wasConfigured)
       throws IOException, InterruptedException {
     Administration administration = broker.administration();

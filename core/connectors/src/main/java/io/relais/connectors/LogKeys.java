@@ -5,8 +5,8 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import io.relais.spi.toolkit.ServerAddress;
 import java.util.function.Function;
 
-/// The rules for the connection settings of a cluster's log server, where they differ from other
-/// [ConnectionKeys].
+/// Validates the connection settings of the external server that stores a cluster's log. In
+/// addition to the usual checks of [ConnectionKeys], the timeout has a higher minimum.
 public final class LogKeys {
   public static final String TIMEOUT =
       "How long a node waits for the server before reconnecting, 2 seconds to 5 minutes.";

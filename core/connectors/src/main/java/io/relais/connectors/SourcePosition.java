@@ -36,8 +36,8 @@ public final class SourcePosition {
     return position;
   }
 
-  /// Saves a position. Waits only for the previous save, so that this one can share a sync with the
-  /// next messages.
+  /// Starts saving a position. Waits for the previous save but not for this one, so that this
+  /// position can be synced to disk together with the next messages.
   public void save(String next) throws IOException, InterruptedException {
     if (!next.equals(position)) {
       await();

@@ -20,7 +20,8 @@ public final class SavedText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
   private static final char UNKNOWN = '\uFFFD';
 
-  /// Thrown if a file is not valid text. The message is worded to follow the file name.
+  /// Thrown if a file is not valid text. The caller puts the file name in front of the message, as
+  /// in "users.csv is not UTF-8 text in line 3".
   public static final class UndecodableTextException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -47,7 +48,10 @@ public final class SavedText {
         bytes, before -> before.startsWith("#") || before.contains(" #") || before.contains("\t#"));
   }
 
-  /// @param isHarmless tests the part of a line that precedes its first invalid byte
+  /// Decodes the bytes, and throws if a line has invalid bytes that cannot be ignored.
+  ///
+  /// @param isHarmless receives the part of a line before its first invalid byte, and returns
+  ///   whether the error can be ignored, for example in a comment
   private static String checked(byte[] bytes, Predicate<String> isHarmless)
       throws UndecodableTextException {
     String text = lenient(bytes);

@@ -43,8 +43,8 @@ public final class Urls {
     return parts.matches() ? parts.group(name) : null;
   }
 
-  /// Returns the reason why [#forHttpClient] cannot make an HTTPS URL usable, or null if there is
-  /// no problem. The reason is worded as the end of a sentence.
+  /// Returns why an HTTPS URL cannot be used, even with [#forHttpClient], or null if it can. The
+  /// reason lacks a subject, which the caller adds: "has a host name that …".
   public static @Nullable String problemWithHttps(URI url) {
     return url.getHost() == null && "https".equals(url.getScheme())
         ? "has a host name that Java does not accept for https; use a name without _, or the address"

@@ -253,8 +253,9 @@ public final class Node implements FeatureHost, AutoCloseable {
     secrets = context.require(unused -> new SecretsFeature(context, keyring, exchange)).secrets;
     backups = new Backups(administration, data(), secrets, features, clock);
     openControls(startup.loaded());
-    // After a conflict, the settings made through the API are missing, so this would delete the
-    // backlogs that belong to those settings.
+    // If the settings made through the API conflict with this node's configuration, the node has
+    // started without them. Skip this step then, because it would delete the queues and streams
+    // that those settings define.
     if (startup.conflict() == null) {
       QueuesAndStreams.follow(configuration, administration);
     }
@@ -348,8 +349,8 @@ public final class Node implements FeatureHost, AutoCloseable {
     return known;
   }
 
-  /// Starts admitting clients, which [io.relais.node.extension.HostExtensions#holdsClients] has
-  /// delayed.
+  /// Starts admitting clients, if the embedding program has held them back with
+  /// [io.relais.node.extension.HostExtensions#holdsClients].
   public void admitClients() {
     features.enter(Stage.OPENING);
     broker.holdClients(false);
@@ -364,7 +365,7 @@ public final class Node implements FeatureHost, AutoCloseable {
   }
 
   private void sendClientsAway() {
-    // first, or a load balancer would send the clients back here
+    // close the `only-when-ready` ports first, or a load balancer would send the clients back here
     var unused = listeners.followReadiness();
     broker.sendClientsAway();
   }
@@ -385,7 +386,7 @@ public final class Node implements FeatureHost, AutoCloseable {
             Settings.rules(configuration),
             LiveConfiguration.rulesOrigin(loaded),
             isolatedCopy.ruleRestriction(configuration));
-    // the loader has already checked rules that come from the configuration
+    // access rules from the configuration were already checked when it was loaded
     if (!rules.areConfigured()) {
       MissingListeners.warnings(rules.asWritten().rules(), configuration).forEach(LOG::warn);
     }
@@ -403,7 +404,8 @@ public final class Node implements FeatureHost, AutoCloseable {
     administration.measurements().setSlowLimits(Settings.slow(configuration));
   }
 
-  /// Warns that nobody can connect to a listener until there are users.
+  /// Warns that nobody can connect to a listener while there are no users, unless the listener
+  /// accepts local anonymous clients or takes user names from certificates.
   private static void warnIfClosed(ListenerConfiguration listener) {
     TlsConfiguration tls = listener.tls();
     if (!listener.acceptsLocalAnonymous()

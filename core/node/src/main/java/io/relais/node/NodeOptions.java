@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 ///   continue after that
 /// @param sources authentication sources that are queried before the configured sources
 /// @param policy restricts what clients may do, in addition to the access rules
-/// @param log a log that several nodes share, or null to use the configured log
+/// @param log a replicated log that the program supplies to several nodes, or null to use the
+///   configured one
 /// @param hasAdmin whether to serve the dashboard and the REST API
 /// @param memoryBytes how much of the heap the node may use
 /// @param usesEpoll whether to load Netty's native library, if there is one for this system
-/// @param onLog receives the `log` section when the API or a reload has changed it
+/// @param onLog receives the logging settings (the `log` section) when the API or a reload has
+///   changed them
 /// @param beforeClients called before any message can be published
 public record NodeOptions(
     String version,

@@ -30,9 +30,11 @@ record StartupConfiguration(
 
   /// Merges the values set through the API into the configuration. In a cluster, these values may
   /// come from another node and conflict with this node's configuration. The node then starts
-  /// without them, unless that would admit clients unchecked.
+  /// without them. But if they define tenants, or JWT or HTTP authentication that the node would
+  /// otherwise lack, the start fails, because clients would be admitted unchecked.
   ///
-  /// @param given the configuration without the stored values. It takes precedence over them
+  /// @param given the configuration without the values set through the API. It takes precedence
+  ///   over those values
   /// @throws IOException with a message that names the file at fault
   static StartupConfiguration of(
       Loaded given,

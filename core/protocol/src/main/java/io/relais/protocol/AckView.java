@@ -16,7 +16,9 @@ public final class AckView {
   private int propertiesEnd;
 
   void onAck(PacketType type, int packetId, int reasonCode) {
-    if (this.type != type) { // see PublishView.onHeader
+    // skip a redundant write, because storing a reference costs a memory fence with the G1
+    // collector
+    if (this.type != type) {
       this.type = type;
     }
     this.packetId = packetId;

@@ -12,9 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Validates the fields of packets. Views and records share these methods: views keep the positions
-/// of fields, and records copy their values. Methods with names like `...End` check the field at
-/// `at` and return the position after it. No method reads at or after `end`.
+/// Validates the fields of packets, for both kinds of decoding: into views such as [PublishView],
+/// which keep the positions of fields, and into [Packet] records, which copy the values. Methods
+/// with names like `...End` check the field at `at` and return the position after it. No method
+/// reads at or after `end`.
 final class Fields {
   private Fields() {}
 
@@ -182,7 +183,8 @@ final class Fields {
 
   private static Property property(byte id, PacketType in, boolean will, Sender from)
       throws MalformedPacket {
-    Property property = Property.of(id); // no valid identifier is longer than one byte
+    // the identifier is a Variable Byte Integer, but all valid identifiers fit into one byte
+    Property property = Property.of(id);
     if (property == null) {
       throw malformed("0x%02X is not an MQTT 5.0 property".formatted(id & 0xFF));
     }
@@ -245,7 +247,8 @@ final class Fields {
       }
       case VARIABLE -> {
         int value = variable(a, at, end, fieldName);
-        if (value == 0) { // the Subscription Identifier is the only property of this type
+        // the only VARIABLE property is the Subscription Identifier, which must not be 0
+        if (value == 0) {
           throw protocolError("%s is 0; it must be 1 to 268,435,455".formatted(fieldName));
         }
         yield at + PacketEncoder.variableSize(value);

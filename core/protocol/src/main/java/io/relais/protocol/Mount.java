@@ -24,12 +24,14 @@ public record Mount(String prefix) {
             .formatted(prefix, LENGTH_MAX);
   }
 
-  /// Converts a mounted `$` topic such as `$tenant/acme/$a` back to the tenant's form, `$a`. Other
-  /// topics are returned unchanged.
+  /// Converts an internal topic such as `$tenant/acme/$a` back to the form that the tenant's
+  /// clients use, `$a`. Topics that do not begin with `$tenant/` are returned unchanged.
   public static String withoutReserved(String topic) {
     return topic.startsWith(RESERVED) ? topic.substring(topic.indexOf("/$") + 1) : topic;
   }
 
+  /// Converts a tenant's topic or filter to the broker's internal name, by adding the mount point.
+  ///
   /// @param tenantTopic a topic or filter as the tenant's clients use it, without a prefix such as
   ///   `$share/GROUP/`
   public String mounted(String tenantTopic) {
@@ -62,9 +64,11 @@ public record Mount(String prefix) {
     return clientId.substring(RESERVED.length() + prefix.length());
   }
 
-  /// Finds the entry whose mount point contains an internal topic, filter or client ID.
+  /// Returns the value in `byPrefix` for the mount point that `name` is under, or null if there is
+  /// none.
   ///
-  /// @param byPrefix the entries by mount point. No key may be a prefix of another key
+  /// @param byPrefix the values by mount point. No key may be a prefix of another key
+  /// @param name a topic, filter or client ID in the broker's internal form, such as `acme/a`
   public static <T> @Nullable T find(NavigableMap<String, T> byPrefix, String name) {
     String rest = name.startsWith(RESERVED) ? name.substring(RESERVED.length()) : name;
     Map.Entry<String, T> found = byPrefix.floorEntry(rest);

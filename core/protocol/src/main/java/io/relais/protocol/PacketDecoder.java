@@ -10,16 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes packets: PUBLISH and acknowledgements into reusable views, and any packet into a record.
-/// It is strict, except where MQTT 3.1 clients are known to need leniency. The code checks for that
-/// version in those places.
+/// Decodes packets: PUBLISH and acknowledgements into a reusable [PublishView] or [AckView], and
+/// any packet into a [Packet] record. Validation is strict, with a few exceptions for MQTT 3.1 that
+/// its clients are known to need.
 ///
-/// The decoder has no state. It does not read at or after `end`, and the memory it needs is limited
-/// by the size of the packet.
+/// The decoder has no state. Its methods never read at or after their `end` parameter, and the
+/// memory they need is limited by the size of the packet.
 public final class PacketDecoder {
   private static final int BRIDGE_BIT = 0x80;
 
-  // The most frequent first bytes, which are valid in every version.
+  // The first bytes of the most frequent packets: PUBLISH without DUP, and PUBACK. These values are
+  // valid in every MQTT version.
   private static final int PUBLISH_HEADER_MIN = 0x30;
   private static final int PUBLISH_HEADER_MAX = 0x35; // QoS 2 and RETAIN, without DUP
   private static final int PUBACK_HEADER = 0x40;
@@ -86,9 +87,9 @@ public final class PacketDecoder {
         }
       }
       case PUBREL, SUBSCRIBE, UNSUBSCRIBE -> {
-        // [MQTT-3.6.1-1] [MQTT-3.8.1-1] [MQTT-3.10.1-1] [v3:MQTT-3.6.1-1] [v3:MQTT-3.8.1-1]
-        // [v3:MQTT-3.10.1-1]; [MQIsdp-10]: in MQTT 3.1, these packets have their own QoS and DUP
-        // flags, and some clients send QoS 0
+        // The flags must be 0x02: [MQTT-3.6.1-1] [MQTT-3.8.1-1] [MQTT-3.10.1-1] [v3:MQTT-3.6.1-1]
+        // [v3:MQTT-3.8.1-1] [v3:MQTT-3.10.1-1]. MQTT 3.1 is an exception [MQIsdp-10]: there, these
+        // packets have their own QoS and DUP flags, and some clients send them with QoS 0.
         if (flags != 0x02 && !(lenient && (flags & 0x04) == 0)) {
           throw wrongFlags(type, flags, 0x02);
         }
@@ -294,7 +295,8 @@ public final class PacketDecoder {
           case DISCONNECT -> disconnect(v, from, in);
           case AUTH -> auth(from, in);
         };
-    if (type != PacketType.PUBLISH && !isAck(type)) { // their decoders have already checked the end
+    // for PUBLISH and acks, the end has already been checked
+    if (type != PacketType.PUBLISH && !isAck(type)) {
       in.expectEnd(type);
     }
     return packet;
@@ -334,7 +336,8 @@ public final class PacketDecoder {
     int keepAlive = in.unsignedShort("The Keep Alive");
     Properties properties =
         v.isV5() ? in.properties(PacketType.CONNECT, false, from) : Properties.NONE;
-    // [MQTT-3.1.3-1] [v3:MQTT-3.1.3-1]: the order of the payload
+    // [MQTT-3.1.3-1] [v3:MQTT-3.1.3-1]: the payload contains the client ID, the will, the user name
+    // and the password, in this order
     String clientId = in.string("The Client Identifier"); // [MQTT-3.1.3-3] [MQTT-3.1.3-4]
     boolean cleanStart = (flags & 0x02) != 0;
     if (clientId.isEmpty() && (lenient || (v == ProtocolVersion.MQTT_3_1_1 && !cleanStart))) {
@@ -351,8 +354,9 @@ public final class PacketDecoder {
       throw malformed(
           "The Password Flag is 1 but the User Name Flag is 0; in MQTT 3.x, a password requires a user name");
     }
-    // [MQIsdp-6]: strings may be missing although their flags are set. The Remaining Length
-    // decides. [MQTT-3.1.2-17] [MQTT-3.1.2-19] [v3:MQTT-3.1.2-19] [v3:MQTT-3.1.2-21]
+    // [MQIsdp-6]: in MQTT 3.1, the packet may end before the user name or the password, even if
+    // their flags are set. Later versions require them: [MQTT-3.1.2-17] [MQTT-3.1.2-19]
+    // [v3:MQTT-3.1.2-19] [v3:MQTT-3.1.2-21]
     String username =
         hasUsername && !(lenient && in.atEnd())
             ? in.string("The User Name") // [MQTT-3.1.3-12] [v3:MQTT-3.1.3-11]
@@ -422,9 +426,9 @@ public final class PacketDecoder {
     return Fields.trustedProperties(encoded, 0, encoded.length);
   }
 
-  /// Returns the protocol level of a CONNECT without the bridge bit, so that a refused client can
-  /// get a response that it understands. Returns -1 if the packet is not a CONNECT, or its protocol
-  /// name is not an MQTT name.
+  /// Returns the protocol level of a CONNECT, so that a refused client can get a response in its
+  /// own MQTT version. Bit 0x80, which bridges set, is cleared. Returns -1 if the packet is not a
+  /// CONNECT, or its protocol name is not an MQTT name.
   public static int connectLevel(byte[] a, int at, int end) {
     if (at >= end || (a[at] & 0xF0) != 0x10) {
       return -1;
@@ -453,7 +457,8 @@ public final class PacketDecoder {
       return null;
     }
     int name = afterVariable(a, at + 1);
-    int next = name + 2 + Fields.unsignedShort(a, name) + 4; // level, flags and keep alive
+    // the 4 bytes are the protocol level, flags and keep alive
+    int next = name + 2 + Fields.unsignedShort(a, name) + 4;
     try {
       if (level >= 5 && next < end) {
         int length = Fields.variable(a, next, end, "The Property Length");

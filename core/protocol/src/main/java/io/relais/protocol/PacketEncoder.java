@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes packets. First call [#size], which checks the packet and returns its exact length. Then
-/// call [#write] with an array that has enough room. When it sends messages, the broker writes the
-/// bytes of PUBLISH itself, and uses only the low-level helper methods of this class.
+/// call [#write] with an array that has enough room. To send messages, the broker encodes PUBLISH
+/// packets itself, using only the low-level helper methods of this class.
 ///
 /// The encoder has no state. For MQTT 3.x, it omits properties and the reason codes of
-/// acknowledgements. It throws an [IllegalArgumentException] for a reason that a 3.x CONNACK or a
-/// 3.1 SUBACK cannot express.
+/// acknowledgements. It throws an [IllegalArgumentException] for a reason code that has no
+/// equivalent in an MQTT 3.x CONNACK or an MQTT 3.1 SUBACK.
 public final class PacketEncoder {
   private static final int REMAINING_LENGTH_MAX = 268_435_455;
   private static final int BRIDGE_BIT = 0x80;
@@ -220,7 +220,9 @@ public final class PacketEncoder {
     return code;
   }
 
-  /// MQTT 3.1 has no code for a refusal. The broker must then grant the requested QoS [MQIsdp-5].
+  /// Returns the SUBACK code for a reason. MQTT 3.1 has no code for a refused subscription, so this
+  /// method throws for an error reason in that version. The broker must report the requested QoS as
+  /// granted instead [MQIsdp-5].
   private static int subackCode(ReasonCode reason, ProtocolVersion v) {
     if (v.isV5() || !reason.isError()) {
       return reason.code();

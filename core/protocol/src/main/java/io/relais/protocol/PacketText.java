@@ -6,10 +6,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/// Formats packets as text: `PUBLISH q1 id=7 a/b "x"`. Timelines and traces show this text to
-/// operators. Tests use it too, with all details of a packet.
+/// Formats packets as text: `PUBLISH q1 id=7 a/b "x"`. Operators see this text in traces and in the
+/// list of a client's recent packets. Tests use a longer form, with all details of a packet.
 ///
-/// Limits: text for operators is truncated shortly after the given number of characters.
+/// Limits: text for operators is truncated shortly after the `charsMax` characters that the caller
+/// allows.
 public final class PacketText {
   private static final int SHOWN_MAX = 200; // maximum length shown of a single value
   private static final int USERNAME_SHOWN_MAX = 64;
@@ -40,7 +41,8 @@ public final class PacketText {
 
   /// Formats a PUBLISH view for operators. Its topic must already have been validated.
   ///
-  /// @param payloadBytes the size of the payload, which need not be in the view
+  /// @param payloadBytes the size of the whole payload. The view may contain only the start of the
+  ///   packet
   public static String describe(PublishView view, int payloadBytes, int charsMax) {
     var to = new PacketText(view.version(), true, charsMax);
     to.text.append(PacketType.PUBLISH);
@@ -126,8 +128,8 @@ public final class PacketText {
     };
   }
 
-  /// Whether the text has exceeded its limit. If so, truncates it and appends the total number of
-  /// items.
+  /// Whether the text has exceeded `charsMax` while a list was being appended. If so, truncates the
+  /// text and appends the length of the list, as in `... (500 filters)`.
   private boolean truncateIfTooLong(int count, String itemName) {
     if (text.length() <= charsMax) {
       return false;

@@ -17,7 +17,8 @@ public enum ProtocolVersion {
     this.label = label;
   }
 
-  /// The protocol level in CONNECT, without the bridge bit.
+  /// The protocol level in CONNECT, without bit 0x80, which a client sets to identify itself as a
+  /// bridge.
   public int level() {
     return level;
   }

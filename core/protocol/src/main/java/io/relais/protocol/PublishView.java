@@ -26,7 +26,8 @@ public final class PublishView {
   /// Sets all fields that precede the properties in the packet.
   void onHeader(
       ProtocolVersion version, byte[] array, int start, int end, int topicStart, int topicEnd) {
-    // These rarely change, and with the G1 collector, storing a reference costs a memory fence.
+    // The version and the array rarely change, so skip redundant writes. With the G1 collector,
+    // storing a reference costs a memory fence.
     if (this.version != version || this.array != array) {
       this.version = version;
       this.array = array;
@@ -216,7 +217,8 @@ public final class PublishView {
   }
 
   /// Checks that the topic is valid UTF-8 without U+0000 and wildcards, and not empty unless there
-  /// is an alias. The decoder does not do this, because its caller may already know the topic.
+  /// is an alias. The decoder leaves this check to its caller, which can skip it for a topic that
+  /// it has already validated and cached.
   public void checkTopic() throws MalformedPacket {
     Fields.checkTopic(version, array, topicStart, topicEnd, topicAlias);
   }
@@ -238,6 +240,8 @@ public final class PublishView {
     return true;
   }
 
+  /// Whether a string in the packet has no control characters and no Unicode noncharacters.
+  ///
   /// @param at the position of the string's length prefix
   private boolean isPortable(int at) {
     int stop = at + 2 + Fields.unsignedShort(array, at);
@@ -249,12 +253,13 @@ public final class PublishView {
     return true;
   }
 
-  /// Returns the topic, which must have been checked.
+  /// Returns the topic. It must already have been validated, see [#checkTopic()].
   public String topic() {
     return Fields.string(array, topicStart, topicEnd);
   }
 
-  /// Returns a copy of the packet as a record. The topic must have been checked.
+  /// Returns a copy of the packet as a record. The topic must already have been validated, see
+  /// [#checkTopic()].
   public Packet.Publish toPacket() {
     return new Packet.Publish(
         dup(),

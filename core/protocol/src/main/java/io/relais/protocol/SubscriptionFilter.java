@@ -24,7 +24,7 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
     EXCLUSIVE,
     /// A shared group whose queue remains after the last member has left.
     QUEUE,
-    /// The messages come from a stream.
+    /// A `$replay` subscription, which reads stored messages from a stream.
     REPLAY
   }
 
@@ -79,7 +79,8 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
       Kind kind, @Nullable String group, String filter, String text) throws MalformedPacket {
     String problem = Topics.problemWithFilter(filter);
     if (problem == null) {
-      // checks the total length and the characters of the group
+      // Also check the whole string, to cover its total length and the characters of the group
+      // name.
       problem = Topics.problemWithFilter(text);
     }
     if (problem != null) {

@@ -25,16 +25,18 @@ import org.jspecify.annotations.Nullable;
 /// Filters and topics must be valid. No method is recursive, because a topic can have 65,535
 /// levels.
 public final class TopicTree<T> {
-  /// A level of a filter. Wildcards have their own fields.
+  /// One level of a filter. The wildcard levels `+` and `#` below it are kept in separate fields,
+  /// apart from its other children.
   private static final class Node<T> {
     final String level;
 
-    /// The child of a node that has exactly one named child. Most nodes do, and a map for each of
-    /// them would account for most of the memory and search time. The writer clears this field
-    /// after setting [#children], so readers must read this field first.
+    /// The child, if this node has exactly one child that is not a wildcard. Most nodes have only
+    /// one, and a map in each of them would account for most of the tree's memory and search time.
+    /// When a second child is added, the writer sets [#children] and then clears this field, so
+    /// readers must read this field first.
     volatile @Nullable Node<T> onlyChild;
 
-    /// The children by level, or null unless the node has had several children.
+    /// The children by level, without wildcards. Null until the node gets a second such child.
     volatile @Nullable Map<String, Node<T>> children;
 
     /// The child for the level `+`.
@@ -110,8 +112,8 @@ public final class TopicTree<T> {
     }
   }
 
-  /// A cache of level strings that all trees share. Data races are harmless, because any string is
-  /// valid in any slot.
+  /// A cache for deduplicating level strings, shared by all trees. Data races are harmless, because
+  /// a cached string is used only if it equals the requested level.
   private static final String[] RECENT_LEVELS = new String[1 << 12];
 
   private static final int SHARED_LENGTH_MAX = 32;
@@ -130,7 +132,7 @@ public final class TopicTree<T> {
     return size.get();
   }
 
-  /// Returns the value of exactly this filter.
+  /// Returns the value that is stored under this filter, or null. Wildcards are compared literally.
   public @Nullable T get(String filter) {
     Levels levels = new Levels(filter);
     Node<T> node = root;

@@ -28,8 +28,8 @@ public final class Topics {
     return null;
   }
 
-  /// Returns why this is not a valid topic filter, or null if it is. Does not support `$share` and
-  /// `$exclusive`, see [SubscriptionFilter].
+  /// Returns why this is not a valid topic filter, or null if it is valid. The prefixes `$share/`
+  /// and `$exclusive/` get no special treatment; use [SubscriptionFilter] to parse them.
   public static @Nullable String problemWithFilter(String filter) {
     String problem = problemWithText(filter, "A topic filter");
     if (problem != null) {
@@ -102,7 +102,7 @@ public final class Topics {
     }
     for (int i = 0; i < filterLevels.length; i++) {
       if (filterLevels[i].equals("#")) {
-        return true; // `#` also matches the parent level
+        return true; // `#` also matches the parent level: `a/#` matches `a`
       }
       if (i == given.length || !(filterLevels[i].equals("+") || filterLevels[i].equals(given[i]))) {
         return false;

@@ -17,8 +17,9 @@ final class Utf8 {
   /// Returns the position of the first invalid byte, or -1 if there is none.
   static int firstBadByte(byte[] a, int at, int end) {
     while (at < end) {
-      // Skips eight bytes at a time until a word contains a zero byte or a byte above 127. The test
-      // may also flag a neighbor of such a byte, so the code below checks character by character.
+      // Skip eight bytes at a time until they include a zero byte or a byte above 127. This bit
+      // trick does not reliably tell which of the eight bytes it is, so the code below checks
+      // character by character.
       while (at + Long.BYTES <= end) {
         long eight = (long) LONGS.get(a, at);
         if (((eight | (eight - ONES)) & HIGH_BITS) != 0) {
@@ -57,7 +58,8 @@ final class Utf8 {
     }
     first &= 0xFF;
     if (first < 0xC2) {
-      return 0; // a continuation byte, or an overlong encoding of an ASCII character
+      // invalid as a first byte: a continuation byte, or the start of an overlong encoding of ASCII
+      return 0;
     }
     if (first < 0xE0) {
       return continues(a, at + 1, end, 0x80, 0xBF) ? 2 : 0;

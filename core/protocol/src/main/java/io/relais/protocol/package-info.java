@@ -1,4 +1,5 @@
-/// See ARCHITECTURE.md.
+/// The MQTT protocol: packets, their encoding and decoding, topics and topic filters. See
+/// ARCHITECTURE.md for an overview.
 @NullMarked
 package io.relais.protocol;
 

@@ -85,9 +85,10 @@ class CodecPropertiesTest {
     return bytes;
   }
 
-  /// Checks that the packet decoder and the views give the same result, and that an accepted packet
-  /// survives a round trip. Also checks that bytes outside the packet have no effect, by
-  /// surrounding the packet with a random filler byte.
+  /// Checks that decoding into a record and decoding into a [PublishView] or [AckView] give the
+  /// same result, and that an accepted packet is unchanged after encoding and decoding it again.
+  /// Also checks that bytes outside the packet have no effect, by surrounding the packet with a
+  /// random filler byte.
   private static void checkDecoding(Random random, byte[] bytes) {
     ProtocolVersion v = RandomPackets.oneOf(random, ProtocolVersion.values());
     Sender from = RandomPackets.oneOf(random, Sender.values());

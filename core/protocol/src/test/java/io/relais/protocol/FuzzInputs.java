@@ -28,7 +28,7 @@ public final class FuzzInputs {
 
   private FuzzInputs() {}
 
-  /// Returns the target's seeds and the findings of earlier fuzzing runs, keyed by name.
+  /// Returns the target's seeds and the inputs that failed in earlier fuzzing runs, keyed by name.
   static Map<String, byte[]> known(FuzzTarget target) throws Exception {
     Map<String, byte[]> inputs = new LinkedHashMap<>();
     for (byte[] seed : target.seeds()) {

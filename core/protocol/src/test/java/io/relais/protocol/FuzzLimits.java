@@ -26,7 +26,8 @@ final class FuzzLimits {
 
   private FuzzLimits() {}
 
-  /// Runs a known input without the time limit, so that no test fails because of slowness.
+  /// Runs a seed or a saved failing input. Only the memory limit applies, so that a slow machine
+  /// cannot fail the test.
   static void replay(FuzzTarget target, byte[] input) throws Exception {
     run(target, FuzzInputs.expanded(input), ALLOCATION);
   }
@@ -36,7 +37,8 @@ final class FuzzLimits {
   }
 
   private static void run(FuzzTarget target, byte[] input, Limit... limits) throws Exception {
-    // The first attempt may have loaded classes, so only the second one counts.
+    // The first run may exceed a limit just by loading classes, so fail only if a second run
+    // exceeds a limit too.
     if (!excess(target, input, limits).isEmpty()) {
       String excess = excess(target, input, limits);
       if (!excess.isEmpty()) {

@@ -8,19 +8,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/// A parser to be fuzzed. Every input must produce a result or the parser's own error, in bounded
-/// time and memory.
+/// A parser to be fuzzed. For every input, the parser must return a result or report invalid input
+/// in its regular way, in bounded time and memory.
 ///
-/// A class `NameFuzzTest` that implements this interface is a test that runs the known inputs: its
+/// A class `NameFuzzTest` that implements this interface is also a regression test, which runs the
 /// seeds and the files in `src/test/resources/fuzz/name`. Run `testing/system-tests/fuzz name` to
-/// search for new findings. Inputs can contain repetitions; see [FuzzInputs].
+/// search for new failing inputs. In an input, `<<3*ab>>` stands for `ababab`; see [FuzzInputs].
 public interface FuzzTarget {
   /// Returns the inputs from which fuzzing starts: valid inputs of every form, and some that are
   /// very large or deeply nested.
   List<byte[]> seeds() throws Exception;
 
-  /// Parses the input, and returns normally if the parser refuses the input with its own error.
-  /// Anything that this method throws is a finding.
+  /// Parses the input. If the parser rejects invalid input with its regular exception, this method
+  /// must catch that exception, because anything that it throws is reported as a bug.
   void parse(byte[] input) throws Exception;
 
   @TestFactory

@@ -40,7 +40,7 @@ public final class ApiRouter implements WebServer.Handler {
 
   private static final Logger LOG = LoggerFactory.getLogger(ApiRouter.class);
 
-  /// The limit for bodies of requests that need no token.
+  /// The maximum body size for endpoints that need no authentication.
   private static final int OPEN_BODY_BYTES_MAX = 8 << 10;
 
   /// Bodies larger than this share the budget of [#LARGE_BYTES_MAX].
@@ -186,8 +186,9 @@ public final class ApiRouter implements WebServer.Handler {
         exchange,
         operation.status(),
         caller == null ? "" : caller.name(),
-        // The list of nodes does not count as a large response: it is short, and its handler may
-        // wait for an unresponsive node.
+        // Only a few list pages may be created at a time. The list of nodes is exempt, because it
+        // is short, and its handler could hold up other lists while it waits for an unresponsive
+        // node.
         operation.result() instanceof Operation.Result.Many(Class<?> type) && type != Node.class,
         () -> nodes.handle(operation, call));
   }
@@ -307,14 +308,14 @@ public final class ApiRouter implements WebServer.Handler {
     caller.needs(needed, operation.scope());
   }
 
-  /// Whether the path is an endpoint for the caller's own session. Paths below `/api/v1/sessions`
-  /// are not.
+  /// Whether the path is `/api/v1/session` or below it. These endpoints concern the caller's own
+  /// sign-in session, unlike those below `/api/v1/sessions`.
   private static boolean isSessionEndpoint(String path) {
     return path.equals("/api/v1/session") || path.startsWith("/api/v1/session/");
   }
 
-  /// Whether the caller would still be allowed to make this request. Open streams check this
-  /// periodically.
+  /// Whether the caller would still be allowed to make this request. Long-running responses, such
+  /// as event streams, check this periodically.
   private boolean isStillAuthorized(Operation operation, Exchange exchange) {
     if (operation.role() == null) {
       return true;
@@ -322,7 +323,8 @@ public final class ApiRouter implements WebServer.Handler {
     try {
       authorize(operation, authenticator.authenticate(exchange, operation.acceptsBasic()));
       return true;
-    } catch (ApiException e) { // the error message is meant for a new request, so it is discarded
+    } catch (ApiException e) {
+      // the message is worded as a response to a new request, so it is not passed on
       return false;
     }
   }
@@ -404,7 +406,8 @@ public final class ApiRouter implements WebServer.Handler {
     }
   }
 
-  /// Sends a small response.
+  /// Sends a response directly, without charging it to the memory budget of [JsonResponses]. Use
+  /// this only for small responses.
   public static void send(Exchange exchange, int status, Object content, String type)
       throws IOException {
     byte[] bytes = content instanceof byte[] ready ? ready : Json.MAPPER.writeValueAsBytes(content);

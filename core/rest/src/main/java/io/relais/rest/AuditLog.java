@@ -22,7 +22,8 @@ public final class AuditLog {
   static final int KEPT_MAX = 10_000;
   static final int VALUE_CHARS_MAX = 8_192;
   private static final int PATH_CHARS_MAX = 1_024;
-  private static final int WAITING_MAX = 1_000; // entries that are waiting for a quorum
+  // the maximum number of entries that can wait for a quorum before they are stored
+  private static final int WAITING_MAX = 1_000;
 
   private final DocumentCollection<AuditEntry> entries;
   private final Administration broker;
@@ -73,8 +74,8 @@ public final class AuditLog {
     entries.dropOldest(KEPT_MAX);
   }
 
-  /// Submits an entry without waiting until it is stored. Downloads, especially of a backup, must
-  /// work without a quorum.
+  /// Submits an entry without waiting until it is stored, for use while the cluster has no quorum.
+  /// Downloads, such as a backup, are audited too, and must still work then.
   private void noteLater(String id, AuditEntry entry) {
     if (waiting.incrementAndGet() > WAITING_MAX) {
       throw ApiException.noQuorum(

@@ -49,15 +49,16 @@ final class Authenticator {
   }
 
   /// Like [#authenticate], but also accepts the two other ways in which InfluxDB clients send an
-  /// API key: the `Token` scheme and the `p` parameter.
+  /// API key: the header `Authorization: Token KEY`, and the URL parameter `p`.
   ///
-  /// @param urlScopes the only scopes that an API key may have if it is sent in the URL, where
-  ///   proxies can log it
+  /// @param urlScopes the allowed scopes for an API key in the URL. A key with wider permissions is
+  ///   rejected there, because proxies can log URLs
   /// @throws ApiException if the credentials are missing or wrong
   Caller authenticateForeign(Exchange exchange, Set<String> urlScopes) {
     String header = exchange.getRequestHeaders().getFirst("Authorization");
     if (header != null && header.regionMatches(true, 0, TOKEN, 0, TOKEN.length())) {
-      // InfluxDB 1.8 expects USER:PASSWORD.
+      // Clients of InfluxDB 1.8 send `Token USER:PASSWORD`, so the API key is the part after the
+      // last colon, if there is one.
       return apiKey(
           exchange, header.substring(Math.max(TOKEN.length(), header.lastIndexOf(':') + 1)).trim());
     }

@@ -7,10 +7,11 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/// Generates the secrets of sessions and API keys. Only their hashes are stored.
+/// Generates the bearer tokens for sign-in sessions and API keys. Only the hashes of the tokens are
+/// stored.
 public final class BearerTokens {
-  /// The maximum number of sessions per person. At this limit, a new session ends the oldest
-  /// session.
+  /// The maximum number of sign-in sessions per person. At this limit, a new session ends the
+  /// oldest session.
   public static final int SESSIONS_MAX = 50;
 
   private static final SecureRandom RANDOM = new SecureRandom();

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DatabindException;
 
-/// An API request that has passed the general checks.
+/// An API request whose caller has the role and scope that the endpoint requires.
 ///
 /// Owner: the virtual thread of the request.
 public final class Call {
   static final int LIMIT = 100;
   public static final int LIMIT_MAX = 1_000;
 
-  /// Joins the values of a parameter that appears several times.
+  /// The separator between the values of a query parameter that appears several times.
   static final String SEPARATOR = "\0";
 
   /// The origin of a request, for the audit log.
@@ -87,8 +87,8 @@ public final class Call {
     this.stillAuthorized = stillAuthorized;
   }
 
-  /// Whether the caller's token or key is still valid for this request. Streams check this about
-  /// every second.
+  /// Whether the caller's token or API key is still valid for this request. Long-running responses,
+  /// such as event streams, check this about every second.
   public boolean isStillAuthorized() {
     return stillAuthorized.getAsBoolean();
   }
@@ -276,7 +276,9 @@ public final class Call {
     return origin.address;
   }
 
-  /// Records which entries this request has changed, see [Operations.Draft#editsEntries].
+  /// Records the names of the entries, such as users, that this request has changed. The response
+  /// then tells the caller which of them are managed by `relais ctl apply`. See
+  /// [Operations.Draft#editsEntries].
   public void noteEdited(List<String> entries) {
     edited = List.copyOf(entries);
   }

@@ -45,7 +45,9 @@ public final class CallForwarder {
     this.catchUp = catchUp;
   }
 
-  /// @return the response, in the form in which the operation's handler returns it
+  /// Runs an operation on this node or on the nodes that its [NodeScope] selects.
+  ///
+  /// @return the object to send as JSON, or null for a response without a body
   @Nullable Object handle(Operation operation, Call call) throws Exception {
     if (broker.store().isShared() && operation.role() != null) {
       call.exchange().getResponseHeaders().set(ApiClient.NODE_HEADER, rpc.self());
@@ -108,8 +110,8 @@ public final class CallForwarder {
     }
   }
 
-  /// Runs the operation on all nodes and merges the responses. This node runs it first, so the
-  /// other nodes never receive an invalid request.
+  /// Runs the operation on all nodes and merges the responses. This node runs it first, so an
+  /// invalid request fails here before it reaches the other nodes.
   private <A> A handleEverywhere(NodeScope.Everywhere<A> all, Operation operation, Call call)
       throws Exception {
     A localResponse = Json.MAPPER.convertValue(operation.handler().handle(call), all.type());
@@ -143,9 +145,9 @@ public final class CallForwarder {
     return operation.method() + " " + operation.path().text();
   }
 
-  /// Waits until all loops have run their pending tasks. A change to users, rules or bans reaches
-  /// connected clients as a task on their loop. That task must run before any packet that a client
-  /// sends after the API response.
+  /// Waits until all loops have run their pending tasks. A change to users, access rules or bans is
+  /// applied to connected clients by a task on their loop. Waiting for that task ensures that the
+  /// change applies to every packet that a client sends after the API has responded.
   private void letLoopsCatchUp() {
     for (int loop = 0; loop < broker.measurements().loops(); loop++) {
       var unused = BrokerAnswers.await(broker.measurements().reach(loop));

@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// The account or API key that makes a request.
 ///
 /// @param name the name of the account or API key
-/// @param tokenId the ID of the session; empty for an API key
-/// @param mustChange whether the password must be changed first
+/// @param tokenId the ID of the account's sign-in session; empty for an API key
+/// @param mustChange whether the caller must change their password before they can use the rest of
+///   the API
 /// @param expiresAt when the token or API key expires, or null if it never does
-/// @param scopes the scopes of the API key, or null if there are none and only the role applies
+/// @param scopes the scopes that restrict the API key, such as `users:read`, or null if only the
+///   role applies
 /// @param keyId the ID of the API key, or null if the caller is not an API key
 public record Caller(
     String name,
@@ -36,7 +38,7 @@ public record Caller(
     return tokenId.isEmpty() ? name.substring(KEY.length()) : name;
   }
 
-  /// Whether this is an administrator without scopes.
+  /// Whether the caller is an administrator whose access is not restricted by API key scopes.
   public boolean isUnbounded() {
     return role == Role.ADMINISTRATOR && scopes == null;
   }

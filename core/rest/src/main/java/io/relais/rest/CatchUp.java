@@ -22,9 +22,10 @@ public final class CatchUp {
     applied = rpc.define("applied", Long.class, Boolean.class, this::awaitApplied);
   }
 
-  /// Waits for the other nodes to catch up. Behind a load balancer, the next request may go to
-  /// another node, which must know the new token or user by then. A node that is too slow gets the
-  /// change later.
+  /// Waits until the other nodes have applied the changes that are committed so far. Behind a load
+  /// balancer, the caller's next request may go to another node, which must already know a newly
+  /// created token or user. The wait ends after a short timeout, so a slow node may get the change
+  /// later.
   public void awaitOthers() {
     ClusterView cluster = broker.store().cluster();
     if (cluster != null && cluster.hasQuorum()) {
@@ -40,7 +41,8 @@ public final class CatchUp {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
     }
-    // The applier may still be working on the last entry.
+    // The applier may still be working on the last log entry, so wait until it has run an empty
+    // task. For `reach`, the index `loops()` means the applier.
     var unused = BrokerAnswers.await(broker.measurements().reach(broker.measurements().loops()));
     return true;
   }

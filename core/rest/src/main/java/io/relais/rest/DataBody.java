@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/// The body of a request to a [ForeignEndpoint] that takes data. The body is read and decompressed
-/// completely before it is processed, so that a truncated or oversized request changes nothing, and
-/// a slow client holds no lock.
+/// The body of a request that uploads data to a [ForeignEndpoint], such as an InfluxDB write. The
+/// body is read and decompressed completely before it is processed, so that a truncated or
+/// oversized request changes nothing, and a slow client holds no lock.
 ///
-/// Owner: the thread of the request. Limits: [#BYTES_MAX] after decompression. Every piece after
-/// the first is charged to a shared budget as it arrives, because a chunked request does not
-/// declare its size.
+/// Owner: the thread of the request. Limits: [#BYTES_MAX] after decompression. All bytes beyond the
+/// first [#PIECE_BYTES] are charged to a shared memory budget. They are charged as they arrive,
+/// because a chunked request does not declare its size.
 final class DataBody implements AutoCloseable {
   /// The same as InfluxDB's default limit.
   static final int BYTES_MAX = 25_000_000;
@@ -57,8 +57,8 @@ final class DataBody implements AutoCloseable {
         piece.length > 0;
         piece = source.readNBytes(PIECE_BYTES)) {
       length += piece.length;
-      // A body that exceeds the whole budget is rejected as too large, because a retry could never
-      // succeed.
+      // A body that would exceed the shared memory budget on its own is rejected as too large, and
+      // not as a temporary overload, because a retry could never succeed.
       if (length > BYTES_MAX || taken + piece.length > ApiRouter.LARGE_BYTES_MAX) {
         throw LimitException.tooLarge(BYTES_MAX);
       }

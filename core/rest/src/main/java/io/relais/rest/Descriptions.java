@@ -11,8 +11,9 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The Javadoc of the records and enums in `io.relais.api`, which the build of that module
-/// extracts. Each description is one line of Markdown.
+/// The descriptions of types and fields for the OpenAPI document. They are the Javadoc of the
+/// records and enums in `io.relais.api`, which is extracted into a resource when the `api` module
+/// is built. Each description is one line of Markdown.
 record Descriptions(Map<String, String> byName) {
   private static final String RESOURCE = "/relais-api-descriptions.txt";
 

@@ -26,8 +26,8 @@ public final class EventStream implements AutoCloseable {
   private static final long ACCESS_RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
   private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /// Limits the number of open streams. A single account or API key may use at most a quarter of
-  /// the slots.
+  /// Limits the number of open event streams. Each stream occupies one slot, and a single account
+  /// or API key may use at most a quarter of the slots.
   public static final class Slots {
     private final int maxStreams;
     private final String errorSuffix;
@@ -145,7 +145,8 @@ public final class EventStream implements AutoCloseable {
     }
   }
 
-  /// Sends a `missing` event if the list of missing nodes has changed.
+  /// Sends a `missing` event if the list of unreachable cluster nodes has changed since the last
+  /// call.
   ///
   /// @param nodes the nodes that do not respond, or null if all nodes respond
   public void reportMissingNodes(@Nullable List<String> nodes) throws IOException {

@@ -8,12 +8,16 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 
-/// An endpoint outside `/api/v1` that speaks the JSON protocol of another product. It shares the
-/// credentials and memory limits of the API, but is not in the OpenAPI document. Because it accepts
-/// Basic authentication, it may make changes only in POST requests: for those, browsers always
-/// reveal whether another website triggered the request.
+/// An endpoint outside `/api/v1` that implements the JSON protocol of another product, such as
+/// InfluxDB. It shares the credentials and memory limits of the REST API, but is not in the OpenAPI
+/// document.
+///
+/// The endpoint may make changes only in POST requests. It accepts Basic credentials, which a
+/// browser also sends if another website triggers the request. Only for POST do browsers always
+/// reveal that a request is cross-site, so that Relais can reject it.
 public interface ForeignEndpoint {
-  /// A scope, and the lowest role that can use it.
+  /// A permission that consists of a minimum role and an API key scope. A caller needs the role,
+  /// and also the scope if it is an API key with scopes.
   record Permission(Role role, String scope) {
     public boolean isHeldBy(Caller caller) {
       return caller.role().includes(role) && caller.hasScope(scope);
@@ -25,8 +29,10 @@ public interface ForeignEndpoint {
     }
   }
 
+  /// A request to the endpoint.
+  ///
   /// @param parameters the parameters from the URL and from a form in the body, without credentials
-  /// @param data the decompressed body, held in memory, if the endpoint [takes data][#takesData]
+  /// @param data the decompressed body, held in memory. It is empty unless [#takesData] is true
   record Request(Call call, boolean isPost, Map<String, String> parameters, InputStream data) {}
 
   /// Returns the permissions that grant access. The caller needs at least one of them.
@@ -35,7 +41,8 @@ public interface ForeignEndpoint {
   ///   and no parameters
   List<Permission> permissions();
 
-  /// Whether the endpoint accepts only POST, with a body that is not a form.
+  /// Whether the endpoint receives raw data in the request body, instead of form parameters. Such
+  /// an endpoint accepts only POST.
   default boolean takesData() {
     return false;
   }

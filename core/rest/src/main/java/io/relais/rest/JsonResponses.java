@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends JSON responses. A response is serialized completely before it is sent, and stays on the
 /// heap until the caller has read it, so large responses share a memory budget. The budget is
-/// divided fairly among callers: a viewer who stops reading cannot lock out the administrator.
+/// divided fairly among callers, so a user who stops reading cannot lock out the administrator.
 ///
 /// Owner: any thread. Limits: all bytes of a response beyond [#SMALL_BYTES_MAX] are charged to the
-/// budget. Only [#PAGES_AT_ONCE] list pages are created at a time, because their source data is
-/// even larger than the response.
+/// budget. Only [#PAGES_AT_ONCE] pages of paginated lists are created at a time, because the
+/// objects from which a page is serialized take even more memory than its JSON.
 final class JsonResponses {
   private static final int SMALL_BYTES_MAX = 16 << 10;
   private static final int PAGES_AT_ONCE = 2;
@@ -56,8 +56,8 @@ final class JsonResponses {
     }
   }
 
-  /// Sends the response that a foreign endpoint writes. It is charged to the same budget as other
-  /// responses.
+  /// Sends the response that a [ForeignEndpoint] writes. The response is charged to the same memory
+  /// budget as all other responses.
   void send(
       Exchange exchange, String caller, ForeignEndpoint endpoint, ForeignEndpoint.Request request)
       throws IOException, InterruptedException {
@@ -85,8 +85,8 @@ final class JsonResponses {
     }
   }
 
-  /// Serializes the content. This is a separate method so that the source data can be garbage
-  /// collected while the response is being sent.
+  /// Creates and serializes the content. This is a separate method so that the content object can
+  /// be garbage collected while its JSON is being sent.
   private static void serialize(ResponseBuffer response, Callable<@Nullable Object> content)
       throws Exception {
     Object value = content.call();
@@ -118,7 +118,9 @@ final class JsonResponses {
     @Override
     public void write(byte[] bytes, int at, int count) {
       if (isOverBudget) {
-        return; // do not throw here, because the exception would reach the caller wrapped
+        // do not throw, because Jackson would wrap the exception. `isOverBudget` is checked after
+        // writing
+        return;
       }
       if (length + count > SMALL_BYTES_MAX) {
         if (!budget.take(caller, count)) {
@@ -146,8 +148,8 @@ final class JsonResponses {
       }
     }
 
-    /// Returns the buffer's bytes to the budget. [#close] cannot do this, because Jackson calls it
-    /// before the response is sent.
+    /// Returns the buffer's bytes to the memory budget. [#close] cannot do this, because Jackson
+    /// closes the buffer before the response is sent.
     void giveBack() {
       if (taken > 0) {
         budget.giveBack(caller, taken);

@@ -41,8 +41,9 @@ public record ListOrder<T>(
     return merge(List.of(new Items<>(rest, null)), call.limit(), null);
   }
 
-  /// Merges the pages of several nodes into one page. If a node has further pages, its items are
-  /// known only up to its cursor, so the merged page ends at the earliest cursor.
+  /// Merges the pages of several nodes into one page. A node that has more items returns a cursor,
+  /// which is the key where its page ends. The merged page does not go beyond the earliest such
+  /// cursor, because later items of that node are not known yet.
   public Items<T> merge(List<Items<T>> lists, int limit, @Nullable List<String> missing) {
     var merged = new TreeMap<String, T>(order);
     String earliestCursor = null;

@@ -64,7 +64,8 @@ public final class NodeRpc {
     A answer(Q request) throws Exception;
   }
 
-  /// A function that can be called on other nodes.
+  /// A remote procedure that this node can call on other nodes, with a request of type `Q` and a
+  /// response of type `A`.
   public final class Question<Q, A> {
     private final String name;
     private final Class<A> responseType;

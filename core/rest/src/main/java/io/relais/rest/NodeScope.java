@@ -23,13 +23,15 @@ public sealed interface NodeScope {
   /// respond.
   NodeScope ALL = new OnAll(call -> false);
 
-  /// All nodes.
+  /// All nodes, for a change that returns no response body. This node handles the request first,
+  /// and then forwards it to the other nodes.
   ///
-  /// @param reachesOthers tests whether the handler itself propagates this request to the other
-  ///   nodes
+  /// @param reachesOthers tests whether the handler itself propagates the change to the other
+  ///   nodes, in which case the request is not forwarded
   record OnAll(Predicate<Call> reachesOthers) implements NodeScope {}
 
-  /// The node to which a client is connected, or this node if the client is not connected.
+  /// The node to which the MQTT client named in the request is connected, or this node if that
+  /// client is not connected.
   record OfClient(Function<Call, @Nullable String> clientId) implements NodeScope {}
 
   /// A single node.
@@ -68,7 +70,8 @@ public sealed interface NodeScope {
         });
   }
 
-  /// Returns a scope that concatenates single-page lists in which each item belongs to one node.
+  /// Returns a scope that concatenates the lists of all nodes. Use it for lists that always fit on
+  /// one page, and whose items each exist on only one node.
   static <T> NodeScope listed(Class<T> type) {
     return listed(type, (all, unused) -> all);
   }

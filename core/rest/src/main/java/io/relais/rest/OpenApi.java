@@ -35,8 +35,8 @@ public final class OpenApi {
   private final Map<String, Class<?>> schemas = new TreeMap<>();
   private final ArrayDeque<Class<?>> pendingTypes = new ArrayDeque<>();
 
-  /// The document as JSON. It is generated on first use, because generating it would take a tenth
-  /// of the startup time.
+  /// The OpenAPI document as JSON. It is generated on first use, because generating it at startup
+  /// would take a tenth of the startup time.
   public static final class Document {
     private final Operations operations;
     private final String version;
@@ -250,8 +250,8 @@ public final class OpenApi {
         pendingTypes.add(plain);
       }
       schema.put("$ref", "#/components/schemas/" + name(plain));
-      // these two types accept any value, so their schema stays empty
     } else if (plain != Object.class && !JsonNode.class.isAssignableFrom(plain)) {
+      // Object and JsonNode accept any value, so their schema stays empty
       throw new IllegalArgumentException("There is no schema for " + plain);
     }
     return schema;
@@ -285,7 +285,8 @@ public final class OpenApi {
     return schema;
   }
 
-  /// The description of a component. For an enum, a list of the values and their meanings follows.
+  /// Returns the description of a record component. If the component is an enum, the description
+  /// ends with a list of the values and their meanings.
   private @Nullable String description(RecordComponent component) {
     String description = descriptions.of(component.getDeclaringRecord(), component.getName());
     Class<?> type = component.getType();
@@ -329,7 +330,8 @@ public final class OpenApi {
     return element.isAnnotationPresent(Nullable.class);
   }
 
-  /// The name that Jackson uses.
+  /// Returns the JSON name of a record component: the value of its `@JsonProperty`, or else its
+  /// Java name.
   private static String jsonName(Class<?> record, RecordComponent component) {
     try {
       JsonProperty given =

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param body the type of the request body, or null if there is none
 /// @param result the type of the response
 /// @param place the nodes that handle the request, or null if any node can
-/// @param edits the declaration entries that the endpoint can change, or null if it changes nothing
-///   that a declaration can contain
+/// @param edits what the endpoint changes among the entries that `relais ctl apply` can manage,
+///   such as users, or null if it changes no such entries
 /// @param status the status code of a successful response
 public record Operation(
     String method,
@@ -41,7 +41,8 @@ public record Operation(
 
   /// How a request changes the data that the nodes of a cluster share.
   public enum Change {
-    /// The request changes nothing that a later request relies on.
+    /// The request changes no shared data that a later request relies on, so the response does not
+    /// wait for the other nodes.
     NONE,
     /// The request needs a quorum. When it returns, the other nodes have applied the change.
     SHARED,
@@ -49,9 +50,11 @@ public record Operation(
     SHARED_IF_POSSIBLE
   }
 
-  /// The entries of a declaration that a request can change.
+  /// Describes which entries a request changes, among those that `relais ctl apply` can manage from
+  /// files. The response names the changed entries that are managed this way, because the next
+  /// `apply` would undo the change.
   ///
-  /// @param section the section of the declaration, such as `users`
+  /// @param section the section of those files, such as `users`
   /// @param entries returns the names of the changed entries after a request has succeeded
   public record Edits(String section, Function<Call, List<String>> entries) {}
 
@@ -59,12 +62,13 @@ public record Operation(
   sealed interface Body {
     record Json(Class<?> type) implements Body {}
 
-    /// A file. The handler reads it from the connection, and limits its size.
+    /// An uploaded file. The handler must read the file from the connection itself, and limit its
+    /// size.
     record File() implements Body {}
 
     /// A text body, which the handler parses itself.
     ///
-    /// @param json the type of the content if the body is JSON
+    /// @param json the Java type that describes the body if it is sent as JSON instead
     record Text(Class<?> json, List<String> contentTypes) implements Body {
       public Text {
         contentTypes = List.copyOf(contentTypes);

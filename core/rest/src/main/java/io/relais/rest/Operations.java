@@ -134,7 +134,8 @@ public final class Operations {
       return this;
     }
 
-    /// In a cluster, routes the request to the node to which the client is connected.
+    /// In a cluster, routes the request to the node to which the MQTT client in the `{clientId}`
+    /// path parameter is connected.
     public Draft ofClient() {
       nodeScope = new NodeScope.OfClient(call -> call.path("clientId"));
       return this;
@@ -158,22 +159,25 @@ public final class Operations {
       return this;
     }
 
-    /// Declares that the endpoint changes one entry in a section of the declaration. A path
-    /// parameter names the entry.
+    /// Declares that the endpoint changes one entry that `relais ctl apply` can also manage, such
+    /// as a user in the section `users`. The path parameter `pathParameter` contains the name of
+    /// the entry.
     public Draft editsEntry(String section, String pathParameter) {
       edits = new Operation.Edits(section, call -> List.of(call.path(pathParameter)));
       return this;
     }
 
-    /// Declares that the endpoint changes a section that is declared as a whole.
+    /// Declares that the endpoint changes a list that `relais ctl apply` manages as a whole instead
+    /// of entry by entry, such as `access-rules`.
     public Draft editsList(String section) {
       edits = new Operation.Edits(section, call -> List.of(""));
       return this;
     }
 
-    /// Declares that the endpoint can change any entries of a section. The handler reports them
-    /// with [Call#noteEdited], except for settings and API keys, which the server compares before
-    /// and after the request.
+    /// Declares that the endpoint can change any number of entries in a section that `relais ctl
+    /// apply` can also manage. The handler must report the changed entries with [Call#noteEdited].
+    /// This is not needed for settings and API keys, whose changes the server finds by comparing
+    /// them before and after the request.
     public Draft editsEntries(String section) {
       edits = new Operation.Edits(section, Call::edited);
       return this;
@@ -257,7 +261,7 @@ public final class Operations {
         .orElse(null);
   }
 
-  /// Wraps the handler of every endpoint that can change declared entries.
+  /// Wraps the handler of every endpoint that can change entries that `relais ctl apply` manages.
   public void wrapEditors(BiFunction<Operation.Edits, Handler, Handler> wrapper) {
     all.replaceAll(
         operation -> {
@@ -272,12 +276,12 @@ public final class Operations {
     foreign.put(path, endpoint);
   }
 
-  /// The permissions that the foreign endpoints can require of a caller.
+  /// Returns the permissions that the registered [ForeignEndpoint]s can require of a caller.
   public List<ForeignEndpoint.Permission> foreignPermissions() {
     return foreign.values().stream().flatMap(endpoint -> endpoint.permissions().stream()).toList();
   }
 
-  /// The foreign endpoints by path.
+  /// Returns the registered [ForeignEndpoint]s by path.
   Map<String, ForeignEndpoint> foreign() {
     return Map.copyOf(foreign);
   }

@@ -6,8 +6,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// The most recent messages that a sink, bridge, source or webhook has given up on, and the number
-/// of further messages that an operator has told it to skip.
+/// Tracks the delivery failures of a sink, bridge, source or webhook. It holds the most recent
+/// messages that were given up on, and the number of messages that are still to be skipped at an
+/// operator's request.
 ///
 /// Owner: any thread; the state is guarded by this object's lock. Limits: [#KEPT] messages, each of
 /// them truncated.
@@ -31,7 +32,8 @@ public final class Failures {
     add(topic, payload, "refused", detail);
   }
 
-  /// Records the loss of messages that Relais never received.
+  /// Records the loss of messages that Relais could not read, for example because Kafka had already
+  /// deleted them.
   public void onLost(String detail) {
     add("", new byte[0], "lost", detail);
   }
@@ -54,14 +56,16 @@ public final class Failures {
     return List.copyOf(last);
   }
 
-  /// Sets whether a failed message is currently waiting.
+  /// Sets whether a message that could not be delivered is waiting for a retry. Only then does
+  /// [#skip] accept a request.
   public synchronized void setWaiting(boolean waiting) {
     isWaiting = waiting;
   }
 
-  /// Requests that messages be skipped, replacing any pending skip request.
+  /// Records an operator's request to skip this many messages, replacing any pending skip request.
   ///
-  /// @return false if no failed message is waiting, in which case the request is ignored
+  /// @return false if no undelivered message is waiting for a retry, in which case the request is
+  ///   ignored
   public synchronized boolean skip(int messages) {
     if (isWaiting) {
       skips = messages;
@@ -77,7 +81,9 @@ public final class Failures {
     return skips > 0;
   }
 
-  /// @return whether the caller must skip a message
+  /// Uses up one of the skips that an operator has requested with [#skip].
+  ///
+  /// @return true if a skip was pending, in which case the caller must skip one message
   public synchronized boolean takeSkip() {
     if (skips == 0) {
       return false;

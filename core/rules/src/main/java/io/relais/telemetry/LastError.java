@@ -2,7 +2,7 @@ package io.relais.telemetry;
 
 import java.time.Instant;
 
-/// The most recent error of a rule or a sink.
+/// The most recent error of a data rule or a sink.
 public record LastError(String message, Instant at) {
   public static LastError now(String message) {
     return new LastError(message, Instant.now());

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The errors of one rule since the node started. Several followers read the same message, but each
-/// error is counted only once.
+/// The errors of one data rule since the node started. Each sink of the rule has its own follower,
+/// so the same message is read several times, but its error is counted only once.
 ///
 /// Owner: any thread; the state is guarded by this object's lock. Limits: the last [#KEPT]
 /// messages, each truncated to [#BYTES_MAX].
@@ -34,7 +34,8 @@ public final class RuleErrors {
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final ArrayDeque<Unread> unread = new ArrayDeque<>();
-  // by reason, the first offset that has not been counted yet
+  // For each error reason, the first stream offset that has not been counted yet. This avoids
+  // counting a message once per sink.
   private final Map<String, Long> countedBelow = new HashMap<>();
   private @Nullable LastError last;
 
@@ -59,7 +60,9 @@ public final class RuleErrors {
     countedBelow.put(error.reason(), entry.offset() + 1);
     counts.merge(error.reason(), 1L, Long::sum);
     if (unread.size() == KEPT) {
-      // Evict so that a frequent reason never displaces the only example of another reason.
+      // Remove the oldest example whose reason is still represented afterwards, so that a frequent
+      // error never displaces the only example of a rare error. If there is no such example, remove
+      // the oldest of all.
       unread.remove(
           unread.reversed().stream()
               .filter(

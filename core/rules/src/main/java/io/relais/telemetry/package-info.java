@@ -1,4 +1,4 @@
-/// The most recent errors and undelivered messages of rules, sinks and connectors.
+/// The most recent errors and undelivered messages of data rules, sinks and connectors.
 @NullMarked
 package io.relais.telemetry;
 

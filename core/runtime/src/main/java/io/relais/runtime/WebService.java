@@ -36,8 +36,9 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Defines how Relais connects to an HTTP service, and what logs, error messages and the API may
-/// reveal about the service. Its URL can contain a secret, and its response can come from a machine
-/// that the reader of a message has no access to.
+/// reveal about the service. Little is revealed, because the service's URL can contain a secret,
+/// and because its response can come from a machine that the person who reads the error must not
+/// access.
 public final class WebService {
   public static final String PROXY_REFUSES =
       "the proxy did not connect to it, see proxy.url and proxy.no-proxy";
@@ -62,7 +63,7 @@ public final class WebService {
   }
 
   /// Returns a builder for an HTTP client. The client follows no redirects, because a redirect
-  /// could send passwords to another server, or fetch keys from it.
+  /// could make it send passwords to another server, or fetch trusted keys from that server.
   ///
   /// @param tls the TLS context, or null to trust the JDK's default CAs
   public static HttpClient.Builder client(Duration timeout, @Nullable SSLContext tls) {
@@ -75,10 +76,10 @@ public final class WebService {
     return tls == null ? client : client.sslContext(tls);
   }
 
-  /// Sends a [RepeatableRequest] and waits for the whole response. The timeout of the JDK's client
-  /// would cover only the headers.
+  /// Sends a [RepeatableRequest] and waits for the response. `timeout` covers the whole response,
+  /// whereas the JDK's own request timeout would cover only the headers.
   ///
-  /// @throws IOException with the [#problem] as its message
+  /// @throws IOException if the request fails. The message comes from [#problem]
   public static HttpResponse<String> fetchJson(
       HttpClient client, URI url, HttpRequest.Builder request, Duration timeout, int bytesMax)
       throws IOException, InterruptedException {
@@ -121,7 +122,8 @@ public final class WebService {
               LimitedBody.of(BodyHandlers.ofString(UTF_8), bytesMax));
       try {
         HttpResponse<String> response = pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        if (response.statusCode() == 407) { // this response has no body
+        // 407 means that the proxy requires a login. Such a response has no body to return.
+        if (response.statusCode() == 407) {
           throw new IOException(PROXY_LOGIN);
         }
         return response;
@@ -162,8 +164,8 @@ public final class WebService {
     }
     try {
       return shown(new URI(value.strip()));
-      // do not report the exception, because its message quotes the whole URL
     } catch (URISyntaxException e) {
+      // do not report the exception, because its message quotes the whole URL
       return HIDDEN;
     }
   }

@@ -116,7 +116,9 @@ public final class Worker implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
-    thread.interrupt(); // before wake(), or an idle worker might get the interrupt only in `onStop`
+    // Interrupt before wake(). Otherwise, an idle worker could wake up first, and the interrupt
+    // would hit the task's `onStop`.
+    thread.interrupt();
     wake();
   }
 

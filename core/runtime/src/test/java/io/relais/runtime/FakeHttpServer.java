@@ -67,11 +67,12 @@ public final class FakeHttpServer implements AutoCloseable {
     }
   }
 
-  /// Some tests open hundreds of connections at once.
+  /// The length of the socket's accept queue. It is large because some tests open hundreds of
+  /// connections at once.
   private static final int BACKLOG = 2_000;
 
   static {
-    // otherwise, each response takes 40 ms
+    // Disable Nagle's algorithm, or each response takes 40 ms.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 

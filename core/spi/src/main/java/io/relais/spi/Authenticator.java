@@ -8,17 +8,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the user name and password of a client that connects.
 ///
-/// Relais queries its authentication sources in order, until one of them accepts or refuses the
-/// login. A plugin's authenticator comes after the built-in users, JWT and directories, and before
-/// the HTTP service. Authenticators that an application passes to the builder of an embedded broker
-/// come first. To return groups, an expiry time or a reason, implement [Detailed].
+/// An authenticator is one of several *authentication sources* that can check a login. Relais
+/// queries these sources in order, until one of them accepts or refuses the login. A plugin's
+/// authenticator comes after Relais's own user list, JWT validation and user directories (SQL,
+/// Redis and LDAP), and before an external HTTP authentication service. Authenticators that an
+/// application passes to the builder of an embedded broker come before all other sources. To return
+/// groups, an expiry time or a reason, implement [Detailed].
 ///
 /// # Lifecycle
 ///
 /// At startup, each node creates its own authenticator with [Settings#open]. If a configuration
-/// change affects the `authentication` section or the authentication sources of the listeners,
-/// Relais opens a new authenticator. It closes the old one 30 seconds later, so that logins in
-/// progress can finish. At shutdown, Relais calls [#close] after it has disconnected the clients.
+/// change affects the `authentication` section or a listener's `user-sources` or `password-file`
+/// setting, Relais opens a new authenticator. It closes the old one 30 seconds later, so that
+/// logins in progress can finish. At shutdown, Relais calls [#close] after it has disconnected the
+/// clients.
 ///
 /// Relais never closes an authenticator that was passed to the builder of an embedded broker.
 ///
@@ -36,11 +39,14 @@ import org.jspecify.annotations.Nullable;
 /// [Decision#REFUSE] instead of throwing.
 @FunctionalInterface
 public interface Authenticator extends AutoCloseable {
-  /// The settings in the `authentication.NAME` section. Implement this interface with a record, and
-  /// list the record in an [Extension]. These settings cannot be changed through the REST API.
+  /// The settings of an authenticator, which operators write in the `authentication.NAME` section
+  /// of the configuration. `NAME` is the name of the [Extension]. Implement this interface with a
+  /// record, and pass the record's class to that `Extension`. These settings cannot be changed
+  /// through the REST API.
   interface Settings {
     /// Creates the authenticator. This method may block for up to one minute. If it throws or times
-    /// out, the node does not start, or rejects the configuration change.
+    /// out, the node does not start or, if it is already running, rejects the configuration change
+    /// that caused the call.
     ///
     /// `relais config check` also calls this method, and then closes the authenticator.
     ///
@@ -54,20 +60,21 @@ public interface Authenticator extends AutoCloseable {
     /// The credentials are valid, and the client is logged in as this user.
     ACCEPT,
     /// The password is wrong. Relais refuses the client with reason code 0x86 (Bad User Name or
-    /// Password), and queries no other source.
+    /// Password), and tries no other way to authenticate it.
     REFUSE,
-    /// The authenticator does not know this user. Relais queries the next source, and refuses the
-    /// client if no source knows the user.
+    /// The authenticator does not know this user. Relais tries the next authentication source, such
+    /// as another authenticator, and refuses the client if no source knows the user.
     UNKNOWN
   }
 
   /// A [Decision] with details about the login. Create one with [#accept], [#refuse] or [#UNKNOWN].
   ///
-  /// @param decision Whether the login is accepted, refused or left to the next source.
+  /// @param decision Whether the login is accepted, refused or left to the next authentication
+  ///   source, such as another authenticator.
   /// @param username The user name that an accepted client gets, or null if it has no name.
   /// @param groups The groups of an accepted client, which access rules can refer to. At most 256
-  ///   names of up to 256 characters, which must not be blank or contain control characters. An
-  ///   invalid group is treated like an exception from the authenticator.
+  ///   names of up to 256 characters, which must not be blank or contain control characters. If a
+  ///   name is invalid, Relais refuses the client as if the authenticator had thrown an exception.
   /// @param expiresAt When Relais disconnects the client, or null if the login never expires. If
   ///   the time has already passed, the login is refused.
   /// @param reason Why the login is refused, for operators. If null, Relais reports a wrong
@@ -76,7 +83,8 @@ public interface Authenticator extends AutoCloseable {
       Decision decision,
       @Nullable String username,
       Set<String> groups,
-      /// The answer for an unknown user, which passes the login to the next source.
+      /// The answer for a user that this authenticator does not know. Relais then tries the next
+      /// authentication source, such as another authenticator.
       @Nullable Instant expiresAt,
       @Nullable String reason) {
     public static final LoginAnswer UNKNOWN =
@@ -156,7 +164,8 @@ public interface Authenticator extends AutoCloseable {
   /// @param client The client. It is not logged in yet.
   /// @param username The user name from the CONNECT packet.
   /// @param password The password, or an empty array if the client sent none.
-  /// @return Whether the login is accepted, refused or left to the next source.
+  /// @return Whether the login is accepted, refused or left to the next authentication source, such
+  ///   as another authenticator.
   /// @throws Exception If the credentials cannot be checked. The client is refused.
   Decision authenticate(Client client, String username, byte[] password) throws Exception;
 

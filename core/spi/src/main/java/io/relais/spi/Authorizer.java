@@ -4,13 +4,14 @@ import java.io.IOException;
 
 /// Decides which clients may connect, publish and subscribe.
 ///
-/// An action is allowed only if the access rules and all authorizers allow it. Relais checks the
-/// access rules first, and stops at the first denial. Each method allows everything unless you
-/// override it.
+/// An action is allowed only if Relais's own access rules (its ACL) and all authorizers allow it.
+/// Relais checks the access rules first, and stops at the first denial. Each method allows
+/// everything unless you override it.
 ///
-/// Relais may repeat a check, for example after the access rules have changed. The *Explain* tool
-/// also calls these methods, for actions that do not take place. A call therefore does not mean
-/// that a client has acted. To observe clients, use [Broker#onEvent].
+/// Relais may repeat a check, for example after the access rules have changed. Relais also calls
+/// these methods when an operator asks whether a hypothetical action would be allowed (`relais ctl
+/// explain`). A call therefore does not mean that a client has acted. To observe clients, use
+/// [Broker#onEvent].
 ///
 /// # Lifecycle
 ///
@@ -41,8 +42,10 @@ import java.io.IOException;
 /// This counts as a [plugin failure][Plugin], unless the exception is a [TryLater]. To deny an
 /// action, return false instead of throwing.
 public interface Authorizer extends AutoCloseable {
-  /// The settings in the `authorization.NAME` section. Implement this interface with a record, and
-  /// list the record in an [Extension]. These settings cannot be changed through the REST API.
+  /// The settings of an authorizer, which operators write in the `authorization.NAME` section of
+  /// the configuration. `NAME` is the name of the [Extension]. Implement this interface with a
+  /// record, and pass the record's class to that `Extension`. These settings cannot be changed
+  /// through the REST API.
   interface Settings {
     /// Creates the authorizer. This method may block for up to one minute. If it throws or times
     /// out, the node does not start.
@@ -55,8 +58,9 @@ public interface Authorizer extends AutoCloseable {
   }
 
   /// Signals that no decision is possible at the moment, for example because a database is
-  /// unreachable. Relais treats the client as it does after any other exception, but records no
-  /// plugin failure. An [Authenticator] can throw this exception too.
+  /// unreachable. As after any other exception, Relais refuses or disconnects the client, or drops
+  /// a QoS 0 message. However, it does not record a [plugin failure][Plugin], so it raises no
+  /// `plugin-failing` alarm. An [Authenticator] can throw this exception too.
   final class TryLater extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -87,7 +91,8 @@ public interface Authorizer extends AutoCloseable {
   /// client connects without a will.
   ///
   /// @param client The publisher.
-  /// @param topic The topic after rewriting, and without a `$delayed/SECONDS/` prefix.
+  /// @param topic The topic, after any configured topic rewrite rules have been applied. For a
+  ///   delayed message, the `$delayed/SECONDS/` prefix is removed.
   /// @param qos The QoS of the message: 0, 1 or 2.
   /// @param retain Whether the message is to be retained.
   /// @return True to allow the message.
@@ -118,7 +123,7 @@ public interface Authorizer extends AutoCloseable {
   /// Returns whether the same arguments always lead to the same decision while a client is
   /// connected. The default is false. Relais calls this method once, at startup.
   ///
-  /// If all authorizers are stable, Relais does not call [#mayPublish] again while a client keeps
+  /// If all authorizers return true, Relais does not call [#mayPublish] again while a client keeps
   /// publishing to the same allowed topic, with the same QoS and retain flag. That is much faster
   /// than a call on another thread for each message.
   default boolean isStable() {

@@ -8,36 +8,41 @@ import java.util.function.Consumer;
 /// A running node, as seen by a plugin or by the application that embeds it. A plugin gets the
 /// broker from [Plugin#onStart] or [Client#broker]. Only Relais implements this interface.
 ///
-/// The broker is thread-safe, and can also be called from an interceptor or a listener. Methods
-/// that wait for the broker throw an [IllegalStateException] if the thread is interrupted, or if
-/// the broker does not respond within 30 seconds. The operation may still complete in both cases.
-/// After the node has stopped, all methods throw an `IllegalStateException`.
+/// The broker is thread-safe, and can also be called from an [Interceptor], or from a callback that
+/// was passed to [#subscribe] or [#onEvent]. Methods that wait for the broker throw an
+/// [IllegalStateException] if the thread is interrupted, or if the broker does not respond within
+/// 30 seconds. The operation may still complete in both cases. After the node has stopped, all
+/// methods throw an `IllegalStateException`.
 public interface Broker {
-  /// The registration of a listener for messages or events.
+  /// The registration of a listener for messages or events, as returned by [Broker#subscribe] and
+  /// [Broker#onEvent]. The listener's *backlog* consists of the messages or events that are waiting
+  /// for it in memory.
   ///
   /// # Lifecycle
   ///
   /// The listener is called until you [close][#close] the registration or the node stops. A
   /// configuration reload does not affect it. At shutdown, the listener has five seconds to process
-  /// its backlog before Relais interrupts it, and it can no longer publish.
+  /// its backlog, and cannot publish during that time. Relais then interrupts it.
   ///
   /// # Threads
   ///
   /// Each listener has a dedicated thread, which makes one call at a time, in order. The listener
-  /// may block, and never slows publishers down. If its backlog exceeds an eighth of the node's
-  /// memory, Relais drops further messages or events, and counts them in [#dropped].
+  /// may block, and never slows publishers down. If its backlog exceeds an eighth of the heap that
+  /// the node may use, Relais drops further messages or events, and counts them in [#dropped].
   ///
   /// # Failures
   ///
   /// If the listener throws, Relais logs the exception and continues with the next message or
   /// event. The call is not repeated.
   interface Listening extends AutoCloseable {
-    /// Returns how many messages or events the listener has missed because its backlog exceeded an
-    /// eighth of the node's memory.
+    /// Returns how many messages or events Relais has dropped because the listener was too slow.
+    /// This happens when the messages or events that are waiting for the listener exceed an eighth
+    /// of the heap that the node may use.
     long dropped();
 
-    /// Unregisters the listener and discards its backlog. A call that has already started runs to
-    /// completion, but this method does not wait for it.
+    /// Unregisters the listener, and discards the messages or events that are still waiting for it.
+    /// A call of the listener that has already started runs to completion, but this method does not
+    /// wait for it.
     @Override
     void close();
   }
@@ -48,27 +53,29 @@ public interface Broker {
   ///
   /// @throws IllegalArgumentException If the topic is invalid or reserved for the broker, a
   ///   property is invalid, or the payload exceeds `limits.payload-bytes`.
-  /// @throws IllegalStateException If the broker refuses the message, for example because the store
-  ///   is full.
+  /// @throws IllegalStateException If the broker refuses the message, for example because its
+  ///   message storage is full.
   void publish(Message message);
 
   /// Publishes a message like [#publish], without waiting for the result. Messages with the same
   /// topic, QoS and retain flag stay in order.
   ///
-  /// This method blocks only while the messages in flight take up an eighth of the node's memory,
-  /// and then for at most 30 seconds.
+  /// This method blocks only if earlier messages that the broker has not handled yet take up an
+  /// eighth of the heap that the node may use. It then waits up to 30 seconds for room.
   ///
   /// @return A future that completes when the broker has handled the message, or fails with an
-  ///   [IllegalStateException] if the broker refuses it. It never completes on an event loop.
+  ///   [IllegalStateException] if the broker refuses it. The future never completes on one of the
+  ///   broker's network threads.
   /// @throws IllegalArgumentException If the message is invalid or too large.
-  /// @throws IllegalStateException If too many messages are still in flight after 30 seconds.
+  /// @throws IllegalStateException If there is still no room after 30 seconds.
   CompletableFuture<Void> publishAsync(Message message);
 
   /// Sends a message to a single client, if that client has a matching subscription that is not
-  /// shared. The message is never retained, or recorded in a stream.
+  /// shared. The message is never retained, and is not recorded for sinks or for later replay.
   ///
-  /// At QoS 1 and 2, a persistent session also gets the message while its client is offline or
-  /// connected to another node. In all other cases, the client must be connected to this node.
+  /// At QoS 1 and 2, a persistent session (one that outlives its connection) also gets the message
+  /// while its client is offline or connected to another node. In all other cases, the client must
+  /// be connected to this node.
   ///
   /// @param clientId The client ID of the recipient.
   /// @param message The message. Its retain flag is ignored.

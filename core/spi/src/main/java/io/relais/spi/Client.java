@@ -32,8 +32,9 @@ public interface Client {
       int receiveMaximum,
       long maximumPacketSize,
       List<Message.UserProperty> userProperties) {
-    /// A clean start with default values. Relais uses it for the hypothetical clients of the
-    /// *Explain* tool, which have sent no CONNECT packet.
+    /// The options of a client that requests a clean start and leaves everything else at its
+    /// default. Relais uses them when an operator asks what a hypothetical client would be allowed
+    /// to do (`relais ctl explain`), because such a client has sent no CONNECT packet.
     public static final Connect PLAIN =
         new Connect(true, Duration.ZERO, Duration.ZERO, 65_535, 268_435_460, List.of());
   }
@@ -53,10 +54,13 @@ public interface Client {
   /// none.
   @Nullable X509Certificate certificate();
 
-  /// Returns the name of the listener that accepted the connection.
+  /// Returns the name of the listener (the configured network endpoint, such as a TCP port) that
+  /// accepted the connection.
   String listener();
 
-  /// Returns the client's groups, which come from its login and its certificate.
+  /// Returns the names of the user groups that the client belongs to, which access rules can refer
+  /// to. They come from the client's login, and from the organizational units (`OU`) of its
+  /// certificate.
   Set<String> groups();
 
   /// Returns the MQTT version of the connection: `3.1`, `3.1.1` or `5.0`.
@@ -73,14 +77,16 @@ public interface Client {
   /// an authenticator to an authorizer. The map is thread-safe, and does not accept null keys or
   /// values. All plugins share it, so choose distinctive keys.
   ///
-  /// @throws UnsupportedOperationException If this is a stub that does not override the method.
+  /// @throws UnsupportedOperationException If this client is a test stub that does not override the
+  ///   method.
   default Map<String, Object> attributes() {
     throw new UnsupportedOperationException("This stub client has no attributes");
   }
 
   /// Returns the node that the client is connected to.
   ///
-  /// @throws UnsupportedOperationException If this is a stub that does not override the method.
+  /// @throws UnsupportedOperationException If this client is a test stub that does not override the
+  ///   method.
   default Broker broker() {
     throw new UnsupportedOperationException("This stub client has no broker");
   }

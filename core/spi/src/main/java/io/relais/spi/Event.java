@@ -38,9 +38,11 @@ public sealed interface Event {
   ///   `expired`.
   /// @param topic The topic of the message.
   /// @param clientId The ID of the client that missed the message, or the filter of the shared
-  ///   subscription that missed it. Null if no subscriber received the message.
-  /// @param sender The publisher's client ID, or null as described for [Message#sender].
-  /// @param qos The QoS of the message: 0, 1 or 2.
+  ///   subscription that missed it. Null if the message was dropped for all subscribers at once.
+  /// @param sender The publisher's client ID, or null if no client published the message, as for
+  ///   [Message#sender].
+  /// @param qos The QoS of the delivery, or of the message if it was dropped for all subscribers:
+  ///   0, 1 or 2.
   record Dropped(
       String reason, String topic, @Nullable String clientId, @Nullable String sender, int qos)
       implements Event {}

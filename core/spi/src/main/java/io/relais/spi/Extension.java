@@ -15,7 +15,8 @@ package io.relais.spi;
 /// # Lifecycle
 ///
 /// Relais creates a new settings record whenever it loads or validates the configuration, so many
-/// records are never used. To run the extension, Relais calls the record's `open` method.
+/// of these instances are discarded without being opened. To run the extension, Relais calls the
+/// record's `open` method.
 ///
 /// # Threads
 ///

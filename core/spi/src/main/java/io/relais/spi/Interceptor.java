@@ -6,7 +6,7 @@ import java.io.IOException;
 ///
 /// An interceptor receives the messages that match its [#filter], after the access rules and
 /// authorizers have allowed them. It receives a will message when the client connects. It does not
-/// receive messages from the REST API, [Broker#publish], bridges or sources.
+/// receive messages from the REST API, [Broker#publish], bridges to other brokers, or a [Source].
 ///
 /// Interceptors form a chain, in which each one gets the result of the previous one. Configured
 /// interceptors run in order of their names, followed by the interceptors that were passed to the
@@ -40,8 +40,10 @@ import java.io.IOException;
 /// - For a will message, the client is refused with reason code 0x88 (Server unavailable).
 @FunctionalInterface
 public interface Interceptor extends AutoCloseable {
-  /// The settings in the `interceptors.NAME` section. Implement this interface with a record, and
-  /// list the record in an [Extension]. These settings cannot be changed through the REST API.
+  /// The settings of an interceptor, which operators write in the `interceptors.NAME` section of
+  /// the configuration. `NAME` is the name of the [Extension]. Implement this interface with a
+  /// record, and pass the record's class to that `Extension`. These settings cannot be changed
+  /// through the REST API.
   interface Settings {
     /// Creates the interceptor. This method may block for up to one minute. If it throws or times
     /// out, the node does not start.
@@ -53,7 +55,8 @@ public interface Interceptor extends AutoCloseable {
     Interceptor open() throws IOException;
   }
 
-  /// Rejects a message permanently. This does not count as a plugin failure.
+  /// Thrown by an interceptor to reject a message permanently. Unlike other exceptions, it does not
+  /// count as a [plugin failure][Plugin].
   ///
   /// Relais drops the message, and the client stays connected. At QoS 1 and 2, an MQTT 5 client
   /// gets reason code 0x83 (Implementation specific error) with the reason, and an MQTT 3 client
@@ -80,15 +83,17 @@ public interface Interceptor extends AutoCloseable {
 
   /// Inspects a message, and returns the message to publish in its place.
   ///
-  /// Relais keeps the QoS that the client used, and keeps the original expiry if the result has
-  /// none. It does not check a changed topic against the access rules. The result is invalid if a
-  /// changed topic starts with `$` or contains control characters, if the payload exceeds the size
-  /// limit, or if MQTT cannot carry the message.
+  /// Relais ignores a changed QoS, and keeps the original expiry interval if the returned message
+  /// has none. It does not check a changed topic against the access rules. The returned message is
+  /// invalid, and is treated like an unexpected exception, if a changed topic starts with `$` or
+  /// contains control characters, if the payload exceeds the size limit, or if the message cannot
+  /// be encoded as an MQTT packet.
   ///
   /// @param client The publisher.
-  /// @param message The message. A delayed message has the topic that it will be published to.
+  /// @param message The message. If it was published to `$delayed/SECONDS/TOPIC`, its topic is just
+  ///   `TOPIC`.
   /// @return The same message, or a changed copy.
-  /// @throws Refusal If no subscriber may receive the message.
+  /// @throws Refusal To reject the message permanently, so that no subscriber receives it.
   /// @throws Exception If the message cannot be processed at the moment.
   Message intercept(Client client, Message message) throws Exception;
 

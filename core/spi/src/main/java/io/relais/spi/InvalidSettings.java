@@ -15,7 +15,8 @@ public final class InvalidSettings extends IllegalArgumentException {
   /// @param message The rest of a sentence that starts with the setting's name, such as `must not
   ///   be empty`.
   /// @param others The names of other settings that the check depends on. If Relais could not read
-  ///   one of these settings, the violation is meaningless and is not reported.
+  ///   one of them, for example because its value is malformed, the check did not see its real
+  ///   value, so this violation is not reported.
   public record Violation(String key, String message, List<String> others) {
     /// Creates a violation with an immutable copy of `others`.
     public Violation {

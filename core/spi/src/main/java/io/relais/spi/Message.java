@@ -98,9 +98,8 @@ public final class Message {
     return qos;
   }
 
-  /// Returns the retain flag.
-  ///
-  /// @see #isStored
+  /// Returns whether the message has the MQTT retain flag. To tell a previously retained message
+  /// from a newly published one, use [#isStored].
   public boolean retain() {
     return retain;
   }
@@ -235,7 +234,7 @@ public final class Message {
   /// Returns a copy with other values for [#sender] and [#isStored]. This method is meant for
   /// Relais itself, and for unit tests of listeners. Publishing a message ignores both values.
   ///
-  /// @param sender The client ID of the publisher, or null for none.
+  /// @param sender The client ID of the publisher, or null if no client published the message.
   /// @param isStored Whether the message was retained before the subscription began.
   public Message withOrigin(@Nullable String sender, boolean isStored) {
     return with(new Extras(extras.expiry, extras.isUtf8, sender, isStored));

@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The values of one time series at one point in time, which a data rule has extracted from a
-/// message.
+/// The values of one time series at one point in time, such as the temperature and humidity of one
+/// sensor. Relais extracts points from the payloads of MQTT messages, and passes them to a [Sink]
+/// in a [Batch].
 ///
 /// @param timeNanos The timestamp, in nanoseconds since the Unix epoch.
-/// @param tags The tags that identify the series. Tag names and values are never empty.
+/// @param tags The labels that identify the series, such as `site=lyon`. Tag names and values are
+///   never empty.
 /// @param fields The values. There is at least one field, and the field names are unique.
 public record Point(long timeNanos, SortedMap<String, String> tags, List<Field> fields) {
   /// A named value of a point: a finite number or a string.
@@ -19,9 +21,9 @@ public record Point(long timeNanos, SortedMap<String, String> tags, List<Field> 
   /// @param name The name of the field.
   /// @param number The numeric value. It has no meaning if `text` is not null.
   /// @param text The string value, or null if the value is a number.
-  /// @param integer The exact value if the field has the type `integer`, otherwise null.
-  /// @param isBoolean Whether the value was written to a database as `true` or `false`. The integer
-  ///   is then 1 or 0.
+  /// @param integer The exact value if the field is a 64-bit integer or a boolean, otherwise null.
+  /// @param isBoolean Whether the value is a boolean, such as one that a client wrote through
+  ///   Relais's InfluxDB-compatible API. If so, `integer` is 1 for true and 0 for false.
   public record Field(
       String name,
       double number,

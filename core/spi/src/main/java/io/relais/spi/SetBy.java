@@ -7,8 +7,9 @@ package io.relais.spi;
 public enum SetBy {
   /// The setting cannot be changed through the REST API.
   FILE,
-  /// Signed-in administrators can change the setting, and so can their API keys that are not
-  /// restricted to scopes.
+  /// Administrators can change the setting through the REST API, either while signed in or with an
+  /// API key. The key must have the administrator's full rights, so it must not be restricted to
+  /// scopes such as `configuration:write`.
   ADMINISTRATOR,
   /// Like [#ADMINISTRATOR], but API keys with the `configuration:write` scope can also change the
   /// setting. Use this only for settings that cannot disclose data or grant access.

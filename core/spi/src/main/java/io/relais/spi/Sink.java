@@ -4,24 +4,28 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// Writes the points or messages of data rules to an external destination, such as a database.
+/// Writes MQTT messages, or the time series [points][Point] extracted from them, to an external
+/// destination, such as a database. Operators configure *data rules*, which select messages by
+/// topic, convert them to points, and name the sinks that receive them.
 ///
-/// Relais stores the backlog, builds the batches and retries after failures, so a sink only has to
-/// implement [#write]. Delivery is at least once: a message can arrive again after a failure, a
-/// restart or a change of the cluster's leader. To detect duplicates, use [Batch#stream] together
-/// with [Batch.Entry#offset].
+/// Relais stores the messages that a sink has not written yet (its *backlog*), builds the batches
+/// and retries after failures, so a sink only has to implement [#write]. Delivery is at least once:
+/// a message can arrive again after a failure, a restart or a change of the leader, which is the
+/// cluster node that writes to sinks. To detect duplicates, use [Batch#stream] together with
+/// [Batch.Entry#offset].
 ///
 /// # Lifecycle
 ///
 /// Relais creates a sink with [Settings#open] for each entry of `telemetry.sinks`. One sink
-/// receives the batches of all rules that name the entry. For each rule, Relais first calls
-/// [#offset], and then [#write] for each batch. It calls [#maintain] between batches.
+/// receives the batches of all data rules that name the entry as a destination. For each rule,
+/// Relais first calls [#offset], and then [#write] for each batch. It calls [#maintain] between
+/// batches.
 ///
-/// A sink keeps running across a configuration change if its entry stays equal. Otherwise, Relais
+/// A sink keeps running across a configuration change if its entry is unchanged. Otherwise, Relais
 /// closes the sink and opens a new one, which continues with the same backlog. The new sink can
 /// start before the old one has finished closing. When the entry is removed or the node shuts down,
 /// Relais interrupts the current call and calls [#close]. After a shutdown, unwritten messages stay
-/// in the store for the next start.
+/// in the backlog for the next start.
 ///
 /// In a cluster, every node opens the sink and calls [#maintain], but only the leader calls
 /// [#offset] and [#write].
@@ -40,18 +44,22 @@ import java.util.List;
 /// deletes the oldest messages. Publishers are not affected.
 ///
 /// - If [#write] or [#offset] throws an [IOException], Relais raises the `sink-failing` alarm with
-///   the exception's message, and retries with the same sink. The delay starts at up to 250 ms, and
-///   doubles with each failure to at most 30 seconds. A [TryLater] can request a longer delay.
+///   the exception's message, and retries with the same sink. The first retry comes within 250 ms,
+///   and the delay doubles with each failure, up to 30 seconds. A [TryLater] can request a longer
+///   delay.
 /// - Any other exception, or a timeout, also counts as a [plugin failure][Plugin]. Relais closes
 ///   the sink, and retries in the same way with a new sink.
 /// - Data that the destination will never accept must be reported to [Rejections]. If the sink
 ///   throws instead, Relais keeps retrying, and the rule's later messages wait.
 public interface Sink extends AutoCloseable {
-  /// The settings of an entry in `telemetry.sinks`, other than `type`, `batch-points` and
-  /// `batch-time`. Implement this interface with a record, and list the record in an [Extension].
+  /// The settings of a sink, which operators write as an entry of `telemetry.sinks` in the
+  /// configuration. Relais itself handles the entry's `type`, `batch-points` and `batch-time`, so
+  /// do not declare them. Implement this interface with a record, and list the record in an
+  /// [Extension].
   ///
   /// Relais compares settings with `equals` to decide whether a running sink can continue after a
-  /// configuration change. Any thread may call these methods, even while the sink is writing.
+  /// configuration change. Any thread may call the methods of this interface, even while the sink
+  /// is writing.
   interface Settings {
     /// Returns a description of the destination for operators, such as a URL. It must not contain
     /// secrets.
@@ -75,11 +83,10 @@ public interface Sink extends AutoCloseable {
       return "This type of sink has no test";
     }
 
-    /// Returns the named topic levels that this sink needs, such as `site` for the filter
-    /// `plant/{site}/#`. The configuration is invalid if the filter of a rule that writes to this
-    /// sink lacks one of them. The default is an empty list.
-    ///
-    /// @see Batch.Entry#level
+    /// Returns the names of the topic levels whose values this sink reads with [Batch.Entry#level].
+    /// Operators name a level with a wildcard in braces, such as `site` in the topic filter
+    /// `plant/{site}/#`. The configuration is invalid if messages are sent to this sink by a [data
+    /// rule][Batch] whose filter lacks one of these names. The default is an empty list.
     default List<String> levels() {
       return List.of();
     }
@@ -91,20 +98,22 @@ public interface Sink extends AutoCloseable {
   /// Relais passes an instance to [Sink#write]. The instance is not thread-safe, and is valid only
   /// during that call. If the call throws, Relais discards what was reported.
   interface Rejections {
-    /// Counts points as rejected. Relais does not retry them. If you know which points the
-    /// destination refused, use one of the `refuse` methods instead.
+    /// Reports how many points the destination did not store, without identifying them. Relais
+    /// counts them as rejected, and does not retry them. If you know which points were not stored,
+    /// use one of the `refuse` methods instead.
     ///
     /// @param points The number of points.
     /// @param reason A short sentence for operators, without secrets.
     void add(int points, String reason);
 
-    /// Reports that the destination refused a message, or one of its points. Each call counts as
-    /// one point.
+    /// Reports that the destination refused a message, or one of its points. Each call adds one to
+    /// the count of rejected points.
     ///
-    /// If the destination accepted other points of the batch, Relais drops the refused ones. If it
-    /// refused the whole batch, the cause may be the destination itself, such as a missing
-    /// permission. Relais then keeps the batch, retries it, and also sends later messages. It drops
-    /// the refused messages only after the destination has accepted a later message.
+    /// If the destination accepted other points of the batch, Relais drops the refused ones. If the
+    /// destination refused the whole batch, the cause may lie with the destination rather than the
+    /// data, for example a missing permission. Relais then keeps the batch, retries it, and also
+    /// sends later messages. It drops the refused messages only after the destination has accepted
+    /// a later message, which shows that the destination works.
     ///
     /// @param message An entry of the current batch.
     /// @param reason A short sentence for operators, without secrets.
@@ -148,11 +157,11 @@ public interface Sink extends AutoCloseable {
   }
 
   /// Writes a batch to the destination. Return only when the destination has stored all points,
-  /// except those reported to `rejections`, because Relais then removes the batch from the sink's
-  /// backlog.
+  /// except those reported to `rejections`, because Relais then considers the batch delivered, and
+  /// does not pass it to the sink again.
   ///
-  /// @param batch The messages and points to write. The batch can be empty, for example if the rule
-  ///   could not read any of its messages.
+  /// @param batch The messages and points to write. The batch can be empty, for example if none of
+  ///   its messages could be parsed.
   /// @param rejections Receives the points that the destination will never accept.
   /// @throws IOException If another attempt may succeed. Relais passes the same points again, but
   ///   the batches can be smaller or include later points. Operators see the exception's message.
@@ -161,23 +170,26 @@ public interface Sink extends AutoCloseable {
   ///   timed out.
   void write(Batch batch, Rejections rejections) throws IOException, InterruptedException;
 
-  /// Returns whether this sink needs the points that a rule extracts from its messages. The default
-  /// is true. Relais calls this method once, after it has opened the sink.
+  /// Returns whether this sink needs the time series [points][Point] that Relais extracts from
+  /// message payloads. The default is true. Relais calls this method once, after it has opened the
+  /// sink.
   ///
   /// If the result is false, the sink gets the messages unchanged in [Batch#entries], without
-  /// points, and each message counts as one point.
+  /// points. Wherever Relais counts points, each message then counts as one point.
   default boolean needsPoints() {
     return true;
   }
 
-  /// Returns how much of a rule's stream the destination has already stored. Relais skips the
-  /// messages below this offset. It calls this method before it writes the first batch of a rule,
+  /// Returns the offset at which Relais should resume writing the messages of a data rule. An
+  /// offset is the sequence number of a message in the rule's log of recorded messages, its
+  /// [stream][Batch#stream]. Relais skips the messages below the returned offset, because the
+  /// destination already has them. It calls this method before it writes the first batch of a rule,
   /// and again after a failed write.
   ///
   /// To avoid duplicates, store [Batch#nextOffset] in the same transaction as the data, and return
   /// it here. The default implementation returns 0.
   ///
-  /// @param measurement The name of the rule.
+  /// @param measurement The name of the data rule, as in [Batch#measurement].
   /// @param stream The ID of the rule's stream, as in [Batch#stream].
   /// @return The offset after the last stored message, or 0 if the destination does not know it.
   /// @throws IOException If the offset cannot be read. Relais retries as after a failed write.

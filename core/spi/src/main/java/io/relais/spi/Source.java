@@ -14,16 +14,17 @@ import org.jspecify.annotations.Nullable;
 /// # Lifecycle
 ///
 /// For each entry of `telemetry.sources`, Relais creates a source with [Settings#open] and calls
-/// [#run]. Every run gets a new source from `open`. There is no `close` method, so `run` must
-/// release its resources before it returns or throws.
+/// [#run]. One such call is a *run*, and every run gets a new source from `open`. There is no
+/// `close` method, so `run` must release its resources before it returns or throws.
 ///
-/// A source keeps running across a configuration change if its entry and `limits.payload-bytes`
-/// stay equal. Otherwise, and at shutdown, [Context#isActive] becomes false. A source that has
+/// A source keeps running across a configuration change if its entry and `limits.payload-bytes` are
+/// unchanged. Otherwise, and at shutdown, [Context#isActive] becomes false. A source that has
 /// called [Context#onConnected] then has three seconds to finish before Relais interrupts its
 /// thread. Any other source is interrupted immediately.
 ///
-/// In a cluster, a source runs only on the leader. When the leader changes, `isActive` becomes
-/// false on the old leader, without an interrupt, and the new leader starts a run.
+/// In a cluster, a source runs only on the node that is currently elected as the leader. When the
+/// leader changes, `isActive` becomes false on the old leader, without an interrupt, and the new
+/// leader starts a run.
 ///
 /// # Threads
 ///
@@ -33,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// # Failures
 ///
 /// - If `run` throws an [IOException], Relais raises the `source-failing` alarm with the
-///   exception's message, and starts a new run. The delay starts at up to 250 ms, and doubles with
-///   each failure to at most 30 seconds. It starts over after a run that was connected for five
-///   seconds.
+///   exception's message, and starts a new run. The first retry comes within 250 ms, and the delay
+///   doubles with each failure, up to 30 seconds. The delay is reset after a run that was connected
+///   for five seconds.
 /// - An unchecked exception from `open` or `run` is retried in the same way, and also counts as a
 ///   [plugin failure][Plugin].
 /// - An [InterruptedException] ends the source's thread without a retry. Throw it only if Relais
@@ -43,8 +44,9 @@ import org.jspecify.annotations.Nullable;
 /// - If `run` returns while the source is still active, Relais starts a new run after 100 ms.
 @FunctionalInterface
 public interface Source {
-  /// The settings of an entry in `telemetry.sources`, other than `type`, `to`, `qos` and `retain`.
-  /// Implement this interface with a record, and list the record in an [Extension].
+  /// The settings of a source, which operators write as an entry of `telemetry.sources` in the
+  /// configuration. Relais itself handles the entry's `type`, `to`, `qos` and `retain`, so do not
+  /// declare them. Implement this interface with a record, and list the record in an [Extension].
   ///
   /// Relais compares settings with `equals` to decide whether a running source can continue after a
   /// configuration change.
@@ -52,16 +54,18 @@ public interface Source {
     /// Returns a description of the external system for operators, such as a URL. It must not
     /// contain secrets. Any thread may call this method.
     ///
-    /// A [saved position][Context#position] is valid only as long as the address stays the same.
+    /// Relais stores this address together with the source's [read position][Context#savePosition].
+    /// If the address changes, the saved position no longer applies.
     String address();
 
-    /// Creates a source for one run. This method must not block or connect: connect in [Source#run]
-    /// instead.
+    /// Creates a source, on which Relais calls [Source#run] once. This method must not block or
+    /// connect: connect in `run` instead.
     Source open();
   }
 
   /// Lets a running source publish records and report its state. Only Relais implements this
-  /// interface. A context is valid for one run, and is meant to be used by the source's thread.
+  /// interface. A context is valid for one call of [Source#run], and is meant to be used by the
+  /// source's thread.
   interface Context {
     /// Returns the name of the source's entry in `telemetry.sources`.
     String name();
@@ -71,29 +75,33 @@ public interface Source {
     boolean isActive();
 
     /// Reports that the source is connected and working, which operators see in its status. Call
-    /// this method in each run. The `source-failing` alarm of an earlier run ends only after the
-    /// source has been connected for five seconds.
+    /// this method in each call of [Source#run], once the connection is established. If an earlier
+    /// failure has raised the `source-failing` alarm, Relais clears the alarm only after the source
+    /// has been connected for five seconds.
     void onConnected();
 
-    /// Returns whether [#onConnected] has been called in this run or an earlier run on this node. A
-    /// restart of the node or a change of the source's entry resets the result.
+    /// Returns whether [#onConnected] has been called on this node, in the current call of
+    /// [Source#run] or an earlier one. The result is reset to false when the node restarts or the
+    /// source's configuration changes.
     boolean hasConnected();
 
     /// Returns the maximum payload size in bytes (`limits.payload-bytes`). [#publish] rejects
     /// records with larger payloads.
     int payloadBytesMax();
 
-    /// Publishes records as MQTT messages, with the topic, QoS and retain flag of the source's
-    /// entry. Blocks until the broker has handled each message as its QoS requires. Acknowledge the
-    /// records to the external system only after this method returns.
+    /// Publishes records as MQTT messages, with the topic, QoS and retain flag that are configured
+    /// for this source. Blocks until the broker has handled each message as its QoS requires.
+    /// Acknowledge the records to the external system only after this method returns.
     ///
-    /// While the store is full, this method keeps blocking and retries once per second. It rejects
-    /// a record permanently if the payload is too large, if no valid topic can be built for it, or
-    /// if it would loop back to the rule that it came from. Relais counts rejected records itself.
+    /// While the broker's message storage is full, this method keeps blocking and retries once per
+    /// second. It rejects a record permanently if the payload is too large, or if no valid topic
+    /// can be built for the record. It also rejects a record that one of Relais's own sinks
+    /// exported, if publishing it would export it again in an endless loop. Relais counts these
+    /// records itself, so do not call [#onRejected] for them.
     ///
     /// @param records The records to publish.
     /// @return The indexes in `records` of the records that Relais will never accept.
-    /// @throws IOException If the source is stopped while it waits for the store. Some of the
+    /// @throws IOException If the source is stopped while it waits for storage space. Some of the
     ///   records may have been published.
     /// @throws InterruptedException If the thread is interrupted.
     BitSet publish(List<SourceRecord> records) throws IOException, InterruptedException;
@@ -104,8 +112,8 @@ public interface Source {
     /// @param reason A short sentence for operators, without secrets.
     void onRejected(String reason);
 
-    /// Counts records that the external system deleted before the source could read them. They are
-    /// reported like [rejected records][#onRejected].
+    /// Counts records that the external system deleted before the source could read them. As with
+    /// [#onRejected], Relais counts them as rejected, and raises the `messages-rejected` alarm.
     ///
     /// @param records The number of lost records.
     /// @param reason A short sentence for operators, without secrets.
@@ -115,8 +123,9 @@ public interface Source {
       }
     }
 
-    /// Returns the position that [#savePosition] last stored for this entry name and
-    /// [address][Settings#address].
+    /// Returns the read position that [#savePosition] last stored for this source, so that the
+    /// source can resume reading there. A position applies only while the source's [#name] and
+    /// [address][Settings#address] stay the same.
     ///
     /// @return The position, or null if none is stored.
     default @Nullable String position() {
@@ -124,11 +133,11 @@ public interface Source {
     }
 
     /// Stores the read position, for external systems that do not track their readers' progress.
-    /// The position survives a restart and a change of the leader, and is deleted when the source's
-    /// entry is removed.
+    /// The position survives a restart and a move of the source to another cluster node, and is
+    /// deleted when the source is removed from the configuration.
     ///
-    /// This method waits only until the previous position is stored, so a crash can lose the most
-    /// recent position.
+    /// The position is written in the background: this method waits only until the position from
+    /// the previous call is stored. A crash can therefore lose the most recent position.
     ///
     /// @param position A short string in a format of your choice.
     /// @throws IOException If the previous position could not be stored, or if this context cannot

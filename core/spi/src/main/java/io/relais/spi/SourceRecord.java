@@ -4,12 +4,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A record that a [Source] has read, and passes to [Source.Context#publish]. The `to` setting of
-/// the source is a template for the topic. Relais rejects a record that has no value for one of the
-/// template's placeholders.
+/// the source is a template for the topic of the published message, such as `plant/{key}`. Relais
+/// rejects a record that has no value for one of the template's placeholders.
 ///
 /// @param key The value of the `{key}` placeholder in the topic, or null if the record has no key.
-/// @param headers The headers. They fill the placeholders with their names, and become MQTT 5 user
-///   properties, as far as they fit into 16,384 characters and contain no control characters.
+/// @param headers The headers of the record. A header named `site`, for example, fills the `{site}`
+///   placeholder in the topic. Headers also become MQTT 5 user properties, except those that
+///   contain control characters or would exceed a total of 16,384 characters.
 /// @param payload The payload of the message. The array is not copied, so do not modify it
 ///   afterwards.
 public record SourceRecord(@Nullable String key, Map<String, String> headers, byte[] payload) {}

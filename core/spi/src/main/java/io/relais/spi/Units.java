@@ -25,8 +25,8 @@ public final class Units {
   ///
   /// @return The size in bytes.
   /// @throws IllegalArgumentException If the string is not a valid size, or the size does not fit
-  ///   into a `long`. The message is the rest of a sentence that starts with a setting's name, as
-  ///   [Violations#parses] expects.
+  ///   into a `long`. The exception's message is written to follow the name of a setting, so you
+  ///   can call this method from [Violations#parses].
   public static long parseSize(String text) {
     Matcher written = NUMBER_AND_UNIT.matcher(text.strip());
     if (written.matches()) {
@@ -51,7 +51,8 @@ public final class Units {
   /// Parses a duration, such as `10s`. This method does not accept `never`.
   ///
   /// @throws IllegalArgumentException If the string is not a valid duration, or the duration is too
-  ///   long. The message has the same form as for [#parseSize].
+  ///   long. The exception's message is written to follow the name of a setting, so you can call
+  ///   this method from [Violations#parses].
   public static Duration parseDuration(String text) {
     Matcher written = NUMBER_AND_UNIT.matcher(text.strip());
     if (written.matches()) {

@@ -29,9 +29,11 @@ public final class Violations {
   /// Adds an error.
   ///
   /// @param key The name of the invalid setting.
-  /// @param message The rest of a sentence that starts with the setting's name.
+  /// @param message The error message, written to follow the setting's name, such as `must not be
+  ///   empty`.
   /// @param others The names of other settings that the check depends on. If Relais could not read
-  ///   one of these settings, it does not report this error.
+  ///   one of them, for example because its value is malformed, the check did not see its real
+  ///   value, so this error is not reported.
   public void add(String key, String message, String... others) {
     found.add(new InvalidSettings.Violation(key, message, List.of(others)));
   }
@@ -40,7 +42,8 @@ public final class Violations {
   ///
   /// @param holds The condition that valid settings satisfy.
   /// @param key The name of the setting.
-  /// @param message The rest of a sentence that starts with the setting's name.
+  /// @param message The error message, written to follow the setting's name, such as `must not be
+  ///   empty`.
   /// @param others The names of other settings that the check depends on, as for [#add].
   public void require(boolean holds, String key, String message, String... others) {
     if (!holds) {

@@ -25,9 +25,13 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/// A copy of a store as one zip file. Its entries are `relais-backup` with the format version,
-/// `secrets` with what a restore must know about the secrets, the files of the history under
-/// `history/`, the files of the tables under `state/`, and the marker `end`.
+/// A copy of a store as one zip file, with these entries:
+///
+/// - `relais-backup`: the format version
+/// - `secrets`: what a restore must know about the stored secrets
+/// - `history/`: the files of the history
+/// - `state/`: the files of the tables
+/// - `end`: a marker that shows that the backup is complete
 public final class Backup {
   public static final String INCOMPLETE = "The backup is incomplete: its end is missing";
 
@@ -73,15 +77,15 @@ public final class Backup {
       OutputStream to)
       throws IOException {
     try {
-      // private, because the files that the checkpoint creates in it are readable by everyone
+      // Make the folder private, because the copied table files in it are readable by all users.
       PrivateFiles.createFolder(folder);
       Path copy = folder.resolve("state");
       var zip = new ZipOutputStream(to);
       zip.setLevel(Deflater.BEST_SPEED);
       history.lend(
           files -> {
-            // while the history is frozen, so that the checkpoint's streams contain everything that
-            // the history lacks
+            // Copy the tables while the history's files cannot change, so that the copied streams
+            // contain every message that the copied history lacks.
             checkpoint.accept(copy);
             zip.putNextEntry(new ZipEntry(HEAD));
             zip.write(HEAD_TEXT.getBytes(US_ASCII));
@@ -94,7 +98,8 @@ public final class Backup {
       try (Stream<Path> files = Files.list(copy)) {
         add(files.sorted().toList(), STATE, zip);
       }
-      zip.putNextEntry(new ZipEntry(END)); // a truncated backup has no end marker
+      // This marker comes last, so that a restore can detect a truncated backup.
+      zip.putNextEntry(new ZipEntry(END));
       zip.closeEntry();
       zip.finish();
       zip.flush();
@@ -176,7 +181,8 @@ public final class Backup {
           zip.transferTo(Channels.newOutputStream(out));
         }
       }
-      // read to the end, or a process that writes the backup to a pipe would fail
+      // Read the input to its end. If it is a pipe, the process that writes to it would otherwise
+      // fail.
       from.transferTo(OutputStream.nullOutputStream());
       if (!isComplete) {
         throw new IOException(INCOMPLETE);

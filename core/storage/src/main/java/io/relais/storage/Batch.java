@@ -77,10 +77,11 @@ final class Batch {
 
   /// Writes the batch to the tables.
   ///
-  /// @param head the numbers to pass to [Writes#head]
+  /// @param head the values of the [Meta] record, such as the position, with which every write
+  ///   begins
   void write(boolean sync, long... head) {
     writes.head(head);
-    // shrink the buffer first, because the write needs memory too
+    // Shrink the value buffer first, to free memory for the write.
     value.clearAndShrink(KEPT_VALUE_BYTES_MAX);
     tables.write(writes, sync);
     overlay.clear();

@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 /// interpreted only with the birth that preceded it. So if a new birth differs, the earlier birth
 /// is kept for the messages that are still waiting in streams.
 ///
-/// The current birth is stored as a document whose ID is its topic. The ID of an earlier birth is
-/// the topic, a line break and a number, and the first line of its content lists the offset in each
-/// stream at which that birth was replaced.
+/// Births are stored in [Documents]. The ID of the current birth is its topic. The ID of an earlier
+/// birth is the topic, a line break and a number. The content of an earlier birth begins with a
+/// line that lists each stream's offset at the time when the birth was replaced.
 ///
-/// Owner: the applier. Any thread may call the public methods. Limits: [#SHARES] times the
-/// collection limit of [Documents], and [#EARLIER_MAX] earlier births per topic. Beyond these
+/// Owner: the applier. Any thread may call the public methods. Limits: [#SHARES] times the usual
+/// memory limit of a document collection, and [#EARLIER_MAX] earlier births per topic. Beyond these
 /// limits, a birth becomes unknown; a wrong birth is never returned.
 public final class Births {
   private static final String COLLECTION = "sparkplug-births";
@@ -42,7 +42,9 @@ public final class Births {
 
   /// Returns the birth that preceded the message at an offset of a stream.
   public String at(String topic, long stream, long offset) {
-    String current = current(topic); // read this first, because the applier replaces it last
+    // Read the current birth before the earlier ones. The applier writes them in the opposite
+    // order, so a birth that is being replaced is not missed.
+    String current = current(topic);
     for (String earlierBirth : earlier(topic).values()) {
       if (offset < end(earlierBirth, stream)) {
         return earlierBirth.substring(earlierBirth.indexOf('\n') + 1);

@@ -4,9 +4,9 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/// The cluster formats that a build of Relais supports. A single format number covers everything
-/// that nodes exchange: log entries with their commands, checkpoints, requests, frames and queries.
-/// CONTRIBUTING.md says when the number must change.
+/// The cluster formats that a build of Relais supports. A cluster format is a version number for
+/// everything that nodes exchange: log entries with their commands, checkpoints, requests, frames
+/// and queries. CONTRIBUTING.md says when the number must change.
 ///
 /// @param written the format that the node sends, which is the format that its cluster has enabled
 /// @param oldest the oldest format that the node can read
@@ -18,15 +18,21 @@ public record ClusterFormats(int written, int oldest, int newest) {
   /// The format that introduced named queues, replay, SCRAM, non-voting members and store format 6.
   public static final int SECOND = 2;
 
-  /// The format that introduced the dropping of outdated wills, separate copies per subscription
-  /// identifier, [Command.Renumber], encrypted secrets and store format 7.
+  /// The cluster format that introduced:
+  ///
+  /// - dropping a late will that would replace a newer retained message
+  /// - a separate copy of a message for each subscription identifier
+  /// - [Command.Renumber]
+  /// - encrypted secrets
+  /// - store format 7
   public static final int FOURTH = 4;
 
-  /// The format that introduced history corrections in streams, the current form of the history's
-  /// summaries, [Command.Evict] and store format 8.
+  /// The cluster format that introduced stream entries that correct the history, the current layout
+  /// of the history's summaries, [Command.Evict] and store format 8.
   public static final int FIFTH = 5;
 
-  /// The format that introduced databases for InfluxDB clients, and store format 9.
+  /// The cluster format that introduced store format 9, and data rules to which InfluxDB clients
+  /// write points directly.
   public static final int SIXTH = 6;
 
   public ClusterFormats writing(int format) {

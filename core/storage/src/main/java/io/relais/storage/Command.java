@@ -39,8 +39,8 @@ public sealed interface Command {
   /// @param expirySeconds how long the session lasts after the connection ends; [#NEVER] if it does
   ///   not expire, or 0 if it ends with the connection
   /// @param window how many messages may be unacknowledged, at least 1
-  /// @param separateCopies whether a message enters the session's queue once for each subscription
-  ///   identifier
+  /// @param separateCopies whether a message that matches several subscriptions is queued once for
+  ///   each subscription identifier, instead of once in total
   record Claim(
       String clientId,
       String node,
@@ -112,8 +112,8 @@ public sealed interface Command {
   record TakeExclusive(String clientId, String node, long incarnation, String filter)
       implements Command {}
 
-  /// Releases exclusive filters of a transient session, unless the client has since taken them on
-  /// another node.
+  /// Releases the `$exclusive/` filters of a transient session, unless the client has since
+  /// subscribed to them on another node.
   record DropExclusive(String clientId, String node, List<String> filters) implements Command {}
 
   /// Adds up to [#RETAINED_PAGE] retained messages that match a new subscription to the session's
@@ -131,10 +131,10 @@ public sealed interface Command {
   ///
   /// @param clientId the publisher, or null for the broker itself
   /// @param receivedId the packet ID of a QoS 2 message from a persistent session, otherwise 0
-  /// @param served the shared groups that the publisher's node knows, and how each group gets the
-  ///   message
-  /// @param arrivalMillis the arrival time by the system clock, for streams, or 0 to use the time
-  ///   of the batch
+  /// @param served the shared groups that the publisher's node knows. Each group gets the message
+  ///   either through its queue or through a chosen node
+  /// @param arrivalMillis the arrival time that streams record, by the system clock, or 0 to use
+  ///   the time of the batch
   record Append(
       Message message,
       @Nullable String clientId,
@@ -174,9 +174,12 @@ public sealed interface Command {
   record AssignShared(SubscriptionFilter filter, long queue, List<Assignment> entries)
       implements Command {}
 
+  /// Assigns one entry of a shared queue to a member of the group.
+  ///
   /// @param sequence the sequence number of the entry in the shared queue
-  /// @param epoch the epoch of a transient session, or 0 for a persistent session. It is needed
-  ///   because only the node of a transient session knows that the session is a member
+  /// @param epoch the epoch of a transient session, or 0 for a persistent session. The state does
+  ///   not store the subscriptions of a transient session, so it checks the epoch instead of the
+  ///   membership
   record Assignment(long sequence, String clientId, long epoch) {}
 
   /// Deletes entries of a shared queue, because transient members have acknowledged them or will
@@ -190,12 +193,12 @@ public sealed interface Command {
   /// front of the group's queue, if the group has one.
   record PutBack(SubscriptionFilter filter, List<Message> messages) implements Command {}
 
-  /// Ends a shared queue once its last persistent member has left, and the members that were
-  /// connected at that time have left too. The messages that were waiting for them are dropped.
-  /// Nothing happens if the group has a persistent member again.
+  /// Ends a shared queue that has no persistent member left, after the members that were connected
+  /// when the last persistent member left have also gone. The messages that were waiting for those
+  /// members are dropped. Nothing happens if the group has a persistent member again.
   ///
-  /// @param below the sequence number after the last of these messages. Later messages are for
-  ///   newer members, and are kept
+  /// @param below the sequence number after the last message to drop. If there are later messages,
+  ///   they are for newer members, so they and the queue are kept
   record EndShared(SubscriptionFilter filter, long queue, long below) implements Command {}
 
   /// Creates the queue of a `$queue` filter, unless it exists. The queue remains until a
@@ -215,7 +218,7 @@ public sealed interface Command {
 
   /// Deletes a delayed message before it is published.
   ///
-  /// @param id see [DelayedMessage]
+  /// @param id the ID of the [DelayedMessage]
   record DropDelayed(long id) implements Command {}
 
   /// The client has sent PUBREL. If it uses this packet ID again, the ID refers to a new message.
@@ -224,8 +227,8 @@ public sealed interface Command {
   /// The client has sent PUBREC. From now on, only PUBREL is sent to it for this entry.
   record PubrecReceived(String clientId, long epoch, long sequence) implements Command {}
 
-  /// Assigns a different packet ID to an entry that was never sent, because an earlier entry is
-  /// still using the entry's usual packet ID.
+  /// Assigns a different packet ID to a queue entry that was never sent. An entry's packet ID is
+  /// normally derived from its sequence number, but an earlier entry is still using that ID.
   record Renumber(String clientId, long epoch, long sequence, int packetId) implements Command {}
 
   /// Removes entries from a session's queue, because the client has finished with them or they have
@@ -279,7 +282,8 @@ public sealed interface Command {
 
   record DropUser(String username) implements Command {}
 
-  /// Stores a document of the API.
+  /// Stores a document, which is an object that the REST API manages, such as an account or an API
+  /// key.
   ///
   /// @param isNew if true, nothing happens if the document already exists
   /// @param content the text of the document, which the state treats as opaque
@@ -320,8 +324,9 @@ public sealed interface Command {
   /// @param arrivalMillis the arrival time by the system clock
   record RecordMessage(Message message, long arrivalMillis) implements Command {}
 
-  /// Records that a follower has finished with the messages below an offset. The three counts are
-  /// added to the counters in the follower's [StreamState.Position].
+  /// Records that a follower has finished with the messages of a stream below an offset. `unread`,
+  /// `written` and `rejected` are added to the counters of the same names in the follower's
+  /// [StreamState.Position].
   record Followed(
       long stream, String follower, long offset, long unread, long written, long rejected)
       implements Command {}
@@ -338,7 +343,8 @@ public sealed interface Command {
   ///
   /// @param topic the topic of the birth message
   /// @param metrics a summary of the metrics, or an empty string if there are none. The state only
-  ///   compares this string, and does not parse it
+  ///   compares this string with the previous summary, and does not parse it
+  /// @param certificate the retained copy to publish
   record KeepBirth(String topic, String metrics, Message certificate) implements Command {}
 
   /// Deletes stream messages that all followers have processed, and messages that exceed the
@@ -384,7 +390,7 @@ public sealed interface Command {
   /// Drops the oldest unsent messages of a tenant's offline sessions, starting with the largest
   /// queue. The outcome is [Outcome.QueueDropped].
   ///
-  /// @param mountPoint the mount point of the tenant
+  /// @param mountPoint the tenant's topic prefix, like `acme/`
   /// @param bytes the number of bytes to free
   record Evict(String mountPoint, long bytes) implements Command {}
 

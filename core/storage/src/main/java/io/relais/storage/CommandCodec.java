@@ -67,8 +67,10 @@ public final class CommandCodec {
   private static final int TOGETHER = 46;
   private static final int EVICT = 47;
 
-  // The flags of an APPEND. Most messages have a publisher and nothing else.
-  private static final int BY_PUBLISHER = 1; // the command's client is the publisher of the message
+  // The flags of an encoded APPEND command. Most messages have a publisher and none of the other
+  // optional fields.
+  // The command's client ID equals the message's publisher, so it is not encoded again.
+  private static final int BY_PUBLISHER = 1;
   private static final int BY_OTHER = 2;
   private static final int HAS_ID = 4;
   private static final int HAS_SERVED = 8;
@@ -93,7 +95,8 @@ public final class CommandCodec {
               .sized(c.clientId())
               .variable(c.epoch())
               .u1(c.parting().ordinal())
-              .variable(c.expirySeconds() + 1) // adds 1 because the value can be -1
+              // Add 1, because the value can be -1 and the encoding is unsigned.
+              .variable(c.expirySeconds() + 1)
               .variable(c.sentBelow());
       case Command.EndSession c -> to.u1(END_SESSION).sized(c.clientId());
       case Command.Subscribe c -> {

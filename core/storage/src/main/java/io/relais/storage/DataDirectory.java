@@ -31,15 +31,17 @@ public final class DataDirectory implements AutoCloseable {
   public static final int FORMAT = 9;
 
   /// The content of the `format` file while migrated tables replace the old tables. Earlier
-  /// versions refuse to open a directory with this content.
+  /// versions of Relais do not know this content, so they refuse to open the half-replaced
+  /// directory.
   private static final String REPLACING = "relais store format 1, being replaced by format 5\n";
 
   private static final int FORMAT_BYTES_MAX = 200;
   private static final String LOCK = "lock";
 
-  /// The offset at which the locked region of the lock file starts. It lies after the process ID,
-  /// because on Windows other processes cannot read locked bytes. The region still overlaps the
-  /// lock of earlier versions, which covers the whole file.
+  /// The offset at which the locked region of the lock file starts. The file begins with the
+  /// owner's process ID, which stays outside the region because on Windows other processes cannot
+  /// read locked bytes. Earlier versions of Relais lock the whole file, so their lock still
+  /// conflicts with this one.
   private static final long LOCKED_FROM = 64;
 
   /// The folder of the tables during an import.
@@ -60,17 +62,19 @@ public final class DataDirectory implements AutoCloseable {
   /// The file with the keys that encrypt stored secrets.
   public static final String SECRET_KEY = "secret.key";
 
-  /// The file that marks this directory as a copy whose node must not connect to other systems.
+  /// The marker file of a data directory that is a copy of another installation. A node that finds
+  /// this file must not connect to other systems.
   public static final String ISOLATED = "isolated";
 
-  /// The folder that holds the former data of a cluster member, until the member has a verified
-  /// copy from another node.
+  /// The folder to which a cluster member's data is moved during a repair. It is kept until the
+  /// member has a verified copy from another node.
   public static final String BEFORE_REPAIR = "before-repair";
 
   /// The file with the last known IP addresses of the cluster members.
   public static final String ADDRESSES = "addresses";
 
-  /// The file with a second copy of a member's cluster ID and member list. It survives a repair.
+  /// The file with a second copy of this node's cluster ID and member list. The first copy is in
+  /// the `log` folder, which a repair moves away.
   public static final String MEMBERSHIP = "membership";
 
   /// The names of the node's own files, as regular expressions.
@@ -141,8 +145,9 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Whether a node has stored data in a directory. This can be read from the format, which is
-  /// raised only when a node first uses the directory.
+  /// Whether a node has stored data in a directory. A new directory gets the format
+  /// [StoreFormat#OLDEST], and a node raises the format when it first uses the directory, so a
+  /// higher format means that it was used.
   public static boolean wasUsed(Path path) throws IOException {
     return format(path) > StoreFormat.OLDEST;
   }
@@ -161,8 +166,8 @@ public final class DataDirectory implements AutoCloseable {
       var unused = format(path);
       new Migration(path).discard(); // left over from an interrupted migration
       delete(path.resolve(BACKUP)); // left over from an interrupted backup
-      // The storage engine does not sync the parent of its own folder, so create and sync that
-      // folder here.
+      // The storage engine syncs the `state` folder but not its parent, so create `state` and sync
+      // the data directory here.
       PrivateFiles.createFolder(path.resolve("state"));
       notice = close(path);
       PrivateFiles.sync(path);
@@ -223,7 +228,8 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// The folder of the tables during an import. It can contain the folder of a history.
+  /// The folder in which an import builds the tables. It can also contain an imported `history`
+  /// folder, which [#complete] moves to its usual place.
   public Path importing() {
     return path.resolve(IMPORTING);
   }
@@ -256,9 +262,9 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Removes the permissions of other users, because the data contains messages and password
-  /// hashes. If the directory also contains files that are not the node's, the permissions of the
-  /// directory itself stay unchanged.
+  /// Makes the data directory and its `state` folder unreadable for other users, because the data
+  /// contains messages and password hashes. If the data directory also contains files that are not
+  /// the node's, only `state` is changed.
   ///
   /// @return a notice for the log about what was changed, or null if nothing was
   private static @Nullable String close(Path path) {
@@ -275,8 +281,8 @@ public final class DataDirectory implements AutoCloseable {
           ? "All users of this machine could read the data directory %s. Now only its owner can. To let a group read it, run chmod 750 on the directory and on 'state'"
               .formatted(path.toAbsolutePath().normalize())
           : null;
-      // the directory belongs to another user, for example on a mounted volume
     } catch (IOException e) {
+      // the directory belongs to another user, for example on a mounted volume
       return "Others may be able to read the data directory %s, and its mode cannot be changed: %s"
           .formatted(path.toAbsolutePath().normalize(), e);
     }
@@ -327,7 +333,8 @@ public final class DataDirectory implements AutoCloseable {
             "The data directory %s has a store but no 'format' file to identify it; restore it from a backup"
                 .formatted(path.toAbsolutePath().normalize()));
       }
-      PrivateFiles.write(file, StoreFormat.line(StoreFormat.OLDEST)); // see #raiseFormat
+      // Start with the oldest format. `raiseFormat` raises it before newer records are stored.
+      PrivateFiles.write(file, StoreFormat.line(StoreFormat.OLDEST));
       return StoreFormat.OLDEST;
     }
     String content = Files.size(file) > FORMAT_BYTES_MAX ? "?" : Files.readString(file);

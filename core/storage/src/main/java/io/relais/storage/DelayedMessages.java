@@ -107,7 +107,8 @@ final class DelayedMessages {
       }
       remove(due.id(), message);
     }
-    // do this last, as in Wills.spend, because a crash can interrupt a long command
+    // Remove the scheduled event last. A long command can be written in parts, and after a crash
+    // between them, the event must fire again.
     schedule.remove(due.atMillis(), due.id());
     return stored != null;
   }
@@ -131,7 +132,7 @@ final class DelayedMessages {
     batch.delete();
   }
 
-  /// See [KeptState#readDelayed].
+  /// Reads a page of the delayed messages, in the order in which they were received.
   List<DelayedMessage> read(long afterId, int limit) {
     List<DelayedMessage> found = new ArrayList<>();
     byte[] from = Keys.number(batch.key, Keys.DELAYED, afterId + 1).copy();

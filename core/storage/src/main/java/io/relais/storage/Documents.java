@@ -14,17 +14,20 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/// The documents of the API: accounts, API keys, rules, the audit log and so on. Each document is a
-/// string in a collection, which the state treats as opaque.
+/// The objects that the REST API stores, called documents: accounts, API keys, rules, the audit log
+/// and so on. Each document is a string in a named collection. The state does not parse these
+/// strings.
 ///
 /// Owner: the applier. Any thread may read documents. Limits: each collection has its own memory
-/// limit, so administrators can still sign in if another collection is full.
+/// limit, so a full collection, such as the audit log, does not keep administrators from signing
+/// in.
 public final class Documents {
   private static final int OVERHEAD_BYTES = 150;
 
   private final Map<String, ConcurrentNavigableMap<String, String>> collections =
       new ConcurrentHashMap<>();
-  private final Map<String, Long> bytes = new ConcurrentHashMap<>(); // by collection
+  // the approximate memory use, by collection name
+  private final Map<String, Long> bytes = new ConcurrentHashMap<>();
   private final Batch batch;
   private final Effects effects;
   private volatile long collectionBytesMax = Long.MAX_VALUE;
@@ -130,8 +133,8 @@ public final class Documents {
         : new Outcome.Found(false);
   }
 
-  /// Removes the former contents of documents from the files of the tables. May be called from any
-  /// thread.
+  /// Erases deleted and overwritten versions of documents from the table files on disk. May be
+  /// called from any thread.
   public static void purge(Tables tables) {
     tables.purge(Keys.first(Keys.DOCUMENT), Keys.behind(Keys.DOCUMENT));
   }

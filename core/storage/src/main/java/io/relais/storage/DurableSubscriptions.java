@@ -17,22 +17,25 @@ import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The subscriptions of all persistent sessions, and the filters of streams. For each message, the
-/// applier finds the sessions and shared groups that need the message in their queues. Loops only
-/// check whether there are any ([#qosMax], [#hasQueue]).
+/// The subscriptions of all persistent sessions, and the filters of streams, in a topic tree with
+/// one leaf per filter. For each message, the applier finds the sessions and shared groups that
+/// need the message in their queues. Loops only check whether any such subscriber exists
+/// ([#qosMax], [#hasQueue]).
 ///
 /// Owner: the applier. Any thread may read the tree, and the `qosMax`, `queues` and `streams`
 /// fields of a leaf.
 public final class DurableSubscriptions {
   private static final int CACHED_TOPICS_MAX = 10_000;
-  // per cache entry: the length of the topic plus the number of matching leaves
+  // The matches of a topic are cached only if the topic's length plus the number of matching
+  // filters is at most this value.
   private static final int CACHED_SIZE_MAX = 1_024;
 
   private static final class Leaf {
     final Subscribers byClient = new Subscribers();
     @Nullable String exclusiveClient;
     @Nullable StoredSubscription exclusive;
-    volatile Map<String, SharedQueue> queues = Collections.emptyMap(); // by group
+    // the queues of the shared groups with this filter, by group name
+    volatile Map<String, SharedQueue> queues = Collections.emptyMap();
     volatile int qosMax = -1;
     volatile List<StoredStream> streams = List.of();
 
@@ -62,7 +65,7 @@ public final class DurableSubscriptions {
     private int[] ids = QueueEntry.NO_IDS;
     private int idCount;
 
-    // Set by [Messages].
+    // [Messages] sets these two fields when it makes room in the session's queue.
     @Nullable StoredSession session;
     boolean hasRoom;
 
@@ -70,8 +73,11 @@ public final class DurableSubscriptions {
       this.clientId = clientId;
     }
 
-    /// @param separate whether this match is a separate copy, whose subscriptions all have the same
-    ///   identifier
+    /// Adds the options of another matching subscription.
+    ///
+    /// @param separate whether the session gets a separate copy of the message for each
+    ///   subscription identifier. All subscriptions of this match then have the same identifier, so
+    ///   it is added only once
     void merge(StoredSubscription subscription, boolean separate) {
       qos = Math.max(qos, subscription.qos());
       retainAsPublished |= subscription.retainAsPublished();
@@ -163,7 +169,8 @@ public final class DurableSubscriptions {
     }
     leaf.queues.put(key(queue.filter), queue);
     leaf.qosMax = qosMax(leaf);
-    tree.put(filter, leaf); // changes the version
+    // Put the leaf even if it is already in the tree, so that `version()` changes.
+    tree.put(filter, leaf);
   }
 
   void remove(SharedQueue queue) {
@@ -217,7 +224,8 @@ public final class DurableSubscriptions {
     Leaf leaf = Objects.requireNonNullElseGet(tree.get(filter), Leaf::new);
     leaf.streams = joined(leaf.streams, List.of(stream));
     streamCount.incrementAndGet();
-    tree.put(filter, leaf); // changes the version
+    // Put the leaf even if it is already in the tree, so that `version()` changes.
+    tree.put(filter, leaf);
   }
 
   void remove(String filter, StoredStream stream) {
@@ -285,8 +293,8 @@ public final class DurableSubscriptions {
     }
   }
 
-  /// If the leaf's `qosMax` has changed, puts the leaf into the tree again in order to change the
-  /// tree's version.
+  /// Recomputes the highest QoS of a filter's subscriptions. If it has changed, puts the leaf into
+  /// the tree again, so that [#version] changes too.
   private void refresh(String filter, Leaf leaf) {
     int highestQos = qosMax(leaf);
     if (highestQos != leaf.qosMax) {
@@ -343,7 +351,8 @@ public final class DurableSubscriptions {
               });
       return matches;
     }
-    // A session's copies are in the order of the leaves, which is the same on every node.
+    // If a session gets several copies of the message, they follow the order of the matching
+    // filters in the tree, which is the same on every node.
     Map<String, Match> matches = new LinkedHashMap<>();
     for (Leaf leaf : leaves) {
       leaf.forEach(

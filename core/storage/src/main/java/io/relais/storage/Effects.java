@@ -23,9 +23,9 @@ public interface Effects {
   ///   queue has a different ID
   void sharedQueueBegan(SubscriptionFilter filter, long queue);
 
-  /// The last persistent member of a shared group has left, but messages are waiting. The connected
-  /// members still get the messages. When those members have left too, [Command.EndShared] ends the
-  /// queue.
+  /// The last persistent member of a shared group has left, but messages are waiting in its queue.
+  /// The transient members that are connected still get the messages. When those members have left
+  /// too, [Command.EndShared] ends the queue.
   ///
   /// @param below the sequence number after the last waiting message
   void sharedQueueOrphaned(SubscriptionFilter filter, long below);
@@ -55,15 +55,16 @@ public interface Effects {
       List<SubscriptionFilter> chosen,
       Predicate<SubscriptionFilter> unknown) {}
 
-  /// A client of this node has published a message, and this node has chosen other nodes to deliver
-  /// it to members of shared groups.
+  /// A client of this node has published a message, and this node has chosen which nodes deliver it
+  /// to the matching shared groups. The message must be tracked until the chosen nodes confirm it,
+  /// because they can fail.
   ///
   /// @param position the position of the command, which is the same on all nodes
   /// @param served the groups, each with its chosen node, which can also be this node
   default void entrusted(long position, Message message, List<Command.Served> served) {}
 
-  /// Announces which node sent the commands that cause the following effects. If it is another
-  /// node, that node performs the actions that must happen only once in a cluster.
+  /// Announces which node sent the commands that cause the following effects. Every node gets these
+  /// effects, but only the sending node performs the actions that must happen once per cluster.
   ///
   /// @param node the node that sent the commands
   default void onEntry(String node, boolean isOwn) {}

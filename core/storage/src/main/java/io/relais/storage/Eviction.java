@@ -3,8 +3,8 @@ package io.relais.storage;
 import java.util.Comparator;
 import java.util.List;
 
-/// Applies one [Command.Evict]. It never touches retained or delayed messages, or the queues of
-/// shared groups and named queues.
+/// Applies one [Command.Evict], which drops queued messages of a tenant's offline sessions. It
+/// never touches retained or delayed messages, the queues of shared groups, or named queues.
 ///
 /// Owner: the applier. Limits: [#MESSAGES_MAX] messages per command, so that other commands do not
 /// wait long.
@@ -44,12 +44,12 @@ final class Eviction {
     return freedBytes < c.bytes() && dropped < MESSAGES_MAX;
   }
 
-  /// Drops the oldest unsent messages of a session. Sent messages are kept, because the client may
-  /// have received them. This covers all messages that the session still holds from a named queue,
-  /// because the unsent ones were returned to that queue when the client disconnected.
+  /// Drops the oldest unsent messages of an offline session. Sent messages are kept, because the
+  /// client may have received them. So no message from a named queue is dropped: the unsent ones
+  /// were returned to the named queue when the client disconnected.
   private void dropFrom(StoredSession session, Command.Evict c) {
-    // reset the cached position: dropping from a full queue skips the session's whole window, but
-    // eviction does not
+    // Forget where the last drop stopped. A drop from a full queue skips all entries that fit into
+    // the session's window, whereas eviction skips only those that were sent.
     session.queue.dropsFrom = Queue.UNKNOWN;
     while (needsMore(c)) {
       QueueEntry oldest = queues.dropOldest(session.queue, 0, session.sentBelow);

@@ -9,15 +9,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Uses the modification time of a folder to decide whether its directory entries need an fsync.
-/// Changes within one tick of the file system's clock get the same time, so an unchanged time can
-/// be trusted only after a sync that began when that tick was over.
+/// Skips the fsync of a folder if its modification time shows that no file was created, renamed or
+/// deleted. The file system's clock advances in ticks, and a second change within the same tick
+/// leaves the modification time unchanged. So after a change, syncs are skipped only once a sync
+/// has begun after the end of that tick.
 ///
 /// Owner: one thread at a time.
 public final class FolderChanges {
   private static final Duration FINE_TICK = Duration.ofMillis(50);
 
-  /// The tick of file systems that store only whole seconds. FAT stores only even seconds.
+  /// The assumed timestamp resolution of file systems that store only whole seconds. It covers two
+  /// seconds, because FAT stores only even seconds.
   private static final Duration COARSE_TICK = Duration.ofSeconds(2).plus(FINE_TICK);
 
   /// Syncs the folder.

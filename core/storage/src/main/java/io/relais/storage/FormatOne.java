@@ -10,11 +10,12 @@ import java.util.function.BiConsumer;
 
 /// Migrates the records of store format 1 whose layout is different in format 5.
 ///
-/// In format 1, a session record contains its will, which is not counted in the size of the store.
-/// Also, a retained message does not refer to its entry in the schedule, and the schedule still
-/// contains the expiries of retained messages that were replaced.
+/// In format 1, a session record contains its will, and the will is not counted in the size of the
+/// store. Also, a retained message does not refer to its expiry event in the [Schedule], so the
+/// schedule still contains the events of retained messages that were replaced.
 ///
-/// An interrupted run leaves a mix of both formats, so [Migration] runs it on a copy.
+/// An interrupted migration leaves a mix of both formats, so [Migration] runs this class on a copy
+/// of the tables.
 ///
 /// Owner: one thread. Limits: writes in batches of [#BATCH_BYTES].
 final class FormatOne {
@@ -64,14 +65,14 @@ final class FormatOne {
   private void moveWill(byte[] at, byte[] session) {
     var from = new ByteReader(session);
     int flags = from.u1();
-    from.skip(2 * Long.BYTES); // queue, epoch
+    from.skip(2 * Long.BYTES); // skip the queue ID and the epoch
     if ((flags & SESSION_CONNECTED) != 0) {
-      from.sized(); // node
+      from.sized(); // skip the name of the client's node
     }
-    for (int i = 0; i < 4; i++) { // incarnation, expiry, window, sent position
+    for (int i = 0; i < 4; i++) { // skip the incarnation, expiry, window and `sentBelow`
       from.variable();
     }
-    from.skip(4 * Long.BYTES); // when the will and the session's end are due
+    from.skip(4 * Long.BYTES); // skip the scheduled events for the will and for the session's end
     int beforeWill = session.length - from.left();
     int willBytes = 0;
     long delaySeconds = 0;
@@ -97,8 +98,8 @@ final class FormatOne {
 
   private void scheduleRetained(byte[] at, byte[] retained) {
     var from = new ByteReader(retained);
-    from.skip(1 + Long.BYTES); // flags, time of storage
-    from.variable(); // size of the message
+    from.skip(1 + Long.BYTES); // skip the flags and the time of storage
+    from.variable(); // skip the size of the message
     long expiresAtMillis = from.u8();
     long number = expiresAtMillis == 0 ? 0 : ++lastNumber;
     value.clear().bytes(retained, 0, retained.length - from.left());

@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Applies one [Command.Together]. The space check ignores the space that the changes free, so no
-/// change can fail after the check.
+/// Applies one [Command.Together], which changes several users and documents atomically. The memory
+/// limits are checked first. That check ignores the memory that the changes free, so no change can
+/// fail after the check, whatever their order.
 ///
 /// Owner: the applier.
 final class JointChange {
@@ -59,8 +60,8 @@ final class JointChange {
     };
   }
 
-  /// Adds the growth that the new content causes to the total of its collection, and returns the
-  /// old content.
+  /// Returns a document's current content, or null if it does not exist. If the new content is
+  /// larger, adds the difference to `growthByCollection` for the memory check.
   private @Nullable String replaced(String collection, String id, String content) {
     String before = documents.get(collection, id);
     long growth = Documents.bytes(id, content) - Documents.bytes(id, before);

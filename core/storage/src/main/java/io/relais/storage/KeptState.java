@@ -37,8 +37,8 @@ public interface KeptState {
     throw new UnsupportedOperationException("This state is from before 1.1.0");
   }
 
-  /// Tracks the usage of exactly these mount points from now on. Adding a mount point requires a
-  /// scan of all sessions and of the mount point's retained messages.
+  /// Sets the tenants whose usage is tracked from now on, keyed by their topic prefixes. Adding a
+  /// tenant requires a scan of all sessions and of the tenant's retained messages.
   default void countFor(Map<String, MountUsage> byPrefix) {
     throw new UnsupportedOperationException("This state is from before 1.1.0");
   }

@@ -8,7 +8,8 @@ import java.util.Arrays;
 /// The keys of the state's records. The first letter of a key identifies its table. Changing the
 /// keys changes the format on disk, see docs/internals/store-format.md.
 public final class Keys {
-  public static final char META = (char) Writes.HEAD_KEY; // one record: position, times, counts
+  // a single record with the state's position, times and counts
+  public static final char META = (char) Writes.HEAD_KEY;
   public static final char LIMITS = 'l'; // one record: the limits as they were last set
   public static final char NODE = 'n'; // node -> incarnation
   public static final char USER = 'u'; // user name -> password hash, groups
@@ -19,24 +20,29 @@ public final class Keys {
   // topic of a will -> when a client last published to it
   public static final char WILL_TOPIC = 'j';
   public static final char EXCLUSIVE = 'e'; // filter -> holder
-  public static final char QUEUE = 'h'; // queue -> head, next, count, bytes
+  // queue ID -> first sequence, next sequence, entry count, bytes
+  public static final char QUEUE = 'h';
   public static final char ENTRY = 'q'; // queue, sequence -> entry
-  public static final char RELEASED = 'x'; // queue, sequence: PUBREC was received
-  // queue, sequence -> packet id, if it differs from the default
+  // queue ID, sequence -> no value; marks an entry for which PUBREC was received
+  public static final char RELEASED = 'x';
+  // queue ID, sequence -> the entry's packet ID, if it is not derived from the sequence
   public static final char PACKET_ID = 'f';
   public static final char GROUP = 'g'; // shared filter -> its queue
   public static final char ORIGIN =
       'o'; // queue, sequence -> shared filter that the entry came from
-  public static final char RECEIVED = 'i'; // queue of the session, packet id: QoS 2, inbound
-  public static final char GARBAGE = 'k'; // queue that has ended and still has entries
+  // ID of a session's queue, packet ID -> no value; marks an inbound QoS 2 message that awaits
+  // PUBREL
+  public static final char RECEIVED = 'i';
+  // queue ID -> no value; marks a queue that has ended but still has entries to delete
+  public static final char GARBAGE = 'k';
   public static final char POOLED = 'p'; // message id -> message that several records refer to
   public static final char REFERENCES = 'c'; // message id -> reference count, message size
   public static final char RETAINED = 'r'; // topic -> message
-  public static final char DELAYED = 'y'; // number -> time, message
-  public static final char DUE = 'd'; // time, number -> what is due
+  public static final char DELAYED = 'y'; // message ID -> due time, message
+  public static final char DUE = 'd'; // due time, unique number -> scheduled event
   public static final char STREAM = 't'; // stream -> name, filter, offsets, followers
   public static final char BLOCK =
-      'v'; // stream, offset after the block, log time, bytes -> messages
+      'v'; // stream ID, offset after the block, log time, size -> a block of consecutive messages
 
   private Keys() {}
 

@@ -25,7 +25,7 @@ public final class Message {
   private final long expiresAtMillis;
   private final @Nullable String publisher;
 
-  @SuppressWarnings("UnusedVariable") // used through HOLDERS
+  @SuppressWarnings("UnusedVariable") // accessed only through the `HOLDERS` VarHandle
   private volatile int holders;
 
   /// @param topicBytes the topic in UTF-8

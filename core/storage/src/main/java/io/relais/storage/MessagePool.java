@@ -36,8 +36,8 @@ final class MessagePool {
   private final Map<Long, Count> known = new LinkedHashMap<>();
   private final List<Long> changed = new ArrayList<>();
 
-  /// A cache of the messages that were read in this batch. It helps because all queues that contain
-  /// a message tend to drop it at about the same time.
+  /// A cache of the pooled messages that were read in this batch. Dropping a message from a queue
+  /// reads the message, and all queues that contain it tend to drop it at about the same time.
   private final LinkedHashMap<Long, Message> recent = new LinkedHashMap<>();
 
   private long recentBytes;

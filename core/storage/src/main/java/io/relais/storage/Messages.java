@@ -57,8 +57,9 @@ final class Messages {
   Outcome append(Command.Append c) {
     StoredSession publisher = sessions.owned(c.clientId(), c.epoch());
     if (publisher == null && c.epoch() != 0) {
-      // The client will resend the message on its new connection. It may already have published
-      // newer messages there, and this message must not replace the ones that were retained.
+      // Another connection has claimed the session, so refuse the message; the client will resend
+      // it there. Storing it now could overwrite a newer retained message that the client has
+      // published on the new connection.
       return Sessions.moved(c.clientId());
     }
     if (publisher == null || c.receivedId() == 0) {
@@ -81,7 +82,8 @@ final class Messages {
     publishGiven(message);
   }
 
-  /// Like [#publish], but for a will. Publishing a will never makes another will outdated.
+  /// Like [#publish], but for a will. A retained will is not recorded in [WillTopics], so it never
+  /// causes another client's will on the same topic to be dropped as outdated.
   void publishWill(Message will) {
     publishedBytes += will.bytes();
     var unused = keepAndSend(will);
@@ -99,8 +101,8 @@ final class Messages {
     return new Outcome.Found(true);
   }
 
-  /// Like [#publish], but for a message that is part of a command, so that its size already counts
-  /// towards the batch.
+  /// Like [#publish], but does not add to [#publishedBytes]. Use this for a message that a command
+  /// contains, because its size already counts towards the size of the batch.
   void publishGiven(Message message) {
     if (keepAndSend(message) && message.retain()) {
       willTopics.onRetained(message, null);
@@ -121,7 +123,8 @@ final class Messages {
     return outcome instanceof Outcome.Appended;
   }
 
-  /// See [State#publishedBytes].
+  /// The size of the wills and delayed messages that the current batch has published. They stay in
+  /// memory until the batch ends.
   long publishedBytes() {
     return publishedBytes;
   }
@@ -139,8 +142,8 @@ final class Messages {
     List<SharedQueue> groups =
         message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
     if (!usage.hasRoomFor(message)) {
-      // The first queues in the list drop messages to make room, so the order must be the same on
-      // every node.
+      // The store is full, so the first queues in each list will drop messages to make room. Sort
+      // the lists, so that every node drops the same messages.
       matches = sorted(matches, match -> match.clientId);
       groups = sorted(groups, group -> group.filter.text());
     }
@@ -161,8 +164,8 @@ final class Messages {
               + usage.limits().retainedMessages()
               + " retained messages, or the byte limit, is reached");
     }
-    // First make room in all queues, because the way a message is stored depends on how many queues
-    // get it.
+    // First make room in all queues, because the message is pooled only if more than one record
+    // will use it.
     int queued = makeRoom(matches, message);
     List<SharedQueue> groupsWithRoom = withRoom(groups, message);
     queued += groupsWithRoom.size();
@@ -243,10 +246,14 @@ final class Messages {
     }
   }
 
-  /// @return false if the message must wait in its stream until there is room
+  /// Adds a replayed message to a session's queue. A message that is too large even for an empty
+  /// queue is dropped.
+  ///
+  /// @return false if there is no room now, so the replay must try this message again later
   boolean queueReplayed(StoredSession session, Message message, int[] ids) {
     boolean isFull = isFull(session.queue, message);
-    if (isFull && session.queue.count() == 0) { // the message will never fit
+    // The message is too large even for an empty queue, so drop it.
+    if (isFull && session.queue.count() == 0) {
       effects.dropped(session.clientId, message, DropReason.QUEUE_FULL);
       return true;
     }
@@ -389,7 +396,8 @@ final class Messages {
   /// @return false if there is no room, and nothing more can be dropped
   private boolean makeRoom(
       String owner, Queue queue, int window, Message message, @Nullable StoredSession session) {
-    // Entries below this sequence have been sent, possibly while the window was larger.
+    // Entries below this sequence have been sent, so they must not be dropped. They can extend
+    // beyond the current window, because an earlier connection may have had a larger one.
     long sentBelow = session == null ? 0 : session.sentBelow;
     while (true) {
       boolean isFull = isFull(queue, message);

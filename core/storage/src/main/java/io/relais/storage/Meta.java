@@ -8,9 +8,11 @@ import io.relais.storage.table.ByteReader;
 /// @param syncedPosition the last position that is known to be synced
 /// @param logTimeMillis the log time of the last command
 /// @param wallMillis the system time of the last commit, or 0 if there has been none
-/// @param lastNumber the last number that was assigned
+/// @param lastNumber the last unique number that was assigned to a queue, a message or a scheduled
+///   event
 /// @param queuedMessages the number of entries in all queues, excluding queues that have ended
-/// @param bytes the size of all messages and wills, each counted once
+/// @param bytes the size of all messages and wills. A message counts once, even if several queues
+///   contain it
 public record Meta(
     long position,
     long syncedPosition,

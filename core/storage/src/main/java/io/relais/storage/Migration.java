@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/// Migrates a copy of a data directory's tables, so that a crash or a full disk leaves the original
-/// unchanged. The copy shares the sorted table files with the original, and needs disk space only
-/// for the records that change.
+/// Migrates a copy of a data directory's tables to a newer store format, so that a crash or a full
+/// disk leaves the original unchanged. The copy shares the storage engine's immutable files with
+/// the original, so it needs disk space only for the records that change.
 ///
 /// Owner: the thread that holds the [DataDirectory].
 final class Migration {

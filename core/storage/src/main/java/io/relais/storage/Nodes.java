@@ -17,8 +17,8 @@ public final class Nodes {
   public record Last(long incarnation, long sequence, long aliveMillis, long endedMillis) {
     static final Last NONE = new Last(0, 0, 0, 0);
 
-    /// Decodes a record. A standalone node sends no batches, so its record contains only the
-    /// incarnation.
+    /// Decodes a node's record. Only cluster nodes send [Command.BeginBatch], from which the other
+    /// fields come, so the record of a standalone node contains only the incarnation.
     public static Last read(ByteReader record) {
       return new Last(record.variable(), optional(record), optional(record), optional(record));
     }
@@ -52,9 +52,9 @@ public final class Nodes {
     return byName.keySet();
   }
 
-  /// Records a new incarnation of a node. An incarnation older than the latest one is ignored. That
-  /// happens if the other nodes had declared the node dead, and it came back before their decision
-  /// reached the log.
+  /// Records a new incarnation of a node, unless its number is not higher than the recorded one.
+  /// That can happen if the other nodes declared the node dead, which raises its recorded
+  /// incarnation, and the node restarted before it saw their decision in the log.
   void put(String node, long incarnation) {
     Last last = last(node);
     if (incarnation > last.incarnation) {

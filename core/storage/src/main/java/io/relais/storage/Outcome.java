@@ -19,13 +19,16 @@ public sealed interface Outcome {
   /// @param cause why the message was dropped, for the counters
   record Refused(ReasonCode reason, DropReason cause, String why) implements Outcome {}
 
+  /// The state of a session that a connection has claimed.
+  ///
   /// @param headSequence the sequence of the oldest entry in the queue, or `nextSequence` if the
   ///   queue is empty
   /// @param nextSequence the sequence of the next new entry
   /// @param sentBelow entries below this sequence were sent to an earlier connection
-  /// @param owed the subscriptions that still need retained messages, each with the last topic that
-  ///   was checked or an empty string, and the replays, each with its [ReplayPosition]
-  /// @param receivedIds packet IDs of QoS 2 messages that the client has not released yet
+  /// @param owed where unfinished subscriptions continue. For a subscription that still needs
+  ///   retained messages, the value is the last topic that was checked, or an empty string if none
+  ///   was. For a replay, the value is its [ReplayPosition]
+  /// @param receivedIds packet IDs of QoS 2 messages for which the client has not sent PUBREL yet
   /// @param droppedWill whether an earlier will was pending, and was dropped because the client
   ///   reconnected
   record Claimed(
@@ -82,7 +85,8 @@ public sealed interface Outcome {
   ///   [#NO_ENTRY]
   record SharedAssigned(List<Long> sequences) implements Outcome {}
 
-  /// The member has disconnected or unsubscribed.
+  /// An entry of a shared queue was not assigned, because the chosen member has disconnected or
+  /// unsubscribed.
   long NO_MEMBER = -1;
 
   /// The entry is no longer in the shared queue. In a cluster, another node may have been faster.
@@ -91,10 +95,13 @@ public sealed interface Outcome {
   /// @param existed for each entry, whether it was still in the queue
   record SharedRemoved(List<Boolean> existed) implements Outcome {}
 
-  /// @param direct the retained messages with QoS 0, which are not queued
-  /// @param next the value of `after` for the next page, or null if this is the last page
-  /// @param firstSequence the sequence of the first entry that was added to the session's queue for
-  ///   the other messages
+  /// The result of queueing one page of retained messages for a new subscription.
+  ///
+  /// @param direct the retained messages with QoS 0, which are not queued, so the caller must send
+  ///   them
+  /// @param next the value of `after` in the [Command.QueueRetained] for the next page, or null if
+  ///   this is the last page
+  /// @param firstSequence the sequence of the first entry that was added to the session's queue
   /// @param endSequence one past the sequence of the last added entry
   /// @param omitsDirect whether `direct` was emptied to save memory, so that the caller must read
   ///   those messages itself
@@ -130,6 +137,6 @@ public sealed interface Outcome {
   ///   must be ignored
   record Begun(boolean repeated) implements Outcome {}
 
-  /// Whether the packet ID, entry, user or document of the command existed.
+  /// Whether the packet ID, queue entry, user or document that the command refers to existed.
   record Found(boolean found) implements Outcome {}
 }

@@ -76,7 +76,8 @@ public final class PrivateFiles {
     if (!isPosix && Files.isDirectory(path)) {
       return;
     }
-    // Windows flushes only a file that is open for writing, and Java hides the error otherwise.
+    // On Windows, open the file for writing. Otherwise, the flush fails, and Java does not report
+    // the error.
     FileChannel channel =
         FileChannel.open(path, isPosix ? StandardOpenOption.READ : StandardOpenOption.WRITE);
     try (channel) {

@@ -1,7 +1,8 @@
 package io.relais.storage;
 
-/// The number of applied commands, their log time, and the last number that was assigned. Commands
-/// get time and numbers only from here, so they have the same result on every node.
+/// The number of applied commands, the current log time, and a counter that gives unique numbers to
+/// queues, messages and scheduled events. Commands get the time and these numbers only from here,
+/// so they have the same result on every node.
 ///
 /// Owner: the applier.
 final class Progress {
@@ -20,8 +21,9 @@ final class Progress {
     format = clusterFormat;
   }
 
-  /// Whether late wills are dropped. Nodes that use an earlier cluster format publish every will,
-  /// and all nodes must behave the same.
+  /// Whether a deferred will is dropped if it would replace a retained message that was published
+  /// after the will was due. This depends on the cluster format, because older nodes publish every
+  /// will, and all nodes must behave the same.
   boolean dropsLateWills() {
     return format >= ClusterFormats.FOURTH;
   }

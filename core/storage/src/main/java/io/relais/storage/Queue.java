@@ -27,10 +27,11 @@ public final class Queue {
   private long bytes;
   private @Nullable MountUsage tenant;
   private boolean isOfOfflineSession;
-  // ranges removed after the head: start to exclusive end
+  // the gaps that removed entries have left after the head: first sequence -> exclusive end
   private @Nullable TreeMap<Long, Long> holes;
   private @Nullable Set<Long> released;
-  private @Nullable Map<Long, Integer> otherPacketIds; // keyed by sequence
+  // packet IDs that are not derived from the entry's sequence, keyed by sequence
+  private @Nullable Map<Long, Integer> otherPacketIds;
 
   boolean changed; // whether the queue changed in the current batch
 
@@ -47,8 +48,9 @@ public final class Queue {
   private long nearTo;
   private boolean isRead;
 
-  /// The sequence at which to look for the next entry to drop when the queue is full. [#UNKNOWN] if
-  /// another entry has been deleted since the last drop, or the window has changed.
+  /// The sequence at which to look for the next entry to drop when the queue is full. It is reset
+  /// to [#UNKNOWN], and then recomputed, if an entry is removed for another reason or the client's
+  /// window changes.
   long dropsFrom = UNKNOWN;
 
   boolean gone;
@@ -210,7 +212,7 @@ public final class Queue {
       nearTo = sequence;
     }
     if (sequence < nearTo || sequence - nearFrom >= NEAR_MAX) {
-      return; // already known, or too far from the head
+      return; // The entry is already cached, or is too far from the head to be cached.
     }
     int needed = (int) (sequence - nearFrom + 1);
     if (needed > nearBytes.length) {
@@ -295,9 +297,9 @@ public final class Queue {
     }
   }
 
-  /// Moves the queue's bytes to a tenant's usage.
+  /// Changes which tenant's usage includes the bytes of this queue.
   ///
-  /// @param next the tenant's usage, or null if the bytes count towards no tenant
+  /// @param next the usage of the new tenant, or null if the bytes count towards no tenant
   void countFor(@Nullable MountUsage next, boolean isOffline) {
     if (tenant != next || isOfOfflineSession != isOffline) {
       long all = bytes;

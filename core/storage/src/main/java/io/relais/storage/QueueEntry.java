@@ -33,8 +33,9 @@ public record QueueEntry(
 
   public static final int[] NO_IDS = {};
 
-  /// Adds a subscription identifier to an array. The array may have free space at the end, so not
-  /// every call must copy it. A full array is copied and not changed, because others may use it.
+  /// Appends a subscription identifier to an array. The identifier is written in place if the array
+  /// has free space at the end. A full array may be shared with other entries, so it is copied
+  /// instead.
   ///
   /// @param count the number of identifiers in `ids`
   /// @return the same array or a larger copy

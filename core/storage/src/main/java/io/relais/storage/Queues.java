@@ -32,7 +32,10 @@ public final class Queues {
     this.pool = pool;
   }
 
-  /// @return all queues that have been used, by ID
+  /// Restores the queues from the tables.
+  ///
+  /// @return the queues by ID. A queue that has never had an entry has no record, so it is not
+  ///   included
   Map<Long, Queue> restore(Restoration tables, long entries) {
     count = entries;
     Map<Long, Queue> queues = new HashMap<>();
@@ -67,7 +70,7 @@ public final class Queues {
     return queues;
   }
 
-  /// The number of entries, excluding garbage.
+  /// The number of entries in all queues, excluding queues that have ended.
   long count() {
     return count;
   }
@@ -132,7 +135,8 @@ public final class Queues {
     } else {
       byte[] stored = get(queue, sequence);
       if (stored == null) {
-        return false; // removed before the last restart
+        // The entry was removed before the last restart, so `isGone` did not know about it.
+        return false;
       }
       Records.EntryHead head = Records.readEntryHead(new ByteReader(stored));
       messageBytes = head.messageBytes();
@@ -246,7 +250,9 @@ public final class Queues {
         QueueEntry entry = decode(queue, sequence, cursor.value());
         page.add(entry);
         size += entry.bytes();
-        if (size < bytesMax) { // moving on would load the next entry, which may be large too
+        // Advance the cursor only if the page has room, because advancing loads the next entry,
+        // which may be large.
+        if (size < bytesMax) {
           cursor.next();
         }
       }
@@ -292,7 +298,8 @@ public final class Queues {
         }
       }
     }
-    long sequence = queue.firstFrom(queue.writtenNext); // continue with the entries of this batch
+    // Continue with the entries of the current batch, which are not in the tables yet.
+    long sequence = queue.firstFrom(queue.writtenNext);
     while (sequence < queue.next() && ++ahead <= window) {
       sequence = queue.firstFrom(sequence + 1);
     }
@@ -318,7 +325,8 @@ public final class Queues {
     }
     if (queue.dropsFrom == Queue.UNKNOWN) {
       if (queue.head() < queue.writtenHead) {
-        batch.makeChangesVisible(); // the oldest entry was added at the front in this batch
+        // The oldest entry was added at the front in this batch, so reads would not see it yet.
+        batch.makeChangesVisible();
       }
       queue.dropsFrom = Math.max(from, endOfWindow(queue, window));
     }
@@ -337,7 +345,8 @@ public final class Queues {
     if (stored != null) {
       return decode(queue, sequence, stored);
     }
-    // the entry was removed before the last restart, and the next may be in this batch
+    // The entry was removed before the last restart, so search for the next one. That entry may
+    // have been added in this batch, so make the batch visible.
     batch.makeChangesVisible();
     List<QueueEntry> next = read(queue, sequence, 1, Long.MAX_VALUE);
     return next.isEmpty() ? null : next.getFirst();
@@ -407,7 +416,7 @@ public final class Queues {
     if (garbage.isEmpty()) {
       return;
     }
-    batch.makeChangesVisible(); // entries of this batch are removed too
+    batch.makeChangesVisible(); // Entries that were added in the current batch must be deleted too.
     long queueId = garbage.first();
     byte[] all = Keys.number(batch.key, Keys.ENTRY, queueId).copy();
     // Continue after the last deleted entry, so that the cursor need not skip everything that was
@@ -452,7 +461,7 @@ public final class Queues {
     to.variable(head).variable(next).variable(count).variable(bytes);
   }
 
-  /// @param key the key of a record in [Keys#QUEUE]
+  /// Decodes a record of the [Keys#QUEUE] table.
   public static Queue decode(byte[] key, byte[] value) {
     long id = new ByteReader(key, 1).u8();
     var record = new ByteReader(value);

@@ -97,7 +97,8 @@ public final class Records {
   private static final int QOS = 3;
   private static final int RETAIN = 4;
   private static final int IDS = 8;
-  private static final int IN_PLACE = 16; // the message is in the entry
+  // flag: the message is stored in the queue entry, not in the message pool
+  private static final int IN_PLACE = 16;
 
   /// The part of an entry that precedes its message.
   ///
@@ -135,7 +136,7 @@ public final class Records {
     int[] ids = QueueEntry.NO_IDS;
     if ((flags & IDS) != 0) {
       int count = from.variableInt();
-      if (count > from.left()) { // check before allocating the array
+      if (count > from.left()) { // Validate the count before allocating an array of that size.
         throw new StoreException(
             "An entry has %d subscription identifiers in %d bytes".formatted(count, from.left()));
       }
@@ -149,7 +150,8 @@ public final class Records {
 
   // ---- retained messages
 
-  private static final int HERE = 1; // the message is in the record
+  // flag: the retained message is stored in its record, not in the message pool
+  private static final int HERE = 1;
 
   /// The part of a retained message's record that precedes the message.
   ///
@@ -199,7 +201,10 @@ public final class Records {
     return new Command.StoredWill(readMessage(from), delay, expiry);
   }
 
-  /// @param owed see [StoredSession#owed]
+  /// Encodes a subscription.
+  ///
+  /// @param owed where the subscription's retained messages or its replay continue, or null if
+  ///   nothing is pending; see [StoredSession#owed]
   public static void writeSubscription(
       ByteWriter to, StoredSubscription subscription, @Nullable String owed) {
     to.u1(
@@ -214,7 +219,10 @@ public final class Records {
     }
   }
 
-  /// Reads the last field of a subscription, see [StoredSession#owed].
+  /// Reads the last field of a subscription's record, which says where its retained messages or its
+  /// replay continue; see [StoredSession#owed].
+  ///
+  /// @return null if nothing is pending
   public static @Nullable String readOwed(byte[] subscription) {
     var record = new ByteReader(subscription);
     boolean isOwed = (record.u1() & OWED) != 0;

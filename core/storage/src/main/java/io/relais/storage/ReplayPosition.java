@@ -6,8 +6,9 @@ import io.relais.storage.table.StoreException;
 ///
 /// @param stream the ID of the stream
 /// @param offset the offset of the next message
-/// @param sinceMillis if a message before the offset arrived at this time or later, the replay
-///   begins at that message instead. 0 means that the offset is exact
+/// @param sinceMillis 0 if `offset` is exact. Otherwise, the replay must first search for the first
+///   message that arrived at this time or later. It begins at that message or at `offset`,
+///   whichever comes first
 public record ReplayPosition(long stream, long offset, long sinceMillis) {
   public ReplayPosition at(long exactOffset) {
     return new ReplayPosition(stream, exactOffset, 0);

@@ -81,7 +81,8 @@ record RetainedFilter(byte[][] levels) {
         plusEnd = end;
       } else {
         int order = Arrays.compareUnsigned(key, start, end, levels[level], 0, levels[level].length);
-        if (order < 0) { // the filter's level sorts later under the same parent
+        // The key's level sorts before the filter's level, so skip ahead to the filter's level.
+        if (order < 0) {
           return join(key, start, levels[level]);
         }
         if (order > 0) {
@@ -92,7 +93,8 @@ record RetainedFilter(byte[][] levels) {
       if (lastOfFilter && lastOfKey) {
         return null;
       }
-      if (lastOfFilter) { // deeper topics do not match
+      // The topic has more levels than the filter, so skip all subtopics at this level.
+      if (lastOfFilter) {
         return behind(key, end);
       }
       if (lastOfKey) {
@@ -100,7 +102,8 @@ record RetainedFilter(byte[][] levels) {
           return null; // `a/#` matches `a` too
         }
         byte[] below = Arrays.copyOf(key, key.length + 1);
-        return below; // the first key of this topic's subtopics
+        // The filter has more levels than the topic, so continue with the topic's first subtopic.
+        return below;
       }
       start = end + 1;
     }
@@ -112,8 +115,8 @@ record RetainedFilter(byte[][] levels) {
     return joined;
   }
 
-  /// Returns the first key after the topic in the first `length` bytes of `key` and all its
-  /// subtopics.
+  /// Returns the first key that sorts after a topic and all of its subtopics. The topic is given by
+  /// the first `length` bytes of `key`.
   private static byte[] behind(byte[] key, int length) {
     byte[] behind = Arrays.copyOf(key, length + 1);
     behind[length] = 1;

@@ -59,7 +59,10 @@ public final class RetainedMessages {
   /// @param next the value of `after` for the next page, or null if this is the last page
   record Page(List<Found> messages, @Nullable String next) {}
 
-  /// @param expiryNumber see [Held]
+  /// A retained message that a search has found.
+  ///
+  /// @param expiryNumber the number of the expiry event in the [Schedule], or 0 if the message does
+  ///   not expire
   /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the record
   record Found(Message message, long expiryNumber, long pooledId, long storedAtMillis) {}
 
@@ -69,7 +72,9 @@ public final class RetainedMessages {
   private final MessagePool pool;
   private final Schedule schedule;
   private final Map<String, Held> cache =
-      new LinkedHashMap<>(); // recent topics, including all that this batch changed
+      // Caches the details of recently used topics, including all topics that the current batch has
+      // changed.
+      new LinkedHashMap<>();
   private long cacheBytes;
   private int count;
   private long bytes;
@@ -257,9 +262,9 @@ public final class RetainedMessages {
         after == null
             ? keyFilter.first()
             : Keys.retained(batch.key, after.getBytes(UTF_8)).u1(0).copy();
-    // With a 0 byte appended to `after`, the cursor starts at the first subtopic, or else at the
-    // next topic. The cursor ends after the last key that can match, because many deleted keys may
-    // follow.
+    // On a later page, `from` is the key of `after` plus a zero byte, so the cursor starts at the
+    // next topic. Limit the cursor to the keys that can match, or it might have to step over many
+    // deleted keys beyond them.
     try (Cursor cursor = batch.cursor(from, keyFilter.behind())) {
       while (cursor.isValid()) {
         byte[] key = cursor.key();
@@ -289,14 +294,17 @@ public final class RetainedMessages {
     return new Page(found, null);
   }
 
-  /// See [KeptState#readRetained].
+  /// Reads a page of the retained messages that match a filter.
   State.RetainedPage read(String filter, @Nullable String after, int limit) {
     return withoutDetails(match(filter, after, limit));
   }
 
-  /// See [State#readRetained(List, int)].
+  /// Reads the retained messages of several filters, with one page per query, until the limits of a
+  /// single page are reached.
   List<State.RetainedPage> read(List<RetainedQuery> queries, int limit) {
-    if (count == 0) { // opening a cursor per filter would cost more than subscribing itself
+    // Return early, because opening a cursor for each filter would cost more than the subscription
+    // itself.
+    if (count == 0) {
       return Collections.nCopies(queries.size(), State.RetainedPage.EMPTY);
     }
     var room = new Room(limit, SHARED_PAGE_BYTES_MAX);
@@ -320,7 +328,7 @@ public final class RetainedMessages {
     return new State.RetainedPage(messages, storedAtMillis, page.next);
   }
 
-  /// @param key the key of a [Keys#RETAINED] record
+  /// Extracts the topic from the key of a [Keys#RETAINED] record.
   public static String topic(byte[] key) {
     byte[] topic = Arrays.copyOfRange(key, 1, key.length);
     for (int i = 0; i < topic.length; i++) {

@@ -13,7 +13,9 @@ import java.util.List;
 final class Schedule {
   private final Batch batch;
   private long firstMillis = Long.MAX_VALUE; // no event is due before this time
-  private long lowest = Long.MAX_VALUE; // no stored record has an earlier time
+  // No stored event is earlier than this, including events that `due` has returned but that were
+  // not processed yet.
+  private long lowest = Long.MAX_VALUE;
 
   Schedule(Batch batch) {
     this.batch = batch;

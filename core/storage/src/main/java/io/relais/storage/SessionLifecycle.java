@@ -84,7 +84,8 @@ final class SessionLifecycle {
     wills.put(session, c.will());
     session.deferred = false;
     session.queue.setBeingRead(true);
-    session.queue.dropsFrom = Queue.UNKNOWN; // the window may have changed
+    // Forget where the last drop stopped, because the new connection may have a different window.
+    session.queue.dropsFrom = Queue.UNKNOWN;
     sessions.write(session);
     return new Outcome.Claimed(
         session.epoch,
@@ -147,7 +148,8 @@ final class SessionLifecycle {
       if (session != null
           && c.node().equals(session.owner)
           && session.incarnation < c.incarnation()) {
-        effects.taken(session.clientId, session.epoch); // the node may still be alive
+        // The old node may still be alive, so tell it to close the connection.
+        effects.taken(session.clientId, session.epoch);
         session.sentBelow = queues.sentBelow(session);
         leave(session, Parting.BY_SERVER, aliveMillis);
       }
@@ -162,7 +164,8 @@ final class SessionLifecycle {
   private void leave(StoredSession session, Parting parting, long endedMillis) {
     session.owner = null;
     session.queue.setBeingRead(false);
-    session.queue.dropsFrom = Queue.UNKNOWN; // more entries may have been sent since the last drop
+    // Forget where the last drop stopped, because more entries may have been sent since then.
+    session.queue.dropsFrom = Queue.UNKNOWN;
     sharedQueues.takeBack(session, false);
     if (parting == Parting.GOODBYE) {
       wills.drop(session); // [MQTT-3.14.4-3]

@@ -24,7 +24,7 @@ final class Sessions {
   private final Batch batch;
   private final Usage usage;
   private final Map<String, StoredSession> byClient = new ConcurrentHashMap<>();
-  // keyed by client ID
+  // the sessions that belong to tenants, by client ID
   private final NavigableMap<String, StoredSession> tenantSessions = new TreeMap<>();
 
   Sessions(Batch batch, Usage usage) {
@@ -32,7 +32,9 @@ final class Sessions {
     this.usage = usage;
   }
 
-  /// @param queues all queues that have been used, by ID
+  /// Restores the sessions from the tables.
+  ///
+  /// @param queues the restored queues by ID. A queue that has never had an entry is not included
   void restore(Restoration tables, Map<Long, Queue> queues) {
     Map<Long, StoredSession> byQueue = new HashMap<>();
     tables.each(
@@ -191,7 +193,8 @@ final class Sessions {
     batch.put();
   }
 
-  /// Called after PUBREL, or when the session ends.
+  /// Forgets the packet ID of a received QoS 2 message. Called after PUBREL, or when the session
+  /// ends.
   void forgetReceived(StoredSession session, int packetId) {
     session.forget(packetId);
     Keys.number(batch.key, Keys.RECEIVED, session.queue.id).u2(packetId);

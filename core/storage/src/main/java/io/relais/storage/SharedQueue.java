@@ -46,7 +46,8 @@ public final class SharedQueue {
   }
 
   private void refresh() {
-    // An orphaned queue still takes new messages, so that they keep their order.
+    // A queue without persistent members still accepts all QoS 1 and 2 messages, so that new
+    // messages do not overtake the waiting ones.
     qosMax = members.isEmpty() ? 2 : members.qosMax();
   }
 }

@@ -30,7 +30,8 @@ final class SharedQueues {
   private final Map<String, SharedQueue> named = new TreeMap<>(); // keyed by filter
   private final Map<Long, SharedQueue> all = new TreeMap<>(); // keyed by queue ID
 
-  /// @param memoryRelief runs after each returned entry, to limit the memory that one command uses
+  /// @param memoryRelief runs after each entry that is returned from a member's queue to its group,
+  ///   to limit the memory that one command uses
   SharedQueues(
       Batch batch,
       Progress progress,
@@ -52,7 +53,7 @@ final class SharedQueues {
 
   /// Restores the queues. Members join when their subscriptions are restored.
   ///
-  /// @param found all queues that have been used, by ID
+  /// @param found the restored queues by ID. A queue that has never had an entry is not included
   void restore(Restoration tables, Map<Long, Queue> found) {
     tables.each(
         Keys.GROUP,
@@ -79,7 +80,7 @@ final class SharedQueues {
     }
   }
 
-  /// See [KeptState#readQueue].
+  /// Reads a page of a shared group's queue, starting at a sequence number.
   List<QueueEntry> read(SubscriptionFilter filter, long from, int entriesMax, long bytesMax) {
     SharedQueue group = subscriptions.queue(filter);
     return group == null ? List.of() : queues.read(group.queue, from, entriesMax, bytesMax);
@@ -116,7 +117,9 @@ final class SharedQueues {
     named.remove(group.filter.text());
     usage.mounts.onQueueDeleted(group);
     usage.removeSubscription(group.filter);
-    sessions.forgetOrigins(group.filter); // a new queue can have the same filter
+    // Otherwise, entries that sessions still hold could be returned to a new queue with the same
+    // filter.
+    sessions.forgetOrigins(group.filter);
     end(group);
     return new Outcome.QueueDropped(group.queue.count());
   }
@@ -268,7 +271,9 @@ final class SharedQueues {
             false);
     queues.put(session.queue, entry, taken);
     sessions.setOrigin(session, entry.sequence(), group.filter);
-    if (!isTransient) { // a transient member's node sends the entry once it has the outcome
+    // A transient member needs no effect, because its node sends the entry when it gets the
+    // command's outcome.
+    if (!isTransient) {
       effects.queued(session.clientId, session.epoch, entry);
     }
     return entry.sequence();
@@ -307,7 +312,9 @@ final class SharedQueues {
           effects.offered(group.filter, entry);
         }
       } else if (group.isNamed()) {
-        continue; // keep the origin: the entry returns if the session ends
+        // Remember which named queue the entry came from, so that it is returned if the session
+        // ends.
+        continue;
       }
       sessions.forgetOrigin(session, sequence);
       memoryRelief.run();
@@ -341,7 +348,8 @@ final class SharedQueues {
   Outcome putBack(Command.PutBack c) {
     SharedQueue group = subscriptions.queue(c.filter());
     if (group != null) {
-      for (Message message : c.messages().reversed()) { // each goes to the front
+      // Each message goes to the front of the queue, so reverse them to keep their order.
+      for (Message message : c.messages().reversed()) {
         QueueEntry entry = inFront(group, message);
         queues.add(group.queue, entry, 0);
         effects.offered(group.filter, entry);
@@ -355,7 +363,8 @@ final class SharedQueues {
     if (group == null || !group.isOrphaned()) {
       return new Outcome.Found(false);
     }
-    batch.makeChangesVisible(); // include the entries of this batch
+    // Let the read below see entries that were added in the current batch.
+    batch.makeChangesVisible();
     boolean all = group.queue.next() <= c.below();
     for (QueueEntry entry : queues.read(group.queue, 0, Integer.MAX_VALUE, LEFT_READ_BYTES)) {
       if (entry.sequence() >= c.below()) {

@@ -171,7 +171,8 @@ public final class State implements KeptState, AutoCloseable {
   ///
   /// @param logTimeMillis ignored if an earlier command had a later time
   public Outcome apply(Command command, long logTimeMillis) {
-    // a single command can change a lot, such as a message to all sessions
+    // Check the size of the batch before every command, because a single command can add many
+    // changes, for example by queueing a message for all sessions.
     relieveMemory(batch.isLong());
     progress.next(logTimeMillis);
     return switch (command) {
@@ -262,8 +263,9 @@ public final class State implements KeptState, AutoCloseable {
     return outcome;
   }
 
-  /// Bounds the memory use of a command that drops or moves an unlimited number of entries. Such a
-  /// command calls this after each entry, when the records are consistent.
+  /// Writes the batch early if it has grown too large. A command that drops or moves an unlimited
+  /// number of entries calls this after each entry, when the records are consistent, so that its
+  /// memory use stays bounded.
   private void relieveMemory() {
     relieveMemory(batch.isOverlong());
   }
@@ -437,14 +439,16 @@ public final class State implements KeptState, AutoCloseable {
     return nodes.last(node).incarnation();
   }
 
-  /// Whether a node should send a batch, even an empty one. If the node dies, its wills count as
-  /// due at the time of its last batch, so a retained message published since that batch would
-  /// wrongly make them outdated.
+  /// Whether a node should send a batch, even an empty one, to prove that it is alive. If a node
+  /// dies, its clients' wills count as due at the time of its last batch. A will is dropped if a
+  /// retained message was published on its topic after that time. So after such a message, the node
+  /// needs a newer batch, or its clients' wills could be dropped wrongly.
   public boolean awaitsBatchOf(String node) {
     return willTopics.lastPublishedMillis() > nodes.last(node).aliveMillis();
   }
 
-  /// The nodes that have an incarnation. Unlike [#nodes], this does not look at every session.
+  /// The nodes that have been started, and so have a recorded incarnation. This is cheaper than
+  /// [#nodes], which scans all sessions.
   public Set<String> startedNodes() {
     return Set.copyOf(nodes.names());
   }

@@ -29,7 +29,7 @@ public final class StateSizes {
     return queuedMessages;
   }
 
-  /// The size of all messages and wills, each counted once.
+  /// The size of all messages and wills. A message counts once, even if several queues contain it.
   public long bytes() {
     return bytes;
   }

@@ -16,10 +16,11 @@ import java.util.function.IntToLongFunction;
 ///   entry that is not in flight
 /// @param retainedMessages the maximum number of topics with a retained message
 /// @param delayedMessages the maximum number of messages that are waiting to be published later
-/// @param totalBytes the maximum size of all messages, each counted once
+/// @param totalBytes the maximum size of all messages. A message counts once, even if several
+///   queues contain it
 /// @param sessions the maximum number of persistent sessions
 /// @param heapBytes the maximum memory for sessions and subscriptions; see [Usage]. User accounts
-///   may take an additional quarter of this amount, and each collection of documents a sixteenth
+///   may take an additional quarter of this amount, and each collection of [Documents] a sixteenth
 public record StoreLimits(
     int queueMessages,
     long queueBytes,
@@ -29,7 +30,7 @@ public record StoreLimits(
     long totalBytes,
     int sessions,
     long heapBytes) {
-  private static final int HEAP = 7; // the index of `heapBytes` in `number`
+  private static final int HEAP = 7; // the index with which the `number` method returns `heapBytes`
 
   public StoreLimits {
     if (queueMessages < 1 || queueBytes < 1 || totalBytes < 1 || sessions < 1) {
@@ -62,8 +63,9 @@ public record StoreLimits(
     return of(i -> from.number(i) == to.number(i) ? number(i) : to.number(i));
   }
 
-  /// Returns a copy of these limits that adopts each value on which all elements of `all` agree.
-  /// The heap limit is always the smallest one in `all`.
+  /// Merges the limits of several nodes into a copy of these limits. A limit changes only if all
+  /// elements of `all` have the same value for it. The exception is the heap limit, which always
+  /// becomes the smallest value in `all`.
   public StoreLimits withAgreed(List<StoreLimits> all) {
     return of(
         i -> {

@@ -48,7 +48,8 @@ public final class StoredSession {
   public long incarnation;
   public long expirySeconds;
   public int window = 1;
-  public int willBytes; // the will's size for the limits, or 0 if none; see [Wills]
+  // the size that the will counts against the store's limit, or 0 if there is no will
+  public int willBytes;
   public long willDelaySeconds;
   public long sentBelow;
   public At willAt = At.NEVER;
@@ -58,13 +59,15 @@ public final class StoredSession {
   /// the client reconnects in time.
   public boolean deferred;
 
-  /// The time at which the session's retained will was originally due, if the server has deferred
-  /// it; otherwise 0.
+  /// If the server has deferred the session's retained will, the time at which the will would
+  /// otherwise have been published; else 0. The will is dropped if a retained message is published
+  /// on its topic after this time.
   public long willDueMillis;
 
   WillTopics.@Nullable Topic willTopic; // null if the session has no retained will
 
-  /// See [Command.Claim].
+  /// Whether a message that matches several subscriptions is queued once for each subscription
+  /// identifier, instead of once in total.
   public boolean separateCopies;
 
   /// Whether the session has ended and only its will is left.
@@ -102,7 +105,7 @@ public final class StoredSession {
   void put(StoredSubscription subscription) {
     if (!(subscriptions instanceof LinkedHashMap)) {
       if (subscriptions.isEmpty() || subscriptions.containsKey(subscription.filter())) {
-        // far smaller than a LinkedHashMap
+        // For a single subscription, `Map.of` needs far less memory than a `LinkedHashMap`.
         subscriptions = Map.of(subscription.filter(), subscription);
         return;
       }
@@ -111,9 +114,9 @@ public final class StoredSession {
     subscriptions.put(subscription.filter(), subscription);
   }
 
-  /// Returns the last topic that was checked for a subscription's retained messages, or an empty
-  /// string if none has been checked yet. For a replay, returns the string form of its
-  /// [ReplayPosition].
+  /// Returns where the delivery of retained messages to a new subscription continues: the last
+  /// topic that was checked, or an empty string if none has been checked yet. For a replay, returns
+  /// the string form of its [ReplayPosition].
   ///
   /// @return null if the subscription needs no more retained messages
   @Nullable String owed(SubscriptionFilter filter) {
@@ -124,7 +127,9 @@ public final class StoredSession {
     return owed.isEmpty() ? Map.of() : Map.copyOf(owed);
   }
 
-  /// @param after see [#owed]
+  /// Records where a subscription's retained messages or its replay continue.
+  ///
+  /// @param after the value that [#owed] will return, or null if nothing is pending
   void owe(SubscriptionFilter filter, @Nullable String after) {
     if (after != null) {
       if (owed.isEmpty()) {
@@ -150,8 +155,8 @@ public final class StoredSession {
     return true;
   }
 
-  /// Maps the sequence of each queue entry that came from a shared group, and may be returned to
-  /// it, to that group.
+  /// The queue entries that came from a shared group and may be returned to it. The key is the
+  /// entry's sequence, and the value is the group.
   NavigableMap<Long, SubscriptionFilter> handedOut() {
     return handedOut;
   }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One stream. The messages of a batch are stored together in blocks, so a message costs little
-/// more than a copy. See [StreamState] for the fields.
+/// One stream. The messages of a batch are packed into a few records, called blocks, so storing a
+/// message costs little more than copying its bytes. See [StreamState] for the fields.
 ///
 /// Owner: the applier.
 public final class StoredStream {
@@ -26,7 +26,7 @@ public final class StoredStream {
   final boolean forReplay;
   String filter;
   long bytes;
-  long countedBytes; // the size last added to the total of all streams
+  long countedBytes; // the value of `bytes` that the total size of all streams currently includes
   private final Batch batch;
   private long first;
   private long next;
@@ -36,9 +36,12 @@ public final class StoredStream {
   private Map<String, List<String>> followersByNode;
   private Map<String, Position> followers;
 
-  private ByteWriter open = new ByteWriter(256); // the newest block
+  // the open block, to which new messages are appended
+  private ByteWriter open = new ByteWriter(256);
   private long openMillis;
-  private StreamBlock.@Nullable Key openKey; // null unless part of the open block is already stored
+  // The key under which the open block was last stored while it was still incomplete, or null if it
+  // has not been stored.
+  private StreamBlock.@Nullable Key openKey;
   private long committed; // the value of `next` when the batch began
 
   StoredStream(Batch batch, StreamState from) {
@@ -134,8 +137,8 @@ public final class StoredStream {
     }
   }
 
-  /// Deletes the oldest blocks of earlier batches, as long as all followers have passed them or
-  /// they exceed the size or age limit.
+  /// Deletes the oldest blocks, except those of the current batch. A block is deleted if all
+  /// followers have processed it, if it is too old, or if the stream is larger than `bytesMax`.
   ///
   /// @return the number of deleted blocks
   int trim(long bytesMax, long beforeMillis, int blocksMax) {
@@ -189,7 +192,9 @@ public final class StoredStream {
         byte[] block = cursor.value();
         found.add(new StreamBlock(block));
         left -= block.length;
-        if (left > 0) { // moving on would load the next block, which may be large too
+        // Advance the cursor only if the page has room, because advancing loads the next block,
+        // which may be large.
+        if (left > 0) {
           cursor.next();
         }
       }
@@ -203,9 +208,9 @@ public final class StoredStream {
         Keys.pair(batch.key, Keys.BLOCK, id, committed + 1).copy());
   }
 
-  /// Called before each write. A write in the middle of a batch leaves the block open, because such
-  /// writes happen at different points on different nodes, and blocks must be identical on all
-  /// nodes.
+  /// Adds the stream's record and its newest block to the batch. Called before each write. A write
+  /// in the middle of a batch does not end the block, because such writes happen at different
+  /// points on different nodes, and blocks must be identical on all nodes.
   void flush() {
     storeOpenBlock();
     Keys.number(batch.key, Keys.STREAM, id);

@@ -15,11 +15,11 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The streams: lists of messages that followers read at their own speed. A message stays until all
-/// followers have passed it.
+/// followers have processed it.
 ///
 /// The state has two sets of streams with separate limits: one for sinks, and one for clients that
-/// replay. A replay stream has only the follower [#REPLAY], which never moves, so its messages stay
-/// until they reach a limit.
+/// replay. A replay stream has only the placeholder follower [#REPLAY], whose offset never
+/// advances, so its messages stay until a size or age limit is reached.
 ///
 /// Owner: the applier. Any thread may call the public methods. Limits: set by
 /// [Command.TrimStreams]. If the total size of the streams exceeds the limit, the largest stream
@@ -33,7 +33,8 @@ public final class Streams {
   /// Like [#LIMIT_ID], but for the streams that clients can replay.
   public static final long REPLAY_LIMIT_ID = -1;
 
-  /// The follower of the streams that clients can replay, and the prefix of their names.
+  /// The name prefix of the streams that clients can replay. It is also the name of the placeholder
+  /// follower that keeps the messages of these streams from being deleted.
   public static final String REPLAY = "$replay/";
 
   private final boolean forReplay;
@@ -46,7 +47,7 @@ public final class Streams {
   private final Set<StoredStream> changed = new LinkedHashSet<>();
   private final Map<Long, StreamState> published = new ConcurrentHashMap<>();
   private final Map<String, StreamState> byName = new ConcurrentHashMap<>();
-  // offsets, keyed by stream ID
+  // the offset of the first message that is not synced to disk, by stream ID
   private final Map<Long, Long> firstUnsynced = new ConcurrentHashMap<>();
   private long totalBytes;
   private volatile long bytesMax = Long.MAX_VALUE;
@@ -212,8 +213,8 @@ public final class Streams {
     return at != null && at.offset() == offset;
   }
 
-  /// Like [#onFollowed], but the stream must exist, and passed blocks are left for a later command
-  /// to delete.
+  /// Advances a follower's offset, like [#onFollowed]. The stream must exist, and messages that all
+  /// followers have processed are left for a later command to delete.
   void move(Command.Followed c) {
     StoredStream stream = requireNonNull(byId.get(c.stream()));
     stream.onFollowed(c);
@@ -304,7 +305,7 @@ public final class Streams {
     changed.forEach(StoredStream::flush);
   }
 
-  /// Called after the last write of a batch.
+  /// Makes the changed streams visible to other threads. Called after the last write of a batch.
   ///
   /// @return whether any stream has changed
   boolean publish(boolean isSynced) {
@@ -316,7 +317,9 @@ public final class Streams {
     }
     for (StoredStream stream : changed) {
       StreamState before = published.get(stream.id);
-      if (!isSynced) { // before publishing, so that no reader takes the new messages for synced
+      // Record this before the new state becomes visible, so that no reader mistakes the new
+      // messages for synced ones.
+      if (!isSynced) {
         firstUnsynced.putIfAbsent(stream.id, before == null ? 0 : before.next());
       }
       publish(stream);

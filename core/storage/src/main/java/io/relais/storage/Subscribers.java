@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the applier. Any thread may call [#size].
 final class Subscribers {
-  /// Most filters have one session, for which an immutable map is far smaller.
+  /// The subscriptions by client ID. Most filters have only one session, so this starts as an
+  /// immutable map, which needs far less memory than a mutable one.
   private Map<String, StoredSubscription> byClient = Map.of();
 
   private int withQos1;

@@ -128,7 +128,9 @@ final class Subscriptions {
       count++;
       usage.addSubscription(filter);
     }
-    if (filter.kind() != Kind.REPLAY) { // a replay keeps its position
+    // For a replay, `owe` stores the position in the stream, which a repeated SUBSCRIBE must not
+    // reset.
+    if (filter.kind() != Kind.REPLAY) {
       session.owe(filter, isOwedRetained(subscription, isNew) ? "" : null);
     }
     write(session, subscription);
@@ -158,7 +160,8 @@ final class Subscriptions {
     if (session == null) {
       return Sessions.moved(c.clientId());
     }
-    batch.makeChangesVisible(); // include the messages of this batch
+    // Let the search below see retained messages that were stored in the current batch.
+    batch.makeChangesVisible();
     StoredSubscription subscription = c.subscription();
     SubscriptionFilter filter = subscription.filter();
     RetainedMessages.Page page = retained.match(filter.filter(), c.after(), Command.RETAINED_PAGE);
@@ -243,7 +246,8 @@ final class Subscriptions {
 
   void removeAll(StoredSession session) {
     List<SubscriptionFilter> filters = new ArrayList<>(session.subscriptions().keySet());
-    filters.sort(Comparator.comparing(SubscriptionFilter::text)); // the same order on every node
+    // Sort, so that every node removes the subscriptions in the same order.
+    filters.sort(Comparator.comparing(SubscriptionFilter::text));
     filters.forEach(filter -> remove(session, filter));
   }
 

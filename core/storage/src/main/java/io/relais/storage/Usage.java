@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class Usage {
   private static final int SESSION_BYTES = 320;
   private static final int SUBSCRIPTION_BYTES = 300;
-  private static final int LEVEL_BYTES = 90; // one node of the subscription tree
+  // the estimated heap size of one topic level in the subscription tree
+  private static final int LEVEL_BYTES = 90;
   private static final int GROUP_BYTES = 300;
   private static final int EXCLUSIVE_BYTES = 120;
 
@@ -146,7 +147,7 @@ final class Usage {
     String group = filter.group();
     return SUBSCRIPTION_BYTES
         + levels * LEVEL_BYTES
-        + 2 * textBytes(text) // stored once whole, and once split into levels
+        + 2 * textBytes(text) // the filter is in memory twice: as one string, and split into levels
         + (group == null ? 0 : GROUP_BYTES + textBytes(group));
   }
 

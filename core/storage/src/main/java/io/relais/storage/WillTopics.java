@@ -9,12 +9,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the topics of retained wills, each with the time of the last ordinary (non-will) retained
-/// message on that topic. A will that the server has deferred must not replace a message published
-/// after the will was due. The time cannot be taken from the retained message itself, which may
-/// have been empty, have expired, or have been replaced by another will.
+/// message on that topic. If the server closes a connection, it defers the will. A deferred will
+/// must not replace a message that was published after the will was originally due. The time cannot
+/// be taken from the retained message itself, which may have been empty, have expired, or have been
+/// replaced by another will.
 ///
-/// Owner: the applier. Limits: one name of at most [#NAME_CHARS_MAX] characters for each topic with
-/// a will.
+/// Owner: the applier. Limits: one entry for each topic with a will, with a key of at most
+/// [#NAME_CHARS_MAX] characters.
 final class WillTopics {
   private static final int NAME_CHARS_MAX = 100;
 
@@ -22,7 +23,9 @@ final class WillTopics {
   static final class Topic {
     private final String name;
     private int wills;
-    private long publishedMillis; // 0 if nothing was retained since the topic got a will
+    // The log time of the last non-will retained message, or 0 if none was recorded since a will
+    // first used this topic.
+    private long publishedMillis;
 
     private Topic(String name) {
       this.name = name;
@@ -85,7 +88,8 @@ final class WillTopics {
     if (topic == null || !progress.dropsLateWills()) {
       return;
     }
-    // A client's own message is always older than its will, so the usual case needs no record.
+    // Record nothing in the usual case, in which the only will on this topic is the publisher's
+    // own. A client's messages always precede its will, so they cannot make it outdated.
     if (topic.wills > 1 || publisher == null || publisher.willTopic != topic) {
       topic.publishedMillis = progress.nowMillis();
       lastPublishedMillis = topic.publishedMillis;

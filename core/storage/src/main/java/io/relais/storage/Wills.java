@@ -57,9 +57,9 @@ final class Wills {
     }
   }
 
-  /// Publishes a session's will, and deletes it. The published message may use the room that the
-  /// will occupied. The will's record is deleted last, because a crash can interrupt a long command
-  /// after any entry that the command drops.
+  /// Publishes a session's will, and deletes it. The published message may use the space in the
+  /// store that the will occupied. The will's record is deleted last, because publishing can write
+  /// the batch in parts, and a crash between those parts must not lose the will.
   void spend(StoredSession session, Runnable publish) {
     spentBytes = session.willBytes;
     usage.removeMessage(spentBytes);

@@ -1,4 +1,5 @@
-/// See ARCHITECTURE.md.
+/// The persistent data of a node: the commands, the state that they change, the data directory, and
+/// backups. See ARCHITECTURE.md.
 @NullMarked
 package io.relais.storage;
 

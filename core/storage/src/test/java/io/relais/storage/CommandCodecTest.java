@@ -137,7 +137,7 @@ class CommandCodecTest {
         .hasMessageContaining("newer version");
   }
 
-  /// Applying such a command would fail on every node.
+  /// The decoder must reject an invalid command, because applying it would fail on every node.
   @Test
   void commands_that_cannot_be_applied_are_refused() throws MalformedPacket {
     SubscriptionFilter plain = SubscriptionFilter.parse("t/#");

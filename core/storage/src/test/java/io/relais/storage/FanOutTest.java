@@ -76,7 +76,8 @@ class FanOutTest {
   private long peakHeldBytes;
   private boolean crashes; // if set, the next write completes and then throws
 
-  /// Holds offered entries until a flush, as the broker does.
+  /// Simulates the memory use of the broker's effects, which keep each new entry of a shared queue
+  /// in memory until the next flush.
   private final Effects effects =
       (Effects)
           Proxy.newProxyInstance(
@@ -86,7 +87,8 @@ class FanOutTest {
                 switch (method.getName()) {
                   case "dropped" -> {
                     dropped++;
-                    // make the effects full, so that the command is split here
+                    // Make isFull() return true, so that the state writes the half-finished command
+                    // here.
                     heldBytes += crashes ? 5 * MEBIBYTE : 0;
                   }
                   case "offered" -> heldBytes += ((QueueEntry) arguments[1]).bytes();

@@ -153,7 +153,8 @@ class HeldBytesTest {
     for (int i = 0; i < others; i++) {
       subscribe("other" + i, epoch(claim("other" + i, true, null)), "t");
     }
-    // in a hash map, the order of these two IDs depends on the map's capacity
+    // "p" and "a" are chosen because their order in a hash map depends on the map's capacity, which
+    // the past subscribers have increased.
     for (String client : List.of("p", "a")) {
       long epoch = epoch(claim(client, true, null));
       subscribe(client, epoch, "t");

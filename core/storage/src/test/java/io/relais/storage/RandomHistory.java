@@ -54,8 +54,8 @@ final class RandomHistory {
     return batch;
   }
 
-  /// Like [#batch], but may add a command for replay streams. The records of streams depend on
-  /// where batches end.
+  /// Like [#batch], but may add a command for replay streams. This is a separate method because the
+  /// stored records of a stream depend on how the commands are split into batches.
   static List<Command> batchWithStreams(Random random, State state, long now, boolean first)
       throws MalformedPacket {
     List<Command> batch = batch(random, state, now, first);

@@ -12,7 +12,7 @@ final class RecordedEffects implements Effects {
   final List<String> dropped = new ArrayList<>();
   final List<Message> published = new ArrayList<>();
   final List<String> ended = new ArrayList<>();
-  final List<Long> taken = new ArrayList<>(); // the epochs passed to taken()
+  final List<Long> taken = new ArrayList<>(); // epochs of the connections that lost a session
 
   @Override
   public void queued(String clientId, long epoch, QueueEntry entry) {

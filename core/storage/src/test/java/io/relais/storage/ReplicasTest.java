@@ -74,7 +74,8 @@ class ReplicasTest {
             RandomHistory.batchWithStreams(random, replicas.getFirst().state, now, i == 0).stream()
                 .filter(c -> !(c instanceof Command.Fire) && !(c instanceof Command.Sweep))
                 .toList();
-        // generating the batch only read the due work, so it is still pending
+        // Generating the batch has fetched the due events without firing them, so mark them as
+        // pending again.
         replicas.getFirst().state.postpone();
         var entry = new Entry(now, commands);
         log.add(entry);
@@ -118,8 +119,9 @@ class ReplicasTest {
     return to;
   }
 
-  /// Returns a queue's record without the head position. After a restart, a node may know the head
-  /// less exactly, but it still reads the same entries.
+  /// Returns a queue's record without the head, which is a lower bound for the sequence numbers of
+  /// the entries. A restarted node may store a different bound than the other nodes, although its
+  /// queue has the same entries.
   private static byte[] withoutHead(Cursor queue) {
     var record = new ByteReader(queue.value());
     record.variable();

@@ -84,8 +84,8 @@ class StoreCheckTest {
     return keys;
   }
 
-  /// Returns a new write batch that contains the current head record, because every batch rewrites
-  /// the head.
+  /// Returns a new write batch that carries the store's current metadata record. Every batch
+  /// overwrites that record, so a blank batch would erase it.
   private Writes writes() {
     var writes = new Writes();
     byte[] head = tables.get(Keys.first(Keys.META));
@@ -125,8 +125,8 @@ class StoreCheckTest {
     assertThat(report.users()).isEqualTo(1);
   }
 
-  /// The tables of nodes, users, QoS 2 packet IDs and origins are not tested, because no other
-  /// record shows that their records should exist.
+  /// Some tables are not tested, because no other record would reveal that one of their records is
+  /// missing: nodes, users, QoS 2 packet IDs, and the shared groups that queue entries came from.
   @ParameterizedTest
   @ValueSource(chars = {'m', 's', 'b', 'e', 'h', 'q', 'g', 'p', 'c', 'r', 'y', 'd'})
   void a_missing_record_is_detected_if_another_record_refers_to_it(char table) {

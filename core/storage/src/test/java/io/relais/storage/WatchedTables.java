@@ -20,8 +20,8 @@ final class WatchedTables implements Tables {
     this.tables = tables;
   }
 
-  /// The key range that a cursor may scan, which covers both live records and the remains of
-  /// deleted records.
+  /// The key range that a cursor may scan. A scan passes over the remains of deleted records in
+  /// this range as well as the live records.
   record Reach(byte[] from, byte[] below) {
     boolean has(byte[] key) {
       return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, below) < 0;

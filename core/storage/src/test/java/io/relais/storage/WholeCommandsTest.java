@@ -17,9 +17,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Tests that commands are written atomically. Whenever the process exits, the tables contain a
-/// prefix of the commands, each complete, and nothing of the later commands. After every write, the
-/// tables must equal those of a model that writes each command separately.
+/// Tests that commands are written atomically. Whenever the process exits, the tables must contain
+/// the complete changes of all commands up to some point, and no changes of later commands. To
+/// check this, the test compares the tables after every write with those of a second state, which
+/// writes each command separately.
 class WholeCommandsTest {
 
   @Test
@@ -102,7 +103,7 @@ class WholeCommandsTest {
 
     assertThat(written).hasSize(2);
     for (Map<String, String> records : written) {
-      // the head record, plus one message per command
+      // the metadata record, plus one message per command
       assertThat(records).hasSize(1 + (int) position(records));
     }
   }
@@ -113,8 +114,8 @@ class WholeCommandsTest {
     return new ByteReader(HexFormat.of().parseHex(records.get(META))).u8();
   }
 
-  /// Returns all records, with the synced position and the wall-clock time in the head record set
-  /// to zero.
+  /// Returns all records. In the metadata record, the synced position and the wall-clock time are
+  /// set to zero, so that the records of two states can be compared.
   private static Map<String, String> records(Tables tables) {
     Map<String, String> records = new TreeMap<>();
     try (Cursor cursor = tables.cursor(new byte[0], new byte[] {(byte) 255})) {

@@ -19,8 +19,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Builds the report of [Relais#explain]: why messages may not have reached a topic filter, based
-/// on the client activity that the node has recorded.
+/// Builds the report of [Relais#explain], which lists possible reasons why no messages arrive on
+/// the topics that match a filter. The report is based on the client activity that the node has
+/// recorded.
 record Diagnosis(Administration broker, Explainer explainer, String filter) {
   private static final int LINES_MAX = 20;
 
@@ -73,16 +74,19 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
                 denial(client, topic).orElse(String.valueOf(refusal.detail()))));
   }
 
-  /// Asks the `Explainer` why the same message would be denied now. The groups and login rules of a
-  /// disconnected client are no longer known, so for such a client only a denial by a policy is
-  /// reported.
+  /// Returns why a client's message to a topic would be denied if the client published it now,
+  /// according to the `Explainer`. If the client has disconnected, its groups and the access rules
+  /// that came with its login are no longer known, so a check of the access rules could be wrong.
+  /// Only a denial by an authorizer or another `Policy` is reported then.
   private Optional<String> denial(DeviceFacts client, String topic) {
     boolean isConnected = broker.clients().nodeOf(client.clientId()) != null;
     if (Topics.problemWithName(topic) != null || (!isConnected && client.visits().isEmpty())) {
       return Optional.empty();
     }
     String username = isConnected ? null : client.visits().getFirst().username();
-    // Explain takes the topic as the client sent it, and adds the mount point itself.
+    // The topic of a tenant's client begins with the tenant's prefix (its mount point). Remove that
+    // prefix, because the Explainer expects the topic as the client sent it, and adds the prefix
+    // itself.
     Tenancy tenancy = broker.access().tenancy();
     String sent =
         tenancy.splitClientId(client.clientId()).tenant() == null

@@ -14,7 +14,8 @@ final class KeyStores {
 
   static SSLContext context(KeyStore store, char[] keyPassword) {
     try {
-      // Without this copy, the server's own certificate would be trusted for clients too.
+      // Copy only the trusted certificate entries into a separate trust store. If the whole key
+      // store were used, the server's own certificate would be trusted for client logins too.
       KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
       authorities.load(null, null);
       for (String alias : Collections.list(store.aliases())) {

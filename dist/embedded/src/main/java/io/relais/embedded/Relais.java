@@ -152,7 +152,9 @@ public final class Relais implements Broker, AutoCloseable {
     }
   }
 
-  /// Returns the settings that bind another broker to the same addresses.
+  /// Returns the addresses and ports that this broker has bound, as settings such as
+  /// `listeners.0.bind`. [RelaisBuilder#portsOf] uses them to start another broker on the same
+  /// ports.
   Map<String, String> bound() {
     return bound;
   }
@@ -188,7 +190,8 @@ public final class Relais implements Broker, AutoCloseable {
     }
   }
 
-  /// Returns the port of the first listener, or -1 if that listener is a Unix socket.
+  /// Returns the port of the first MQTT listener (network endpoint), or -1 if that listener is a
+  /// Unix socket.
   public int port() {
     return uri().getPort();
   }
@@ -213,7 +216,8 @@ public final class Relais implements Broker, AutoCloseable {
     return Optional.ofNullable(dashboard);
   }
 
-  /// Returns instructions for the first sign-in to the dashboard. They may contain a password.
+  /// Returns instructions for the first sign-in to the dashboard. The instructions may contain the
+  /// initial password.
   ///
   /// @return The instructions, as determined at startup. Empty if the dashboard is not enabled, if
   ///   `admin.password` is set, or if the first sign-in had already taken place.
@@ -302,8 +306,8 @@ public final class Relais implements Broker, AutoCloseable {
   }
 
   /// Waits until the application's message and event listeners have processed everything that the
-  /// broker has received so far. Call this method before [#close] if your listeners need to
-  /// publish.
+  /// broker has received so far. Listeners cannot publish once [#close] has been called, so call
+  /// this method first if they need to.
   ///
   /// @param limit The maximum time to wait.
   /// @return True if the listeners have caught up. False if the time ran out, or the thread was
@@ -320,8 +324,10 @@ public final class Relais implements Broker, AutoCloseable {
   /// A snapshot of this node's statistics. The totals count from the start of the node.
   ///
   /// @param clients The number of clients that are connected to this node.
-  /// @param sessions The number of sessions in the store.
-  /// @param queuedMessages The number of messages that are queued in the store.
+  /// @param sessions The number of MQTT sessions that the broker has stored, including those of
+  ///   offline clients.
+  /// @param queuedMessages The number of stored messages that are waiting for delivery to
+  ///   subscribers.
   /// @param retainedMessages The number of retained messages.
   /// @param receivedMessages The total number of PUBLISH packets received.
   /// @param sentMessages The total number of PUBLISH packets sent.
@@ -351,8 +357,8 @@ public final class Relais implements Broker, AutoCloseable {
   }
 
   /// Returns how many sessions and shared subscription groups would receive a message on a topic.
-  /// Persistent sessions count even while their clients are offline or connected to another node.
-  /// Other sessions count only if they are on this node.
+  /// Persistent sessions, which outlive their connections, count even while their clients are
+  /// offline or connected to another node. Other sessions count only if they are on this node.
   ///
   /// @param topic A topic name, without wildcards.
   public int subscribers(String topic) {
@@ -360,8 +366,9 @@ public final class Relais implements Broker, AutoCloseable {
   }
 
   /// Returns a short report that helps to find out why messages do not arrive on a topic filter. It
-  /// lists which clients are connected and subscribed, which were refused and by which rule, and
-  /// what they published to other topics. The report is meant for people, so do not parse it.
+  /// lists which clients are connected and subscribed, which logins, messages and subscriptions
+  /// were refused and by which access rule, and which topics the clients published to. The report
+  /// is meant for people, so do not parse it.
   ///
   /// @throws IllegalArgumentException If the filter is invalid.
   public String explain(String filter) {
@@ -377,7 +384,8 @@ public final class Relais implements Broker, AutoCloseable {
     return await(running().clients().drop(clientId));
   }
 
-  /// Creates or replaces a notification channel for alarms, as you can in the dashboard.
+  /// Creates or replaces a notification channel, which is a destination for the broker's alarms,
+  /// such as an e-mail address or a Telegram chat. You can also do this in the dashboard.
   ///
   /// @param name The name of the channel.
   /// @param channel The definition of the channel.
@@ -404,14 +412,15 @@ public final class Relais implements Broker, AutoCloseable {
   }
 
   /// Returns whether the broker accepts clients. The result is false while clients are
-  /// [held][RelaisBuilder#holdClients], after [#closeClients], while a cluster has no majority, and
-  /// after the broker has stopped.
+  /// [held][RelaisBuilder#holdClients], after [#closeClients], while a majority of the cluster's
+  /// nodes is unreachable, and after the broker has stopped.
   public boolean isReady() {
     return !isClosed && node.isReady() && node.broker().administration().store().takesClients();
   }
 
-  /// Admits the clients, and starts the bridges and sources, that [RelaisBuilder#holdClients] has
-  /// kept waiting. This method has no effect after [#closeClients] or [#close].
+  /// Starts serving the clients that [RelaisBuilder#holdClients] has kept waiting. It also starts
+  /// the bridges to other brokers and the [sources][io.relais.spi.Source], which were held back
+  /// too. This method has no effect after [#closeClients] or [#close].
   public void admitClients() {
     stopping.lock();
     try {
@@ -423,9 +432,9 @@ public final class Relais implements Broker, AutoCloseable {
     }
   }
 
-  /// Disconnects all clients, and stops all bridges and sources, so that the broker acknowledges no
-  /// further messages. This cannot be undone. The application can still publish until it calls
-  /// [#close].
+  /// Disconnects all clients, and stops all bridges to other brokers and all
+  /// [sources][io.relais.spi.Source], so that the broker acknowledges no further messages. This
+  /// cannot be undone. The application can still publish until it calls [#close].
   public void closeClients() {
     stopping.lock();
     try {
@@ -462,8 +471,9 @@ public final class Relais implements Broker, AutoCloseable {
   /// work over to the other nodes. Calling this method again has no effect.
   ///
   /// This method does not wait until MQTT subscribers have received their messages. Pending
-  /// [#publishAsync] calls get five seconds to complete. Each of the application's listeners gets
-  /// five seconds to process its backlog, and cannot publish during that time.
+  /// [#publishAsync] calls get five seconds to complete. Each of the application's message and
+  /// event listeners gets five seconds to process what is still waiting for it, and cannot publish
+  /// during that time.
   @Override
   public void close() {
     stop(node::close);
@@ -471,7 +481,7 @@ public final class Relais implements Broker, AutoCloseable {
 
   private void stop(Runnable stopAction) {
     if (isClosed && node.handle().isInListener()) {
-      return; // the thread that is closing the broker waits for this listener
+      return; // the closing thread waits for this listener, so do not block on the lock
     }
     boolean wasInterrupted = Thread.interrupted(); // an interrupt would abort the shutdown
     stopping.lock();

@@ -87,11 +87,12 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Adds a listener. If you call this method, the default listener is not opened.
+  /// Listens for MQTT connections on an address. Call this method once for each address. The
+  /// default listener on a free port of 127.0.0.1 is then not opened.
   ///
   /// @param address The address as `[TRANSPORT://]HOST:PORT[/PATH]`, such as `0.0.0.0:1883` or
-  ///   `websocket://127.0.0.1:0`. Port 0 selects a free port. The URI schemes of [Relais#listeners]
-  ///   are also accepted as transports.
+  ///   `websocket://127.0.0.1:0`. Port 0 selects a free port. The transport can also be a URI
+  ///   scheme that [Relais#listeners] returns, such as `ssl`, `ws` or `wss`.
   public RelaisBuilder listen(String address) {
     listeners.add(
         address
@@ -137,8 +138,8 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Serves the dashboard and the REST API on a port of 127.0.0.1. They are off by default, and any
-  /// setting in the `admin` section also enables them. This requires the dependency
+  /// Serves the dashboard and the REST API on a port of 127.0.0.1. They are off unless you call
+  /// this method or configure any setting in the `admin` section. They require the dependency
   /// `io.relais:relais-admin`.
   ///
   /// @param port The TCP port, or 0 for any free port.
@@ -151,7 +152,8 @@ public final class RelaisBuilder {
   /// start them concurrently. This requires [#data] and the dependency `io.relais:relais-raft`.
   ///
   /// @param node The name of this node.
-  /// @param members The cluster address of every node as `HOST:PORT`, by node name.
+  /// @param members A map from the name of each node, including this one, to the `HOST:PORT` at
+  ///   which the other nodes reach it.
   public RelaisBuilder cluster(String node, Map<String, String> members) {
     keys.put("node.id", node);
     keys.put(
@@ -164,7 +166,8 @@ public final class RelaisBuilder {
   }
 
   /// Adds a user that clients can log in as, or replaces the password of a user added earlier.
-  /// These users are kept in memory only, and are checked before all other authentication sources.
+  /// These users are kept in memory only, and are checked before any [#authenticator] or any login
+  /// method in the configuration.
   ///
   /// @see #allowAnonymous
   public RelaisBuilder user(String name, String password) {
@@ -192,9 +195,9 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Sets how much of the heap the broker may assume for itself. Its limits for queues, buffers and
-  /// the in-memory store are fractions of this amount. The default is 256 MiB, or half of the
-  /// maximum heap size if that is less.
+  /// Sets the broker's memory budget within the JVM's heap. The broker's limits for queues, buffers
+  /// and data that it keeps in memory are fractions of this amount. The default is 256 MiB, or half
+  /// of the maximum heap size if that is less.
   ///
   /// @param bytes The amount in bytes, at least 16 MiB.
   /// @throws IllegalArgumentException If the amount is less than 16 MiB.
@@ -261,7 +264,8 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Replacing the first configuration would silently discard its users and access rules.
+  /// Throws if [#yaml] or [#configFile] has already been called. A second call would replace the
+  /// first configuration, and silently discard its users and access rules.
   private void requireNoFile() {
     if (file != null || yaml != null) {
       throw new IllegalStateException(
@@ -270,7 +274,8 @@ public final class RelaisBuilder {
   }
 
   /// Adds an authenticator. Authenticators are queried in the order in which you add them, after
-  /// the users from [#user] and before the configured authentication sources.
+  /// the users from [#user] and before the login methods in the configuration, such as a password
+  /// file or LDAP.
   ///
   /// [Authenticator] describes threads, time limits and failures. The broker does not close the
   /// authenticator.
@@ -298,9 +303,9 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Adds a plugin that is not registered as a service on the class path. The broker finds
-  /// registered plugins by itself. As with any [Plugin], the configuration determines which of its
-  /// extensions run.
+  /// Adds a plugin instance. You need this method only for a plugin that is not listed in
+  /// `META-INF/services`, because the broker finds listed plugins on the class path by itself. As
+  /// with any [Plugin], the configuration determines which of its extensions run.
   public RelaisBuilder plugin(Plugin plugin) {
     plugins.add(Objects.requireNonNull(plugin));
     return this;
@@ -331,8 +336,9 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Keeps clients, bridges and sources waiting until you call [Relais#admitClients], so that the
-  /// application can subscribe first. [#start] still binds the ports.
+  /// Keeps clients waiting until you call [Relais#admitClients], so that the application can
+  /// subscribe before the first message arrives. Bridges to other brokers and
+  /// [sources][io.relais.spi.Source] wait too. [#start] still binds the ports.
   public RelaisBuilder holdClients() {
     holdsClients = true;
     return this;
@@ -359,15 +365,15 @@ public final class RelaisBuilder {
   /// @throws IllegalArgumentException If the settings are invalid, or refer to a missing file or
   ///   plugin. The message lists all errors.
   /// @throws IllegalStateException If a library on the class path is too old.
-  /// @throws java.io.UncheckedIOException If a port, the store or the dashboard is unavailable, or
-  ///   a plugin fails to start.
+  /// @throws java.io.UncheckedIOException If a port cannot be bound, the broker's storage cannot be
+  ///   opened, or the dashboard or a plugin fails to start.
   public Relais start() {
     var preloading =
         CompletableFuture.runAsync(
             Sockets::preload, Thread.ofPlatform().daemon().name("relais-preload")::start);
     requireJackson();
     Loaded loaded = load();
-    preloading.join(); // two threads that initialize the same classes can deadlock
+    preloading.join(); // avoids a class initialization deadlock with the preloading thread
     if (tls != null
         && loaded.configuration().listeners().stream()
             .noneMatch(listener -> listener.tls() != null && listener.tls().fromProgram())) {
@@ -469,16 +475,17 @@ public final class RelaisBuilder {
     }
   }
 
-  /// Formats a problem without naming a command-line option as its origin. The builder passes its
-  /// settings as such options, but the user has never seen them.
+  /// Formats a configuration error for users of the builder. The builder passes its settings to the
+  /// configuration loader as command-line options, which the user has never seen. So if the error
+  /// comes from such an option, the option is left out of the message.
   private static String describeForBuilder(Problem problem) {
     return problem.origin() instanceof Origin.Option option && option.text().startsWith("--")
         ? problem.message()
         : problem.toString();
   }
 
-  /// @return Advice on which dependency to add if the problem is caused by a missing plugin,
-  ///   otherwise an empty string.
+  /// Returns advice on which dependency to add if a configuration error is caused by a missing
+  /// plugin, and otherwise an empty string.
   private static String dependencyFor(String problem, Plugins installed) {
     return FEATURE
         .matcher(problem)

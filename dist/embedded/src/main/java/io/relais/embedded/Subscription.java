@@ -3,13 +3,14 @@ package io.relais.embedded;
 import io.relais.spi.Broker;
 
 /// The registration of a message or event listener in this application, as returned by
-/// [Relais#subscribe] and [Relais#onEvent]. This class is thread-safe.
+/// [Relais#subscribe] and [Relais#onEvent]. The listener's *backlog* consists of the messages or
+/// events that are waiting for it in memory. This class is thread-safe.
 ///
 /// # Lifecycle
 ///
 /// The listener is called until you close the subscription or the broker. When the broker closes,
-/// the listener has five seconds to process its backlog before it is interrupted, and it can no
-/// longer publish.
+/// the listener has five seconds to process its backlog, and cannot publish during that time. It is
+/// then interrupted.
 ///
 /// # Threads
 ///
@@ -32,14 +33,17 @@ public final class Subscription implements Broker.Listening {
     this.feed = feed;
   }
 
-  /// Returns how many messages or events the listener has missed because its backlog was full.
+  /// Returns how many messages or events the broker has dropped because the listener was too slow.
+  /// This happens when the messages or events that are waiting for the listener exceed an eighth of
+  /// [RelaisBuilder#memoryBytes].
   @Override
   public long dropped() {
     return feed.dropped();
   }
 
-  /// Unregisters the listener and discards its backlog. A call that has already started runs to
-  /// completion, but this method does not wait for it.
+  /// Unregisters the listener, and discards the messages or events that are still waiting for it. A
+  /// call of the listener that has already started runs to completion, but this method does not
+  /// wait for it.
   @Override
   public void close() {
     feed.close();

@@ -6,13 +6,14 @@ import io.relais.broker.count.Counter;
 import io.relais.storage.StateSizes;
 import java.util.concurrent.TimeUnit;
 
-/// Returns memory to the operating system after a period of load. The garbage collector does this
-/// only in a full collection, and it does not run while the program is idle. So this class triggers
-/// a collection as soon as the node is quiet again.
+/// Returns memory to the operating system after a period of load. The garbage collector returns
+/// memory only in a full collection, and an idle program never causes one. So this class triggers a
+/// collection as soon as the node is quiet again.
 ///
 /// Owner: its own thread. Limits: it collects at most once every [#PERIOD_SECONDS] seconds, only if
-/// there is almost no traffic, and only if it may return [#GROWN_BYTES_MIN] or more. It does not
-/// collect if more than [#LIVE_BYTES_MAX] are in use, because the pause would be too long.
+/// there is almost no traffic, and only if heap use has grown by more than [#GROWN_BYTES_MIN] since
+/// its last collection. It does not collect if the live data exceeds [#LIVE_BYTES_MAX], because the
+/// pause would be too long.
 final class MemoryReturn {
   private static final int PERIOD_SECONDS = 10;
   private static final long QUIET_PACKETS_MAX = 5_000; // per period

@@ -44,8 +44,8 @@ public final class PayloadPrinter {
 
   /// @param format the name of the payload format, as in a data rule
   /// @param proto the contents of a `.proto` file
-  /// @throws IllegalArgumentException if the `.proto` file is invalid. The message is the end of a
-  ///   sentence, whose beginning the caller supplies
+  /// @throws IllegalArgumentException if the `.proto` file is invalid. The caller puts the file
+  ///   name in front of the message to form a sentence
   public PayloadPrinter(String format, @Nullable String proto, @Nullable String protoMessage) {
     decoder =
         new Decoder(

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the caller that started the node, which must also close it.
 public final class Relais implements AutoCloseable {
   static {
-    ServerDefaults.applyToProcess(); // before a cluster or a webhook uses TLS
+    ServerDefaults.applyToProcess(); // must run before anything in the process uses TLS
   }
 
   /// An open listener.
@@ -84,8 +84,9 @@ public final class Relais implements AutoCloseable {
     this.memory = MemoryReturn.start(node.broker().administration());
   }
 
-  /// Whether the process must exit at once, without [#close], because the cluster's log has failed.
-  /// If the process kept running, the log would destroy its record of votes.
+  /// Whether the failure is a failure of the cluster's log, after which the process must exit at
+  /// once, without [#close]. A Raft log that keeps running after a failed write would corrupt its
+  /// record of how this node has voted in leader elections.
   public static boolean isUrgent(Throwable failure) {
     return failure instanceof LogException;
   }

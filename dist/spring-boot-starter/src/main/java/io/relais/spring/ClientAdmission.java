@@ -18,14 +18,17 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
-/// Admits clients when the application is ready, and disconnects them before any of its beans
-/// stops. The broker therefore acknowledges no message while the application is not listening.
+/// Lets MQTT clients connect once the Spring application is ready, and disconnects them before any
+/// of the application's beans stops. The broker therefore acknowledges no message while the
+/// application is not listening.
 ///
-/// Owner: the application context. The timer thread can also admit the clients.
+/// Owner: the thread that publishes the application context's events. The timer thread also admits
+/// the clients if the application's runners take too long.
 final class ClientAdmission implements ApplicationListener<ApplicationEvent>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientAdmission.class);
 
-  /// How long clients wait for the application's runners. The wait is limited because a runner may
+  /// How long MQTT clients are kept waiting while Spring executes the application's
+  /// `ApplicationRunner` and `CommandLineRunner` beans. The wait is limited because a runner may
   /// never return, or may itself wait for a client.
   private static final long RUNNERS_SECONDS = 10;
 
@@ -70,7 +73,7 @@ final class ClientAdmission implements ApplicationListener<ApplicationEvent>, Au
       admit(broker);
     } else if (event instanceof AvailabilityChangeEvent<?> change
         && change.getState()
-            == ReadinessState.ACCEPTING_TRAFFIC) { // after the listeners of ApplicationReadyEvent
+            == ReadinessState.ACCEPTING_TRAFFIC) { // fires after ApplicationReadyEvent is handled
       admit(broker);
     } else if (event instanceof ContextClosedEvent && broker.isRunning()) {
       broker.closeClients();

@@ -49,7 +49,8 @@ final class Monitoring {
 
   @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
   static final class OfMicrometer {
-    /// Looks the broker up lazily to avoid a dependency cycle, because an interceptor bean may need
+    /// Registers the broker's metrics with Micrometer. The broker is looked up lazily to avoid a
+    /// dependency cycle: the broker needs the interceptor beans, and an interceptor bean may need
     /// the meter registry.
     @Bean
     MeterBinder relaisMeters(ObjectProvider<Relais> brokers) {

@@ -37,18 +37,21 @@ import org.springframework.context.annotation.Lazy;
 /// # Lifecycle
 ///
 /// The broker binds its ports when its bean is created. If the broker cannot start, neither does
-/// the application. Clients wait until the application is ready, but for at most 10 seconds while
-/// its runners execute. At shutdown, clients are disconnected before the application's beans stop,
-/// and the application's listeners get up to 10 seconds to catch up. The broker therefore
-/// acknowledges no message while the application is not listening.
+/// the application. Clients wait until the application is ready. If its `ApplicationRunner` or
+/// `CommandLineRunner` beans take longer than 10 seconds, clients are admitted without waiting for
+/// them. At shutdown, clients are disconnected before the application's beans stop, and the
+/// application's message listeners get up to 10 seconds to process the remaining messages. The
+/// broker therefore acknowledges no message while the application is not listening.
 ///
-/// If a bean connects to this broker during startup, set `relais.open-early` to true. The
-/// application's listeners can then miss messages.
+/// If a bean connects to this broker as an MQTT client during startup, it would be kept waiting
+/// too, so set `relais.open-early` to true. The application's listeners can then miss messages that
+/// arrive during startup or shutdown.
 ///
 /// # Monitoring
 ///
 /// If Actuator is on the class path, the starter adds the `relais` health indicator. If Micrometer
-/// is, it adds the metrics `relais.clients`, `relais.sessions` and `relais.messages.*`.
+/// is on the class path, the starter adds the metrics `relais.clients`, `relais.sessions` and
+/// `relais.messages.*`.
 @AutoConfiguration
 @ConditionalOnProperty(name = "relais.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(RelaisProperties.class)

@@ -34,8 +34,8 @@ class DataDirectoryTest {
     assertThat(format).hasContent("relais store format " + DataDirectory.FORMAT);
   }
 
-  /// A new directory gets the previous format, because the node may join a cluster whose upgrade is
-  /// not finalized.
+  /// A new directory gets the previous store format, not the newest, because the node may join a
+  /// cluster whose upgrade to this release has not been finalized yet.
   @Test
   void a_directory_is_created_with_the_previous_format_and_can_be_reopened() throws IOException {
     Path path = folder.resolve("new/data");

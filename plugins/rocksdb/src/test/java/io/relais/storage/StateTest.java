@@ -300,7 +300,7 @@ class StateTest {
   @Test
   void a_full_queue_drops_its_oldest_entry_that_is_not_in_flight() throws Exception {
     limit(new StoreLimits(3, 1 << 20, false, 10, 10, 1 << 30, 10, 1 << 20));
-    long epoch = claim("c", false, 60, null).epoch(); // the claim has a window of 2
+    long epoch = claim("c", false, 60, null).epoch(); // `claim` allows 2 messages in flight
     subscribe("c", epoch, "a", 1);
 
     for (int i = 0; i < 5; i++) {
@@ -317,7 +317,7 @@ class StateTest {
   void sent_messages_are_not_dropped_when_the_client_reconnects_with_a_smaller_window()
       throws Exception {
     limit(new StoreLimits(3, 1 << 20, false, 10, 10, 1 << 30, 10, 1 << 20));
-    long epoch = claim("c", false, 60, null).epoch(); // the claim has a window of 2
+    long epoch = claim("c", false, 60, null).epoch(); // `claim` allows 2 messages in flight
     subscribe("c", epoch, "a", 2);
     append("a", "0", 2, false);
     append("a", "1", 2, false);
@@ -330,12 +330,12 @@ class StateTest {
     assertThat(effects.dropped).containsExactly("c a=2 queue-full");
   }
 
-  /// If a replica kept the new message only after a restart, its state would differ from that of
-  /// the other replicas.
+  /// The new message must always be dropped. If a replica kept it depending on whether the replica
+  /// had restarted, the states of the replicas would differ.
   @Test
   void a_queue_that_is_full_of_sent_messages_drops_every_new_one() throws Exception {
     limit(new StoreLimits(2, 1 << 20, false, 10, 10, 1 << 30, 10, 1 << 20));
-    long epoch = claim("c", false, 60, null).epoch(); // the claim has a window of 2
+    long epoch = claim("c", false, 60, null).epoch(); // `claim` allows 2 messages in flight
     subscribe("c", epoch, "a", 2);
     append("a", "0", 2, false);
     append("a", "1", 2, false);
@@ -713,7 +713,7 @@ class StateTest {
     return new Command.StoredWill(message(topic, "bye", 0, false), delaySeconds, -1);
   }
 
-  /// Advances the time and fires everything that has become due.
+  /// Advances the time, and applies a `Command.Fire` for each scheduled event that has become due.
   private void advanceSeconds(int seconds) {
     now += seconds * 1000L;
     for (Command.Due due : store.due(now, 100)) {

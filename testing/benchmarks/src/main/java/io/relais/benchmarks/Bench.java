@@ -116,8 +116,8 @@ record Bench(Path root, Children children) {
   /// Returns the broker, configured with the transport (WebSocket or TLS) that the load needs.
   Launched listening(Launched broker, Set<Need> needs) throws IOException, InterruptedException {
     if (needs.contains(Need.WEBSOCKET)) {
-      // mosquitto 2.0 binds to the given address only if socket_domain is set, and it needs one
-      // other listener.
+      // mosquitto 2.0 binds a WebSocket listener to the given address only if socket_domain is set.
+      // It also needs a second listener, so it gets an unused Unix socket.
       return broker.with(
           List.of("listeners.0.transport=websocket"),
           List.of("protocol websockets", "socket_domain ipv4", "listener 0 unused.socket"));

@@ -117,9 +117,10 @@ sealed interface Broker {
       List<String> command = new ArrayList<>(List.of(launcher.toString(), "start"));
       List<String> all = new ArrayList<>();
       if (settings.stream().anyMatch(setting -> setting.startsWith("listeners.0."))) {
-        // --listen would replace the listener settings
+        // Set the addresses through settings, because --listen would discard the other listener
+        // settings.
         all.add("listeners.0.bind=127.0.0.1:" + seat.port());
-        all.add("listeners.1.bind=127.0.0.1:0"); // this listener's default port may be in use
+        all.add("listeners.1.bind=127.0.0.1:0"); // any port, as the default may be in use
       } else {
         command.addAll(List.of("--listen", "tcp://127.0.0.1:" + seat.port()));
       }
@@ -204,8 +205,8 @@ sealed interface Broker {
 
   /// Debian's InfluxDB 1. It is not a broker, but it starts and stops like one.
   ///
-  /// @param compressesWhenIdle whether InfluxDB compresses its log after two idle seconds instead
-  ///   of ten minutes
+  /// @param compressesWhenIdle whether InfluxDB compresses its write-ahead log after two idle
+  ///   seconds instead of the usual ten minutes
   record Influx(boolean compressesWhenIdle) implements Launched {
     Influx() {
       this(true);
@@ -397,8 +398,9 @@ sealed interface Broker {
     @Override
     public Launch launch(Seat seat) throws IOException {
       Path configuration = seat.directory().resolve("nats.conf");
-      // The sum of max_ack_pending over all subscriptions of a session must not exceed 65535.
-      // Subscriptions that end with `#` count twice.
+      // NATS limits the sum of max_ack_pending over all subscriptions of a session to 65535, and
+      // counts a subscription that ends with `#` twice. So the value must stay below half of that
+      // limit.
       Files.writeString(
           configuration,
           """
@@ -491,12 +493,12 @@ sealed interface Broker {
       Files.write(home.resolve("rabbitmq.conf"), settings);
       Files.writeString(home.resolve("plugins"), "[rabbitmq_mqtt].\n");
       Map<String, String> variables = new HashMap<>();
-      // contains the cluster's Erlang cookie
+      // The HOME directory contains the Erlang cookie that the nodes of the cluster share.
       variables.put("HOME", String.valueOf(home.getParent()));
       variables.put("ERL_EPMD_ADDRESS", "127.0.0.1");
       variables.put("ERL_EPMD_PORT", "" + epmdPort);
       variables.put("ERL_AFLAGS", "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}");
-      variables.put("RABBITMQ_ALLOW_INPUT", "true"); // the node replaces the script's process
+      variables.put("RABBITMQ_ALLOW_INPUT", "true"); // makes the script `exec` the node
       variables.put("RABBITMQ_NODENAME", home.getFileName() + "@localhost");
       variables.put("RABBITMQ_DIST_PORT", "" + seat.adminPort());
       variables.put("RABBITMQ_CONF_ENV_FILE", "/dev/null");
@@ -544,13 +546,14 @@ sealed interface Broker {
     }
   }
 
-  /// Returns the class path of a fetched peer broker: its compiled main class and its libraries.
+  /// Returns the class path of a third-party broker from Maven Central: its compiled main class and
+  /// its libraries.
   private static String classPath(Path classes) throws IOException {
     return classes + ":" + Files.readString(classes.resolve("classpath")).strip();
   }
 
-  /// Returns a command that prints the artifact's file name from the class path, because only that
-  /// name shows the version.
+  /// Returns a command that finds a broker's jar in the `classpath` file and prints the jar's name
+  /// and version. The version is not available anywhere else.
   private static List<String> inClassPath(Path classes, String artifact) {
     return List.of(
         "grep", "-o", artifact + "-[0-9.]*[0-9]", classes.resolve("classpath").toString());

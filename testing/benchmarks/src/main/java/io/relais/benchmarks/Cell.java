@@ -131,8 +131,8 @@ record Cell(
             .filter(OptionalDouble::isPresent)
             .map(OptionalDouble::getAsDouble)
             .toList();
-    // Return no values unless every run has one, because a median of only some runs would hide the
-    // others.
+    // Return no values unless every run has one. A median of only some runs would hide that the
+    // other runs have no value.
     return values.size() == reports.size() ? values : List.of();
   }
 
@@ -200,14 +200,15 @@ record Cell(
         .filter(other -> !other.broker().equals(cell.broker()));
   }
 
-  /// Returns the spread of the per-round ratios of this cell's CPU time per message to that of
-  /// `reference`. Lower is better. Returns empty if either cell failed or has no CPU figures.
+  /// Divides this cell's CPU time per message by that of `reference` for each round, and returns
+  /// the median and range of these ratios. Lower is better. Returns empty if either cell failed or
+  /// has no CPU figures.
   Optional<Spread> cpuRatioTo(Cell reference) {
     return Spread.ofRatios(cpusMicros, reference.cpusMicros);
   }
 
-  /// Returns the spread of the per-round ratios of this cell's rate to that of `reference`. Higher
-  /// is better.
+  /// Divides this cell's rate by that of `reference` for each round, and returns the median and
+  /// range of these ratios. Higher is better.
   Optional<Spread> rateRatioTo(Cell reference) {
     return Spread.ofRatios(rates, reference.rates);
   }
@@ -218,9 +219,11 @@ record Cell(
     return broker.startsWith("relais") || broker.equals("against");
   }
 
-  /// Returns the name of the peer broker that needs the least CPU per message, if it needs less
-  /// than this broker, and otherwise [#AHEAD]. The comparison uses the medians of the per-round
-  /// ratios. Returns empty if there is nothing to compare, or if this cell belongs to a peer. The
+  /// Compares this Relais cell with the competing brokers by CPU time per message, using the
+  /// medians of the per-round ratios. Returns the name of the best competitor if it beats Relais,
+  /// and otherwise [#AHEAD].
+  ///
+  /// Returns empty if there is nothing to compare, or if this cell belongs to a competitor. The
   /// `floor` baseline is ignored, because it is not a broker.
   Optional<String> ahead(List<Cell> cells) {
     if (!isOurs()) {

@@ -3,9 +3,10 @@ package io.relais.benchmarks;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/// Models the flow of QoS 1 messages for persistent sessions between cells (clusters). A message
-/// costs a cell one entry for each queue that the message enters in that cell. Like a bridge, a
-/// link between two cells has a queue in the sending cell and carries each message once.
+/// Models the flow of QoS 1 messages for persistent sessions between cells (clusters). The load on
+/// a cell is counted in queue entries: one for each of the cell's queues that a message enters. A
+/// link between two cells works like a bridge: it has a queue in the sending cell, and carries each
+/// message once.
 ///
 /// Owner: one thread.
 final class CellTraffic {

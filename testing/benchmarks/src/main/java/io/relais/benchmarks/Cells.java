@@ -18,7 +18,7 @@ import java.util.function.IntUnaryOperator;
 ///
 /// Owner: the main thread.
 final class Cells {
-  // These values are assumptions.
+  // These values are assumptions about the simulated installation, not measurements.
   private static final int NODES = 3;
   private static final int MODELS = 1000;
   private static final int KEEP_ALIVE_SECONDS = 60;

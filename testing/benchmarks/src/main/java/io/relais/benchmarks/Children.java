@@ -44,7 +44,8 @@ final class Children {
     }
   }
 
-  /// Later calls of [#storeIn] ignore everything below this directory.
+  /// Protects a directory from cleanup: later calls of [#storeIn] do not register anything below it
+  /// for deletion.
   synchronized void keep(Path directory) {
     keptDirectories.add(directory);
   }

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 record ClusterTrial(
     Bench bench, List<String> parts, double seconds, double warmSeconds, int messages, int devices)
     implements Trial {
-  /// The default parts. `returning` is last, because its many sessions would slow down the other
-  /// parts.
+  /// The parts of the benchmark that run by default. `returning` is last, because its many sessions
+  /// would slow down the other parts.
   static final List<String> PARTS = List.of("idle", "clean", "persistent", "stored", "returning");
 
   /// All parts, including those that run only when `--only` names them.
@@ -84,7 +84,8 @@ record ClusterTrial(
               case "clean" -> oneAtATime(nodes, part, "");
               case "cold", "persistent" -> oneAtATime(nodes, part, " --persist");
               case "stored" -> stored(nodes);
-              // RabbitMQ creates a Raft group for each session, which is slow.
+              // RabbitMQ gets a tenth of the devices, because it creates a Raft group for each
+              // session, which is slow.
               case "returning" ->
                   returning(nodes, broker instanceof RabbitMq ? devices / 10 : devices);
               default -> throw new IllegalArgumentException(part);

@@ -35,8 +35,8 @@ final class Clustered {
         --save      also writes the output to testing/benchmarks/results/cluster.txt
       """;
 
-  /// `between` runs first, because the other parts leave persistent sessions that would receive its
-  /// messages.
+  /// The parts of the benchmark, in the order in which they run. `between` is first, because the
+  /// other parts leave persistent sessions that would receive the messages of `between`.
   private static final List<String> PARTS = List.of("between", "stored", "kills", "return", "api");
 
   private static final int ROUNDS = 3;
@@ -138,8 +138,9 @@ final class Clustered {
             .text());
   }
 
-  /// Returns a table row that compares subscribers on the publishers' node with subscribers on the
-  /// nodes in `others`. The two cases run alternately.
+  /// Runs a load with the subscribers on the same node as the publishers, and with the subscribers
+  /// on the nodes in `others`. The two cases run alternately. Returns a table row that compares
+  /// them.
   private List<String> compare(
       String title, String options, String figure, List<RunningBroker> others, int seconds)
       throws IOException, InterruptedException {

@@ -26,7 +26,8 @@ final class CommandLine {
     this.words = List.copyOf(words);
   }
 
-  /// Returns the result of `reader`, and rejects the options that it has not read.
+  /// Lets `reader` read the options that it supports, and returns its result. Any other option
+  /// causes a [UsageException].
   static <T> T parse(List<String> words, Function<CommandLine, T> reader) {
     var line = new CommandLine(words);
     T options = reader.apply(line);
@@ -60,7 +61,7 @@ final class CommandLine {
     return string(option).map(value -> Path.of(value).toAbsolutePath());
   }
 
-  /// Accepts scientific notation too, such as `1e6`.
+  /// Returns the value of an integer option. Scientific notation such as `1e6` is accepted too.
   int integer(String option, int defaultValue, int min, int max) {
     double number = decimal(option, defaultValue, min, max);
     if (number != Math.rint(number)) {
@@ -89,7 +90,8 @@ final class CommandLine {
     return number;
   }
 
-  /// Returns comma-separated names in the order in which the user wrote them.
+  /// Splits an option's value at commas, and returns the names in the order in which the user wrote
+  /// them.
   List<String> list(String option, List<String> defaults) {
     return string(option).map(value -> split(option, value)).orElse(defaults);
   }
@@ -106,7 +108,8 @@ final class CommandLine {
     return names;
   }
 
-  /// Returns comma-separated names in the order of `known`.
+  /// Splits an option's value at commas, and returns the names in the order of `known`. A name that
+  /// is not in `known` is a usage error.
   List<String> someOf(String option, List<String> defaults, List<String> known) {
     return select(option, list(option, defaults), known);
   }
@@ -124,7 +127,8 @@ final class CommandLine {
     }
   }
 
-  /// Runs a lookup of an option's value, and adds the option's name to its usage error.
+  /// Calls `lookup` to resolve an option's value. If `lookup` throws a [UsageException], the
+  /// option's name is prepended to the message.
   static <T> T resolve(String option, Supplier<T> lookup) {
     try {
       return lookup.get();

@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// 30 s for a response.
 final class Crowd implements AutoCloseable {
   private static final int AT_ONCE = 64;
-  private static final int ADDRESSES = 8; // source addresses, with 28,000 ports each
+  // Clients connect from this many loopback addresses, because each address has only 28,000 source
+  // ports.
+  private static final int ADDRESSES = 8;
   private static final int TIMEOUT_MILLIS = 30_000;
 
   private final List<RunningBroker> nodes;
@@ -137,7 +139,8 @@ final class Crowd implements AutoCloseable {
     body.write((username == null ? 0 : 0xC0) | (persistent ? 0 : 2));
     body.writeBytes(new byte[] {0, 0}); // keep alive
     body.writeBytes(
-        persistent ? new byte[] {5, 0x11, 0x7F, -1, -1, -1} : new byte[] {0}); // session expiry
+        // properties: session expiry
+        persistent ? new byte[] {5, 0x11, 0x7F, -1, -1, -1} : new byte[] {0});
     writeString(body, clientId);
     if (username != null && password != null) {
       writeString(body, username);

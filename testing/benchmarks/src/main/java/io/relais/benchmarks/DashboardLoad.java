@@ -63,7 +63,8 @@ final class DashboardLoad {
   private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
 
   private static final int SCROLLED = 2_000;
-  private static final Duration REFRESHES = Duration.ofSeconds(12); // long enough for two refreshes
+  // the client list refreshes twice
+  private static final Duration REFRESHES = Duration.ofSeconds(12);
 
   enum Part {
     PAINT,
@@ -279,7 +280,7 @@ final class DashboardLoad {
         tab.await(FIGURES);
         overview.add(tab.largestPaint());
         overview.fetched().add(tab.fetched());
-        if (slowed == null && round == 1) { // the byte counts are the same in every round
+        if (slowed == null && round == 1) { // once, as the byte counts never vary
           List<String> navigation = tab.navigation();
           for (String path : navigation) {
             tab.navigate(path);

@@ -37,8 +37,8 @@ final class DatabaseLoad {
   private static final int HOME_SERIES = 3_000;
   private static final int HOME_SECONDS = 180;
 
-  /// How long a server must be quiet to count as idle. This is longer than the pause between two
-  /// passes in which the history computes summaries.
+  /// How long a server must be quiet to count as idle. Relais's history computes summaries in
+  /// periodic background passes, so this must be longer than the pause between two passes.
   private static final Duration IDLE = Duration.ofSeconds(11);
 
   private interface Sender {

@@ -8,7 +8,8 @@ import java.util.Set;
 ///
 /// @param options the options for the load generator, without the durations
 record DeviceLoad(String name, Variant variant, String options) {
-  /// The suite sends 16 bytes, but the generator needs 24 to detect misrouted messages.
+  /// The load generator's options for the messages. EMQ's benchmark suite sends 16-byte payloads,
+  /// but the generator needs 24 bytes to detect misrouted messages.
   private static final String MESSAGES = " -q 1 -V 5 -s 24";
 
   static final List<DeviceLoad> ALL = all();
@@ -64,8 +65,9 @@ record DeviceLoad(String name, Variant variant, String options) {
     return List.copyOf(all);
   }
 
-  /// Creates a load. The larger load of a shape reuses the client IDs of the smaller one, whose
-  /// persistent sessions would otherwise queue the larger load's messages.
+  /// Creates a load. Loads with the same `shape`, such as `fanout`, use the same client IDs.
+  /// Otherwise, the persistent sessions left by a smaller load would queue the messages of a larger
+  /// one.
   private static DeviceLoad of(String shape, int clients, Variant variant, String options) {
     return new DeviceLoad(
         shape + "-" + clients / 1_000 + "k" + variant.suffix,

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Starts a broker once and runs [DeviceLoad]s of one variant against it.
+/// Starts a broker once and runs [DeviceLoad]s of one variant, such as TLS, against it.
 /// `testing/benchmarks/devices` does this for Relais and mosquitto.
 ///
-/// @param seconds the measured time of each load. It is a whole number, because a fan-out has one
-///   burst per second
+/// @param seconds the measured time of each load. It is a whole number, because the fan-out load
+///   sends one burst of messages per second
 record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seconds)
     implements Trial {
   static final int DEFAULT_SECONDS = 8;
@@ -61,8 +61,8 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
     return comparison.failed() ? 1 : 0;
   }
 
-  /// Returns the trials to run. Each cold load gets a new broker. The warm loads of a variant share
-  /// one broker and its warm-up.
+  /// Returns the trials to run. For `cold` measurements, each load gets a newly started broker. For
+  /// `warm` measurements, all loads of a variant run on one broker, which is warmed up once.
   static Map<String, Trial> plan(
       Bench bench, List<DeviceLoad> loads, List<String> states, int seconds) {
     Map<String, Trial> trials = new LinkedHashMap<>();

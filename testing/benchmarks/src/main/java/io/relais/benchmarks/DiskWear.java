@@ -31,9 +31,10 @@ record DiskWear(double megabytes, double syncs) {
 
   /// Measures the disk writes while 40 devices send five values every 30 seconds at QoS 0.
   ///
-  /// @param board a reader that is called as often as an open board refreshes
-  /// @param duration the measured time, which should be a multiple of one minute, the longest
-  ///   interval involved
+  /// @param board called every three seconds, to simulate the refreshes of an open board in the
+  ///   dashboard
+  /// @param duration the measured time. It should be whole minutes, because the slowest periodic
+  ///   activity repeats once per minute
   static DiskWear measure(
       Pipeline pipeline, Reader board, Duration duration, Path scratch, Children children)
       throws IOException, InterruptedException {

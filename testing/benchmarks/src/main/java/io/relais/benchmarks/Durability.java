@@ -147,8 +147,8 @@ final class Durability {
     return cells.stream().anyMatch(Cell::failed) ? 1 : 0;
   }
 
-  /// Returns the median time of one small write and its fsync. This is the minimum cost of an
-  /// acknowledgement for which a broker runs a separate fsync.
+  /// Returns the median time of one small write and its fsync. If a broker runs a separate fsync
+  /// for each acknowledgement, no acknowledgement can be faster than this.
   private static double syncMicros(Path directory) throws IOException {
     Path file = directory.resolve("sync");
     List<Double> micros = new ArrayList<>();
@@ -203,9 +203,9 @@ final class Durability {
     }
   }
 
-  /// Measures startup times. For each broker, builds the store once, kills the broker and restarts
-  /// it from what is left. Then starts the broker once per round after a clean stop. A store that
-  /// did not survive the kill is rebuilt.
+  /// Measures startup times. For each broker, this fills the store once, kills the broker, and
+  /// measures the restart after the kill. Each round then measures one start after a clean stop. A
+  /// store that did not survive the kill is filled again first.
   private void measureStarts(Path directory) throws IOException, InterruptedException {
     Scenario build = arguments.load().build();
     Scenario killed = arguments.load().afterKill();

@@ -47,9 +47,10 @@ record DurableLoad(
         heads().getLast());
   }
 
-  /// Returns the long queue's scenario and then the short queue's, so that the short queue is not
-  /// measured on a colder broker. The client allows few messages in flight, because a broker may
-  /// fill the whole window before it writes to the socket.
+  /// Returns the scenarios that measure the time until the first message of a long queue and of a
+  /// short queue arrives. The long queue comes first, so that the broker is already warmed up for
+  /// the short queue. The client allows few messages in flight, because a broker may fill the whole
+  /// in-flight window before it sends the first message.
   List<Scenario> heads() {
     String small = " -s 64 --recv-max 100";
     return List.of(queue("head-long", 1, head, small), queue("head-short", 1, 10, small));
@@ -93,8 +94,9 @@ record DurableLoad(
         new Phase("drain", "drain_per_s", "drain_cpu_us", "drain_"));
   }
 
-  /// Returns a scenario that measures a start. Unlike other phases, a start has no rate or CPU cost
-  /// per message. Its result is a number of seconds, and its CPU time is shown as a remark.
+  /// Returns a scenario that measures a broker's startup. Unlike other phases, a startup has no
+  /// rate or CPU cost per message. Its result is a number of seconds, and its CPU time is shown as
+  /// a remark.
   private Scenario probe(String name) {
     return work(name, "probe" + stored(), new Phase("", "start_per_s", "start_cpu_us", "start_"));
   }

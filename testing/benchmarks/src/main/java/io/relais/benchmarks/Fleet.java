@@ -74,7 +74,8 @@ final class Fleet {
         .measure(List.of(bench.broker("relais"), mosquitto), loads, rounds);
   }
 
-  /// Returns a trial that runs this benchmark's connection waves in a [Comparison].
+  /// Returns this benchmark as a trial for a [Comparison]. The trial connects all devices at once,
+  /// and reports the elapsed time and the CPU time per device.
   static Trial trial(Bench bench, int devices, String load) throws IOException {
     var fleet = new Fleet(bench, devices);
     return (broker, brokerDirectory, readings) -> {

@@ -170,7 +170,8 @@ final class GrafanaLoad {
                     Forwarder.post(http, influxd.port(), "/write?db=relais", lines);
                   });
       awaitStored(new Operator(node), counts);
-      // This is longer than the pause between two passes in which the history computes summaries.
+      // Relais's history computes summaries in periodic background passes, so the idle period must
+      // be longer than the pause between two passes.
       awaitIdle(Duration.ofSeconds(15), List.of(node, influxd));
     }
   }

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/// One dimension in which a load can grow. It defines the sizes, the load at each size, and the
-/// figures to report.
+/// One dimension in which a load can grow, such as the number of connections. It defines the sizes,
+/// the load at each size, and the figures to report.
 ///
 /// `relaisSettings` and `mosquittoSettings` are the non-default settings that these sizes require.
 /// If `counts` is true, the sizes are numbers of items, and `--quick` reduces them to a tenth.
@@ -33,8 +33,9 @@ record Growth(
   record Column(
       String title, Function<LoadReport, OptionalDouble> figure, Optional<String> growth) {}
 
-  /// Describes the memory figure: the resident memory once all items exist. `million` says whether
-  /// to extrapolate it to 1,000,000 items.
+  /// Describes how to report memory use. `each` names the item that the size counts, such as a
+  /// subscription. `residentKiB` reads the broker's resident memory once all items exist. `million`
+  /// says whether to extrapolate the result to 1,000,000 items.
   record Memory(String each, Function<LoadReport, OptionalDouble> residentKiB, boolean million) {}
 
   /// The label of a load when there is no other load of the same size.
@@ -52,9 +53,9 @@ record Growth(
           retained(),
           slow());
 
-  /// The number of messages that one publisher has in flight to many subscribers. It is the same
-  /// for every size, because it limits how many messages fit into one socket write, and that
-  /// determines the cost per message.
+  /// The number of messages that the publisher has in flight in a fan-out load. It is the same for
+  /// any number of subscribers, because it limits how many messages fit into one socket write,
+  /// which determines the cost per message.
   private static final int FANOUT_WINDOW = 10;
 
   private static final int WINDOW = 100;
@@ -298,7 +299,7 @@ record Growth(
         Optional.empty());
   }
 
-  /// Creates a dimension whose load is a flow of messages for a fixed time.
+  /// Creates a [Growth] whose load publishes messages continuously for a fixed time.
   private static Growth flow(
       String name,
       String grows,
@@ -350,8 +351,9 @@ record Growth(
             List.of(new Scenario.Phase("", "recv_per_s", "cpu_us_per_recv"))));
   }
 
-  /// Creates a column for a figure in which 0 means that it could not be measured, because the
-  /// process is unknown or no growth was visible.
+  /// Creates a column for one figure of the load generator's report. A value of 0 counts as not
+  /// measured: the generator reports 0 if it does not know the broker's process, or saw no increase
+  /// in the figure.
   private static Column figure(String title, String name, double factor) {
     return new Column(title, report -> product(report, name, factor), Optional.empty());
   }

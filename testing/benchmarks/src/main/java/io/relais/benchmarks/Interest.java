@@ -6,13 +6,14 @@ import java.util.Queue;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 
-/// The subscription table that the cells must share for one kind of subscription. An entry says
-/// that a cell has subscribers for a filter. The entry is added with the first subscriber in that
-/// cell, and removed with the last.
+/// The size and change rate of the subscription table that the cells (clusters) of a simulated
+/// installation must share, for one kind of subscription. An entry says that a cell has subscribers
+/// for a filter. The entry is added with the first subscriber in that cell, and removed with the
+/// last.
 ///
 /// @param entries the number of entries of all cells while all clients are connected
-/// @param changesPerSecond the rate of changes in all cells, if subscriptions end with their
-///   connections
+/// @param changesPerSecond the rate at which entries are added or removed in all cells, assuming
+///   that subscriptions end with their connections
 record Interest(int entries, double changesPerSecond) {
   static final int AWAY_SECONDS = 30;
   private static final int COUNTED_SECONDS = 120;
@@ -21,8 +22,8 @@ record Interest(int entries, double changesPerSecond) {
 
   /// Simulates clients that disconnect at random and reconnect after [#AWAY_SECONDS].
   ///
-  /// @param entryOf maps a client to the index of its pair of filter and cell, which must be below
-  ///   `pairs`
+  /// @param entryOf maps a client to the index of its table entry, which is a combination of a
+  ///   filter and a cell (cluster). The index must be below `pairs`
   static Interest simulate(
       int clients, int pairs, IntUnaryOperator entryOf, int staySeconds, RandomGenerator random) {
     int[] subscribers = new int[pairs];

@@ -44,8 +44,8 @@ record LoadReport(String line, Map<String, Double> numbers) {
   }
 
   /// Returns a figure, or empty if it is missing or not positive. The load generator reports 0 if
-  /// it could not measure the figure, because the process is unknown or the value is below one
-  /// clock tick.
+  /// it could not measure the figure, because it does not know the broker's process ID or the value
+  /// is below one clock tick.
   OptionalDouble positive(String name) {
     OptionalDouble value = figure(name);
     return value.isPresent() && value.getAsDouble() > 0 ? value : OptionalDouble.empty();

@@ -9,7 +9,8 @@ enum Need {
   WEBSOCKET("WebSocket listener here"),
   SESSIONS("sessions"),
   RETAINED_MESSAGES("retained messages"),
-  /// Topic matching that does not scan every subscription.
+  /// The broker matches topics without scanning every subscription, so it can handle many
+  /// subscriptions.
   MANY_SUBSCRIPTIONS("many subscriptions");
 
   private final String words;

@@ -91,7 +91,8 @@ sealed interface Pipeline extends AutoCloseable {
           null);
     }
 
-    /// Returns a counter of the node's only data rule, or 0 if there is no rule.
+    /// Returns the counter `name` from the REST API's response for the node's only data rule, or 0
+    /// if the node has no data rule.
     long counter(String name) throws IOException, InterruptedException {
       Matcher found =
           Pattern.compile("\"" + name + "\":(\\d+)")
@@ -183,8 +184,8 @@ sealed interface Pipeline extends AutoCloseable {
               .formatted(aggregate, machine, fromMillis, toMillis, stepSeconds));
     }
 
-    /// Waits until InfluxDB has compacted its WAL, which it does when it is idle but not when it
-    /// stops.
+    /// Waits until InfluxDB has compacted its write-ahead log before measuring the size. InfluxDB
+    /// compacts the log only when it is idle, not at shutdown.
     @Override
     public long finalBytes() throws IOException, InterruptedException {
       for (int waited = 0; size(stored.resolve("wal").toFile()) > 0; waited++) {

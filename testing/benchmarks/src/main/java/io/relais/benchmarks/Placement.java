@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.stream.IntStream;
 
-/// Assigns each client to a home cell. A hash maps the client to a slot, and a table maps the slot
-/// to a cell.
+/// Assigns each client of a simulated installation to its home cell (cluster). A hash maps the
+/// client to one of a fixed number of slots, and a table maps the slot to a cell.
 ///
 /// Owner: any thread, because the object is immutable.
 final class Placement {
@@ -13,11 +13,13 @@ final class Placement {
   static final int PART_CLIENTS = 10_000;
 
   enum Rule {
-    /// The cell is the slot modulo the number of cells, so no table has to be maintained.
+    /// The number of a client's cell (cluster) is its hash slot modulo the number of cells, so no
+    /// table from slots to cells has to be maintained.
     MODULO("client ID, modulo"),
     CLIENT("client ID, table"),
     SITE("site, table"),
-    /// Places clients by site, but splits a large site into parts of [#PART_CLIENTS] clients.
+    /// Keeps the clients of a site together, but splits a large site into parts of [#PART_CLIENTS]
+    /// clients, which are placed separately.
     PART("part of a site, table");
 
     final String label;
@@ -41,8 +43,8 @@ final class Placement {
     this.cellOf = cellOf;
   }
 
-  /// Creates a placement. The rules that use a table assign each slot to the emptiest cell,
-  /// starting with the largest slot.
+  /// Creates a placement. Unless `rule` is `MODULO`, each hash slot is assigned to the cell
+  /// (cluster) with the fewest clients, starting with the slot that has the most clients.
   static Placement of(Population population, Rule rule, int cells) {
     short[] slotOf = new short[population.clients()];
     int[] slotSizes = new int[SLOTS];
@@ -74,8 +76,8 @@ final class Placement {
     return new Placement(rule, cells, slotOf, slotSizes, cellOf);
   }
 
-  /// Returns the placement after one cell is added. With a table, the new cell takes slots from the
-  /// cells that have more than their share.
+  /// Returns the placement after one cell (cluster) is added. Unless the rule is `MODULO`, the new
+  /// cell takes hash slots only from the cells that have more than their share of clients.
   Placement withAnotherCell() {
     if (rule == Rule.MODULO) {
       return new Placement(rule, cells + 1, slotOf, slotSizes, modulo(cells + 1));
@@ -119,8 +121,8 @@ final class Placement {
     return Arrays.stream(sizes()).max().orElseThrow();
   }
 
-  /// Returns the number of clients that have a different home cell in `next`, which must be derived
-  /// from this placement.
+  /// Returns the number of clients that `next` assigns to a different cell (cluster). `next` must
+  /// be derived from this placement.
   int movedIn(Placement next) {
     return IntStream.range(0, SLOTS)
         .filter(slot -> cellOf[slot] != next.cellOf[slot])

@@ -144,7 +144,8 @@ final class Regressions {
         String row = (scenario.name() + " " + phase.label()).strip();
         readings.accept(Reading.rate(row + ", each/s", report.number(phase.rate())));
         readings.accept(Reading.cost(row + ", us CPU each", report.number(phase.cpu())));
-        // Without a fixed rate, latency only measures the time spent waiting in full windows.
+        // Report latency only for loads with a fixed rate (`-r`). At full speed, it would only
+        // measure how long messages wait in full in-flight windows.
         if (scenario.options().contains("-r")) {
           report
               .figure("p99")

@@ -230,8 +230,8 @@ final class RunningBroker implements AutoCloseable {
     return startNanos;
   }
 
-  /// Kills the broker without a graceful shutdown, and leaves its data as it is. This simulates a
-  /// power loss for the process, but not for the machine.
+  /// Kills the broker without a graceful shutdown, and leaves its data as it is. Unlike in a power
+  /// cut, data that the broker has written but not synced survives.
   void kill() throws InterruptedException {
     if (process.isPresent()) {
       process.get().destroyForcibly();

@@ -21,7 +21,8 @@ record Scenario(
 
   /// A part of a run that has its own rate and CPU cost. `rate` and `cpu` are the names of these
   /// figures in the load generator's report. The label is empty if the scenario has only one phase.
-  /// The names of the figures that only `testing/benchmarks/durability` shows begin with `prefix`.
+  /// `prefix`, such as `drain_`, is the name prefix of the phase's additional figures, which only
+  /// `testing/benchmarks/durability` shows.
   record Phase(String label, String rate, String cpu, String prefix) {
     Phase(String label, String rate, String cpu) {
       this(label, rate, cpu, "");

@@ -165,7 +165,8 @@ final class Sensors implements AutoCloseable {
     }
   }
 
-  /// Publishes a number for the machine named `probe`.
+  /// Publishes a number for the machine named `probe`, so that the caller can measure how long the
+  /// number takes to appear in queries.
   void probe(int number) throws IOException, InterruptedException {
     publish("plant/s0/probe", Integer.toString(number), 1, System.nanoTime());
     flush();

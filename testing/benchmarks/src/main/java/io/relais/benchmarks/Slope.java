@@ -4,9 +4,9 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Function;
 
-/// The straight line through the measurements at two sizes. The fixed cost of a started broker is
-/// part of both measurements, so it cancels out of `perEach`. A figure beyond the larger size is
-/// extrapolated, not measured.
+/// The straight line through the measurements at two load sizes. `perEach` is its slope: the cost
+/// of one more item, such as a connection. The broker's fixed cost is part of both measurements, so
+/// it does not affect the slope. A figure beyond the larger size is extrapolated, not measured.
 record Slope(int least, int max, double atMost, double perEach) {
   Slope {
     if (least >= max) {

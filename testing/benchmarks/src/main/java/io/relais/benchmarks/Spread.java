@@ -18,9 +18,10 @@ record Spread(double median, double min, double max) {
     return Optional.of(new Spread(median, sorted[0], sorted[sorted.length - 1]));
   }
 
-  /// Returns the spread of the ratios between each value and the reference from the same round. The
-  /// ratios are computed before the median, because whatever slowed a round down affected both
-  /// measurements. The result is empty if the values cannot be paired.
+  /// Divides each value by the reference from the same round, and returns the median and range of
+  /// these ratios. Dividing first cancels out noise, because whatever slowed a round down affected
+  /// both measurements. The result is empty if the lists differ in length or a reference is not
+  /// positive.
   static Optional<Spread> ofRatios(List<Double> values, List<Double> references) {
     if (values.size() != references.size() || references.stream().anyMatch(value -> value <= 0)) {
       return Optional.empty();

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 
-/// Simulates, second by second, the clients that reconnect after a failure. The cell admits a fixed
-/// number per second, and refuses the others at once. Refusals cost the cell nothing, which is
-/// optimistic.
+/// Simulates, second by second, the clients that reconnect after a failure. The cluster admits a
+/// fixed number of clients per second, and refuses the others at once. The model optimistically
+/// assumes that a refusal costs the cluster nothing.
 ///
 /// Limits: the simulation ends after [#SECONDS_MAX], even if clients are still waiting.
 record Storm(int clients, List<Second> seconds) {
@@ -41,8 +41,8 @@ record Storm(int clients, List<Second> seconds) {
   }
 
   static Storm simulate(Failure failure, int rate, BackOff backOff, RandomGenerator random) {
-    // The number of clients that try to connect, indexed by second and by how often their pause has
-    // doubled.
+    // The number of clients that try to connect, indexed by second and by how often their retry
+    // delay has doubled.
     int[][] due = new int[SECONDS_MAX + PAUSE_SECONDS_MAX][DOUBLINGS + 1];
     for (int client = 0; client < failure.clients(); client++) {
       due[client % failure.noticeSeconds()][0]++;

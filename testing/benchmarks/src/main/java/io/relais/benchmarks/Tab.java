@@ -83,7 +83,7 @@ final class Tab implements AutoCloseable {
   record LongTasks(int count, double longestMillis) {}
 
   /// @param heapBytes the size of the live heap after a garbage collection
-  /// @param busySeconds see [#busySeconds]
+  /// @param busySeconds the CPU time that the page's thread has used since the page was loaded
   record Held(long heapBytes, int nodes, int listeners, double busySeconds) {}
 
   private final BrowserContext context;
@@ -173,9 +173,10 @@ final class Tab implements AutoCloseable {
     return String.valueOf(page.evaluate("sessionStorage.getItem('relais.session')"));
   }
 
-  /// Navigates to another page without reloading the dashboard, as its links do.
+  /// Navigates to another page without reloading the dashboard, as a click on a dashboard link
+  /// does.
   ///
-  /// @return milliseconds until the selector is drawn
+  /// @return milliseconds until the element that matches `selector` is drawn
   double navigate(String path, String selector) {
     return millis(
         "async ([to, selector]) => { "
@@ -260,7 +261,7 @@ final class Tab implements AutoCloseable {
     return new Paint(number(paint.get("at")), String.valueOf(paint.get("of")));
   }
 
-  /// Returns the long tasks since the previous call.
+  /// Returns the tasks that have blocked the page for more than 50 ms since the previous call.
   LongTasks longTasks() {
     List<Double> found =
         all(

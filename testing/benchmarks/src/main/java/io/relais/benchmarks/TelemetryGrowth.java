@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Loads whose cost must not grow faster than their size. Each load needs a new node, and returns
-/// its cost in milliseconds.
+/// Telemetry loads that check that Relais's cost grows at most linearly with the size of the load.
+/// Each load needs a new node, and returns its cost in milliseconds.
 record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
   private static final Pattern BACKLOG = Pattern.compile("\"backlog\":[1-9]");
 

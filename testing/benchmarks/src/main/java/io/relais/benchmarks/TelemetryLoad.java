@@ -250,8 +250,9 @@ final class TelemetryLoad {
         "max ms");
   }
 
-  /// Publishes increasing numbers while the load runs, and repeatedly queries the highest one.
-  /// Returns the milliseconds until each number was visible.
+  /// Publishes increasing numbers while the load runs, and repeatedly queries the highest stored
+  /// number. Returns, for each number, the milliseconds from its publication until a query showed
+  /// it.
   private double[] probe(Pipeline pipeline, Sensors probe, Future<?> load)
       throws IOException, InterruptedException {
     long warmNanos = System.nanoTime() + (long) (arguments.warmSeconds() * 1e9);

@@ -8,7 +8,8 @@ import java.util.Optional;
 enum Verdict {
   BETTER,
   SAME,
-  /// The brokers differ but their ranges overlap, or there are too few rounds to show the noise.
+  /// The brokers differ but the ranges of their measurements overlap, or there are too few rounds
+  /// to estimate the noise.
   UNCLEAR,
   WORSE;
 

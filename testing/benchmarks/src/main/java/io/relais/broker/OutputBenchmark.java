@@ -115,7 +115,7 @@ public class OutputBenchmark {
     return endTurn();
   }
 
-  /// One message for subscribers that share an encoding.
+  /// Sends one message to many subscribers, which can all reuse the same encoded packet.
   @Benchmark
   @OperationsPerInvocation(TURN)
   public int messageForMany() {
@@ -126,8 +126,8 @@ public class OutputBenchmark {
     return endTurn();
   }
 
-  /// @return the number of bytes written to the channel. It is checked, because a turn that lost
-  ///   messages would appear fast
+  /// @return the number of bytes written to the channel. The number is checked, because a turn that
+  ///   lost messages would appear fast
   private int endTurn() {
     channel.runPendingTasks();
     int bytes = 0;

@@ -9,10 +9,11 @@ import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The recorded messages that the current test has not consumed yet.
+/// The messages that were published on the test's broker, and that the current test has not
+/// consumed with [#take] yet.
 ///
-/// Owner: any thread, under this object's monitor. Limits: [#BYTES_MAX]. Beyond that, the oldest
-/// messages are discarded.
+/// Owner: any thread, under this object's monitor. Limits: the messages take up at most
+/// [#BYTES_MAX] bytes. Beyond that, the oldest messages are discarded.
 final class Inbox {
   static final String EVENTS = "$events/";
 
@@ -75,13 +76,13 @@ final class Inbox {
     }
   }
 
-  /// Returns whether one of the messages that [#take] returned recently matches a filter.
+  /// Returns whether [#take] has recently returned a message whose topic matches a filter.
   synchronized boolean hasTaken(String filter) {
     return takenTopics.stream().anyMatch(topic -> Topics.matches(filter, topic));
   }
 
-  /// Returns a sentence about discarded messages for an assertion error, or an empty string if none
-  /// were discarded.
+  /// Returns a sentence to append to an assertion error, which says how many messages were
+  /// discarded because the inbox was full. Returns an empty string if none were discarded.
   synchronized String note() {
     return discarded == 0
         ? ""

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the test's thread starts and stops the nodes. Any thread may look them up.
 final class Nodes {
-  /// The range lies below the ephemeral ports, so that no outgoing connection takes a chosen port
+  /// The start of the range from which the nodes' cluster ports are chosen. The range lies below
+  /// the operating system's ephemeral ports, so that no outgoing connection takes a chosen port
   /// before the node binds it.
   private static final int PORTS_FROM = 10_000;
 
@@ -68,7 +69,9 @@ final class Nodes {
     return "node-" + index;
   }
 
-  /// Chooses a free cluster port for a member, such that the port for its log is free too.
+  /// Chooses a free port on which a node communicates with the other nodes. The node also binds
+  /// that port plus [#LOG_PORT_OFFSET] for the cluster's replicated log, so both ports must be
+  /// free.
   private int freePort() {
     IOException last = null;
     for (int attempt = 0; attempt < 1_000; attempt++) {
@@ -119,7 +122,7 @@ final class Nodes {
           next.get();
         }
       } finally {
-        threads.shutdownNow(); // the other nodes would keep waiting for a failed node
+        threads.shutdownNow(); // if one node fails to start, stop the others waiting for it
       }
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause

@@ -38,13 +38,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// # Lifecycle
 ///
 /// The broker starts before the first test, or earlier if it is used earlier, for example in a
-/// Spring `@DynamicPropertySource` method. When it stops depends on the field that holds the
-/// extension:
+/// Spring `@DynamicPropertySource` method. The field that holds the extension determines when the
+/// broker stops:
 ///
 /// - With an instance field, each test gets a new broker.
 /// - With a static field or the `PER_CLASS` lifecycle, the tests of a class share one broker.
-///   Retained messages and sessions carry over to the next test, and killed nodes are started again
-///   before it.
+///   Retained messages and sessions carry over to the next test, and nodes that a test has stopped
+///   with [#kill] are started again before the next test.
 /// - If Spring tests inherit the field from a base class, the broker runs until all tests have
 ///   finished, because Spring reuses its contexts across test classes.
 ///
@@ -59,8 +59,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// # Failures
 ///
 /// If a wait times out, the method throws an [AssertionError] with a report of the broker's state:
-/// which clients are connected and subscribed, what was refused and by which rule, and what was
-/// published to other topics.
+/// which clients are connected and subscribed, what was refused and by which access rule, and what
+/// was published to other topics.
 public final class RelaisExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -100,11 +100,12 @@ public final class RelaisExtension
     return this;
   }
 
-  /// Adds a change to the settings of each node. A node that is already running gets the change at
-  /// its next start.
+  /// Registers a callback that configures each node through its [RelaisBuilder]. For a node that is
+  /// already running, the callback takes effect at the next start.
   ///
   /// @param change Modifies a node's builder. It is called each time a node starts, after the
-  ///   changes that were added earlier. The nodes of a cluster start concurrently.
+  ///   callbacks that were registered earlier. The nodes of a cluster start concurrently, so
+  ///   several threads can call it at once.
   /// @return This extension.
   public RelaisExtension configure(Consumer<RelaisBuilder> change) {
     settings.add(change);
@@ -132,7 +133,8 @@ public final class RelaisExtension
     return node(0).port();
   }
 
-  /// Returns the URIs of all nodes in order, including killed nodes.
+  /// Returns the MQTT URIs of all nodes in order of their numbers, including nodes that were
+  /// stopped with [#kill].
   public List<URI> uris() {
     return IntStream.range(0, count).mapToObj(index -> node(index).uri()).toList();
   }
@@ -146,8 +148,8 @@ public final class RelaisExtension
     return nodes().get(index);
   }
 
-  /// Starts the nodes on first use, because Spring can request the port before JUnit has called
-  /// this extension.
+  /// Returns the nodes, and starts them on first use, because Spring can request the broker's port
+  /// before JUnit has called this extension.
   private Nodes nodes() {
     Nodes now = nodes;
     if (now == null && hasStopped) {
@@ -179,12 +181,13 @@ public final class RelaisExtension
 
   // ---- waiting
 
-  /// Returns the oldest message of the current test that matches a topic filter, and waits up to
-  /// the [#timeout(Duration)] if there is none yet.
+  /// Returns the oldest message that was published during the current test and matches a topic
+  /// filter, and waits up to the [#timeout(Duration)] if there is none yet.
   ///
-  /// Each message is returned only once. This includes messages that arrived before the call, and
-  /// those sent with [#publish(Message)]. The extension keeps up to 64 MiB of messages that have
-  /// not been returned, and discards the oldest ones beyond that.
+  /// The extension records all messages, so this method also finds messages that arrived before the
+  /// call, and those sent with [#publish(Message)]. Each message is returned only once. The
+  /// extension keeps up to 64 MiB of messages that have not been returned, and discards the oldest
+  /// ones beyond that.
   ///
   /// @param filter An MQTT topic filter. Of the topics that start with `$`, only those below
   ///   `$events/` are recorded.
@@ -324,7 +327,7 @@ public final class RelaisExtension
   /// previous test.
   @Override
   public void beforeEach(ExtensionContext context) {
-    if (owner != null) { // the previous test's last messages may still be in flight
+    if (owner != null) { // wait for the previous test's last messages, then discard them
       nodes().running().forEach(node -> node.awaitListeners(timeout));
       inbox.clear();
     }
@@ -336,7 +339,8 @@ public final class RelaisExtension
     try {
       start();
     } catch (UncheckedIOException e) {
-      // A broker that is kept running for Spring tests may be using the same fixed port.
+      // Startup may have failed because a broker that is kept running for Spring tests uses the
+      // same fixed port. Stop such brokers, if there are any, and try again.
       if (!SpringTests.of(context).stopAllBut(this)) {
         throw e;
       }

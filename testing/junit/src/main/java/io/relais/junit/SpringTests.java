@@ -13,10 +13,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// Keeps brokers running until all tests have finished, because Spring caches a context for later
-/// test classes.
+/// Keeps brokers running until all tests have finished, because Spring reuses an application
+/// context in later test classes, and that context still needs its broker.
 ///
-/// Owner: JUnit's root context, which closes it. Any thread may use it.
+/// Owner: JUnit's root context, which closes this object after the last test. Any thread may use
+/// this object.
 @SuppressWarnings("deprecation") // before 5.13, JUnit closes only a CloseableResource
 final class SpringTests implements ExtensionContext.Store.CloseableResource, AutoCloseable {
   private final Map<RelaisExtension, Runnable> stops = new ConcurrentHashMap<>();

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Set `-Drelais.rounds=1000` to run more rounds.
+/// Tests that a closed broker leaves no threads, file descriptors or references to application
+/// objects behind. Set `-Drelais.rounds=1000` to start and close the broker more often.
 @EnabledOnOs(OS.LINUX)
 @Tag("modules")
 class LeftoversTest {
@@ -91,7 +92,7 @@ class LeftoversTest {
             () -> {
               assertThat(threads()).isSubsetOf(threads).noneMatch(name -> name.startsWith("Time"));
               assertThat(descriptors()).isLessThanOrEqualTo(descriptors);
-              // The test JVMs ignore `System.gc()`.
+              // Force a garbage collection through JMX, because the test JVMs ignore `System.gc()`.
               ManagementFactory.getPlatformMBeanServer()
                   .invoke(
                       new ObjectName("com.sun.management:type=DiagnosticCommand"),

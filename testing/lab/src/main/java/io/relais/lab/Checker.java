@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /// other input, so it gives the same result for a recorded file as during the run.
 ///
 /// Owner: one thread at a time. Limits: stores a few bits per message, and the first [#KEPT_MAX]
-/// violations of each rule.
+/// violations of each kind.
 public final class Checker {
   private static final int KEPT_MAX = 5;
 
@@ -27,7 +27,8 @@ public final class Checker {
     int sent;
     // must be delivered: acknowledged messages, and the wills of dead clients
     final BitSet owed = new BitSet();
-    // may arrive out of order, because a refusal may have been lost with its connection
+    // Resent messages that may arrive out of order. The cluster may have refused the first attempt,
+    // and the refusal may have been lost when the connection broke.
     final BitSet mayBeLate = new BitSet();
     BitSet due = new BitSet();
     final Map<String, BitSet> received = new HashMap<>();
@@ -165,8 +166,8 @@ public final class Checker {
     received.set(number);
   }
 
-  /// Checks that a subscriber with a clean session skips no message. MQTT allows an earlier message
-  /// to be repeated, if all later messages follow again.
+  /// Checks that a subscriber with a clean session skips no message. MQTT allows a repeat of
+  /// earlier messages if all later messages follow again, as in 1, 2, 3, 2, 3, 4.
   private void onFollowed(String actor, String name, int number) {
     int last = followed.getOrDefault(actor, 0);
     if (number > last + 1) {
@@ -190,8 +191,9 @@ public final class Checker {
     }
   }
 
-  /// Checks whether a node was allowed to exit. Any node may exit to copy another node's data, but
-  /// no fault may make its data differ from that of the other nodes.
+  /// Checks whether a node was allowed to exit. An exit is allowed if an injected fault can cause
+  /// it, or if the node is so far behind that it must copy another node's data. An exit because the
+  /// node's data differs from that of the other nodes is always a violation.
   private void onStopped(String node, int code, String lastLine) {
     boolean hasCause = endangered.contains(node) || lastLine.contains("so far behind");
     String detail = "%s ended with exit code %d: %s".formatted(node, code, lastLine);
@@ -217,7 +219,8 @@ public final class Checker {
     return missing;
   }
 
-  /// Returns the number of deliveries that are due and have not arrived.
+  /// Returns the number of deliveries that are still missing for the messages that were
+  /// acknowledged before the last `DUE` event.
   long backlog() {
     return topics.values().stream()
         .mapToLong(
@@ -228,7 +231,8 @@ public final class Checker {
         .sum();
   }
 
-  /// Whether all due messages have arrived, and the cluster is serving all publishers again.
+  /// Whether all messages that were acknowledged before the last `DUE` event have arrived, and the
+  /// cluster is serving all publishers again.
   public boolean isSettled() {
     return backlog() == 0
         && topics.values().stream().noneMatch(topic -> topic.isAckAwaited || topic.isReadAwaited);
@@ -277,7 +281,7 @@ public final class Checker {
     return topic == null ? new BitSet() : BitSet.valueOf(topic.owed.toLongArray());
   }
 
-  /// Returns the first [#KEPT_MAX] violations of each rule.
+  /// Returns the first [#KEPT_MAX] violations of each kind.
   public List<Violation> violations() {
     return List.copyOf(violations);
   }

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param number the client's number within its role, starting at 1
 record Client(String role, int number, Options options, History history) {
-  /// The session expiry. It is longer than any client stays offline, but shorter than some clock
-  /// jumps, which must not make sessions expire.
+  /// The session expiry. It is longer than any client stays offline. It is shorter than some of the
+  /// injected clock jumps, to test that a jump does not make sessions expire.
   private static final int SESSION_EXPIRY_SECONDS = 3_600;
 
   String name() {

@@ -140,9 +140,9 @@ final class Clients {
     }
   }
 
-  /// Subscribes repeatedly, because each SUBSCRIBE delivers the retained message. Each node has its
-  /// own reader, which stays connected, because a node that is cut off would not accept a new
-  /// connection.
+  /// Reads retained messages by subscribing again and again. Each node has its own reading client.
+  /// That client stays connected, so that it can still read from a node that is cut off from the
+  /// cluster and accepts no new connections.
   private void readRetained(Client client) throws IOException {
     int node = client.number();
     try (var connection = new Connection(node, client.connecting(client.name()).packet())) {
@@ -161,8 +161,9 @@ final class Clients {
     }
   }
 
-  /// Reads packets until one of the given type arrives. A message that is published during the
-  /// subscription may arrive instead of the retained message.
+  /// Reads packets until one of the given type arrives. Messages without the retain flag are
+  /// counted too, because a message that is published while the client subscribes may arrive
+  /// instead of the retained message.
   ///
   /// @return the number of messages received, retained or not
   private static int readUntil(Class<? extends Packet> response, Connection from, Client client)

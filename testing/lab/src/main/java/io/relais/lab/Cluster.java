@@ -54,7 +54,8 @@ final class Cluster {
     this.history = history;
     this.certificates = new Certificates(home, program);
     this.dns = new Dns(home, options.nodes);
-    // Always pass a configuration file, so that the nodes do not pick up a default one.
+    // Always pass a configuration file, even an empty one, so that the nodes do not load a file
+    // from a default location.
     this.file =
         options.configuration != null
             ? options.configuration

@@ -21,7 +21,8 @@ public record Event(long millis, String who, Kind kind, int number, String text)
     /// The cluster did not complete an operation that the lab requested. `text` describes the
     /// operation.
     STUCK,
-    /// A node has received a fault that may make it exit during this round.
+    /// The lab has injected a fault that may make this node exit, so an exit during this round is
+    /// not a violation.
     ENDANGERED,
     /// A node has exited on its own. `number` is its exit code, and `text` is the last line of its
     /// output.
@@ -48,22 +49,22 @@ public record Event(long millis, String who, Kind kind, int number, String text)
     /// `text` is its topic.
     DIED,
     /// A subscriber has received a message. `number` is the message number, and `text` is the
-    /// topic. A repeated QoS 2 message is not recorded again if its packet ID has not been released
-    /// yet.
+    /// topic. A QoS 2 message that is resent before its PUBREL is not recorded a second time.
     RECEIVED,
-    /// A subscriber with a clean session has received a message. `number` is the message number, or
-    /// 0 for the SUBACK, and `text` is the topic.
+    /// A subscriber with a clean session has received a message, or its SUBACK. `number` is the
+    /// message number, or 0 for the SUBACK, and `text` is the topic.
     FOLLOWED,
     /// A client is about to subscribe in order to read a retained message. `text` is the topic.
     READING,
     /// A client has received the retained message. `number` is the message number, and `text` is
     /// the topic.
     READ,
-    /// A client's subscription for a retained message has ended without delivering any message.
-    /// `text` is the topic.
+    /// A client has subscribed to read a retained message, and has received no message by the time
+    /// it unsubscribed. `text` is the topic.
     MISSED,
-    /// A connection is about to use its session. `number` identifies the connection, where 1 is the
-    /// client's first connection that got a CONNACK.
+    /// A client is about to send a request on a connection whose session it may have taken over
+    /// with a newer connection. `number` identifies the connection, where 1 is the client's first
+    /// connection that got a CONNACK.
     USING,
     /// The node has acknowledged the request that followed a [#USING] event.
     USED,

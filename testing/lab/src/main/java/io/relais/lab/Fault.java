@@ -36,11 +36,12 @@ enum Fault {
   SNAPSHOTS(true),
   DNS_OUTAGE(true),
 
-  /// Happens once, in the first round of a run with `--previous`.
+  /// Upgrades the nodes from an earlier release to this build. This happens once, in the first
+  /// round of a run with `--previous`.
   UPGRADE(true);
 
-  /// Whether the fault stops or pauses processes, or is a rolling fault (see [#isRolling]). A round
-  /// has at most one such fault.
+  /// Whether the fault stops or pauses processes, or is a procedure of several steps (see
+  /// [#isRolling]). A round has at most one such fault.
   final boolean stopsNodes;
 
   Fault(boolean stopsNodes) {

@@ -22,8 +22,8 @@ final class Injector {
   private static final List<Long> CLOCK_JUMPS_SECONDS = List.of(30L, 600L, 7_200L, 86_400L * 400);
 
   // Before a power cut, syncs are slowed down, so that there is always unsynced data. Before a
-  // power cut of all nodes, syncs do not complete at all. A node that does not wait for its syncs
-  // then loses a lot of data.
+  // power cut of all nodes, syncs do not complete at all. A faulty node that acknowledges messages
+  // without waiting for the sync then loses many of them, which the checker detects.
   private static final Duration SLOW_SYNC = Duration.ofMillis(250);
   private static final Duration ENDLESS_SYNC = Duration.ofMinutes(1);
   private static final Duration STALL = Duration.ofSeconds(15);
@@ -41,7 +41,9 @@ final class Injector {
   private final Node leader;
   private final Deque<Threads.Step> repairs = new ArrayDeque<>();
   private final Client client;
-  private Effect effect = () -> true; // multi-step procedures check their own effects
+  // Tells whether the fault has affected a node. The default suits faults with several steps, which
+  // check this themselves.
+  private Effect effect = () -> true;
 
   /// @param program the `relais` command of this build
   /// @param leader the leader at the start of the round
@@ -117,8 +119,8 @@ final class Injector {
     }
   }
 
-  /// Returns all nodes in random order, with the leader first in half of the cases. The seed
-  /// determines the leader's position, regardless of which node is the leader.
+  /// Returns all nodes in random order, with the leader first in half of the cases. The same seed
+  /// puts the leader at the same index, regardless of which node is the leader.
   private List<Node> victims() {
     List<Node> nodes = followers();
     Collections.shuffle(nodes, random);
@@ -153,7 +155,8 @@ final class Injector {
     return "kills " + describe(nodes);
   }
 
-  /// Records that the kill counts as effective if at least one of the nodes is running.
+  /// Call this before killing the nodes. It makes [#hasEffect] return true if at least one of them
+  /// is running now.
   private void expectExit(List<Node> nodes) throws IOException {
     boolean any = false;
     for (Node node : nodes) {
@@ -207,9 +210,12 @@ final class Injector {
     return "cuts the power of " + describe(nodes);
   }
 
-  /// Makes syncs hang until more messages have been acknowledged than could have been in flight
-  /// before. Even nodes with a [Weakening] wait for the sync of a vote or a new file, so the method
-  /// tries again if the acknowledgements stall.
+  /// Makes syncs hang, and waits until the nodes have acknowledged messages that cannot have been
+  /// synced. That is certain once there are more acknowledgements than messages could have been in
+  /// flight before.
+  ///
+  /// Even nodes with the `NO_SYNC` [Weakening] wait for the sync of a Raft vote or a new file. So
+  /// if the acknowledgements stall, the method lets the syncs finish and tries again.
   private void awaitUnsyncedAcks(List<Node> nodes) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       nodes.forEach(node -> node.disk().slowSyncs(ENDLESS_SYNC));
@@ -263,7 +269,8 @@ final class Injector {
     return (from, to) -> from == node.number() || to == node.number();
   }
 
-  /// Returns a cut that affects only packets between nodes. Clients still reach all nodes.
+  /// Returns network damage that drops the selected packets only between nodes. Clients still reach
+  /// all nodes.
   private static Damage cutBetweenNodes(BiPredicate<Integer, Integer> affects) {
     return Damage.cut(affects.and((from, to) -> from != Network.CLIENTS && to != Network.CLIENTS));
   }
@@ -364,7 +371,8 @@ final class Injector {
   private String moveClock(Node node) throws IOException, InterruptedException {
     long seconds = CLOCK_JUMPS_SECONDS.get(random.nextInt(CLOCK_JUMPS_SECONDS.size()));
     long ahead = random.nextBoolean() ? seconds : -seconds;
-    node.endanger(); // when it starts, the node may reject its own certificate
+    // Allow the node to exit: if it starts with the wrong time, it may reject its own certificate.
+    node.endanger();
     node.setClock(ahead);
     Thread.sleep(Node.CLOCK_DELAY);
     repairs.push(() -> node.setClock(0));

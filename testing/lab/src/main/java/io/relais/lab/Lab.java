@@ -99,7 +99,7 @@ final class Lab {
       history.record(NAME, Kind.DUE, round, "");
       awaitBacklog();
       if (hasFailed()) {
-        return false; // record no deadline, because the remaining messages may still be in flight
+        return false; // skip DEADLINE, which would count messages in flight as lost
       }
       history.record(NAME, Kind.DEADLINE, round, "");
     } catch (StuckException e) {
@@ -121,8 +121,9 @@ final class Lab {
     return !hasFailed();
   }
 
-  /// Waits for the due messages for as long as the backlog keeps shrinking. The load is reduced
-  /// meanwhile, because subscribers on a machine that is already busy would never catch up.
+  /// Waits for the acknowledged messages to arrive, for as long as the number of missing messages
+  /// keeps shrinking. The load is reduced meanwhile, because subscribers on a machine that is
+  /// already busy would never catch up.
   private void awaitBacklog() throws IOException, InterruptedException {
     clients.setLightLoad(true);
     BooleanSupplier isOver = () -> history.query(Checker::isSettled) || hasFailed();
@@ -159,7 +160,8 @@ final class Lab {
         report("ends " + fault);
       }
       if (!active.isEmpty()) {
-        // the nodes must recover while the earlier fault is still active
+        // Wait before ending the earlier fault, so that the nodes have to recover from this fault
+        // while the earlier one is still active.
         await(step, this::hasFailed);
       }
     }
@@ -201,8 +203,9 @@ final class Lab {
     }
   }
 
-  /// Whether the checker has found a violation that ends the run. A [Weakening] can have several
-  /// symptoms, so with one, the run continues until the intended violation appears.
+  /// Whether the checker has found a violation that ends the run. A deliberate bug ([Weakening])
+  /// can cause several kinds of violation, so a run with such a bug continues until the expected
+  /// kind appears.
   private boolean hasFailed() {
     Weakening bug = options.weakening;
     return history.query(

@@ -35,7 +35,9 @@ final class Network {
   /// Owner: its creator, until the rule is added to the network. After that, its monitor guards it.
   static final class Damage {
     private final BiPredicate<Integer, Integer> affects;
-    private final Map<List<Integer>, Long> busyUntilMicros = new HashMap<>(); // by link
+    // For each pair of sender and receiver, the time until which the rate-limited link is busy with
+    // earlier packets.
+    private final Map<List<Integer>, Long> busyUntilMicros = new HashMap<>();
     private int lossPercent;
     private int delayMillis;
     private int megabits; // 0 means unlimited
@@ -129,6 +131,8 @@ final class Network {
     return "10.77.0." + machine;
   }
 
+  /// Starts to drop, delay or rate-limit packets as `damage` specifies.
+  ///
   /// @return an action that removes the damage
   Runnable add(Damage damage) {
     damages.add(damage);

@@ -261,8 +261,8 @@ final class Node {
     cutPower(nodes, Remains.values()[random.nextInt(Remains.values().length)], random);
   }
 
-  /// @param remains which unsynced data survives. It is the same for all nodes, because a single
-  ///   disk that kept its data would hide a missing sync
+  /// @param remains which unsynced data survives. It is the same for all nodes, because if even one
+  ///   disk kept its data, the lab would not notice that the nodes failed to sync
   static void cutPower(List<Node> nodes, Remains remains, Random random)
       throws IOException, InterruptedException {
     nodes.forEach(Node::unplug);

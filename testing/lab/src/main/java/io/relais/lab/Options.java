@@ -212,8 +212,8 @@ final class Options {
     return elapsed.toMinutes() < Objects.requireNonNullElse(minutes, 10);
   }
 
-  /// Returns the limit settings that the load needs. They allow the large message, and a queue of
-  /// ten minutes for an offline subscriber.
+  /// Returns the limit settings that the load needs. They allow the payload of the `LARGE_MESSAGE`
+  /// fault, and let an offline subscriber's queue hold ten minutes of messages.
   List<String> limits() {
     List<String> limits = new ArrayList<>(List.of("limits.payload-bytes=16MiB"));
     if (rate > LIGHT_RATE) {

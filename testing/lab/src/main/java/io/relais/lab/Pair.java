@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.List;
 
 /// A publisher and a subscriber with clean sessions, whose QoS 1 messages travel over the direct
-/// links between nodes. Some messages are retained, so the message flow switches to the replicated
-/// log and back.
+/// links between nodes. Some messages are retained, and retained messages go through the replicated
+/// log instead, so this tests the message order across both paths.
 ///
 /// Owner: the pair's thread.
 final class Pair {
@@ -20,8 +20,8 @@ final class Pair {
   private final Client client;
   private int visits;
 
-  /// @param client a client that uses MQTT 3.1.1, because in that version no later message is
-  ///   delivered after a refused one
+  /// @param client a client that uses MQTT 3.1.1. In that version, no later message is delivered
+  ///   after a refused one, so the subscriber must never see a gap
   Pair(Client client) {
     this.client = client;
   }

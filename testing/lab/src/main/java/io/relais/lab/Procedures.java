@@ -110,7 +110,7 @@ final class Procedures {
     Runnable repair = network.add(thin);
     Packet.Connect connect = client.connecting(client.name()).keepAlive(0).packet();
     try (var connection = new Connection(node.number(), connect)) {
-      // the empty message deletes the large retained one
+      // Publish the large retained message, and then an empty one, which deletes it.
       for (int bytes : List.of(LARGE_BYTES, 0)) {
         connection.send(
             new Packet.Publish(false, 1, true, Topics.LARGE, 1, Properties.NONE, new byte[bytes]));

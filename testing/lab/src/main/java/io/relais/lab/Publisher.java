@@ -23,12 +23,12 @@ final class Publisher {
   private final DoubleSupplier perSecond;
   private final int window;
   private final InFlightMessages<Message> inFlight = new InFlightMessages<>();
-  private final int[] lastNumbers = new int[3]; // indexed by QoS
+  private final int[] lastNumbers = new int[3]; // last message number per QoS
 
   /// @param prefix the prefix of the publisher's two topics. If it is [Topics#RETAINED], the
   ///   messages are retained
-  /// @param perSecond supplies the publish rate. Its current value must be the maximum, because it
-  ///   determines the window size
+  /// @param perSecond supplies the publish rate. The rate must never rise above its initial value,
+  ///   because the constructor sizes the in-flight window from that value
   Publisher(Client client, String prefix, DoubleSupplier perSecond) {
     this.client = client;
     this.prefix = prefix;
@@ -73,8 +73,8 @@ final class Publisher {
   private void publish(Connection connection) throws IOException {
     int qos = 1 + ThreadLocalRandom.current().nextInt(2);
     var message = new Message(prefix + "q" + qos, ++lastNumbers[qos]);
-    // Reuse few packet IDs, so that a node that fails to forget an ID soon mistakes a new message
-    // for a duplicate.
+    // Cycle through only a few packet IDs. If a node wrongly remembers a completed ID, it then
+    // quickly mistakes a new message for a duplicate, which exposes the bug.
     int packetId = inFlight.nextPacketId(2 * window);
     boolean retain = prefix.equals(Topics.RETAINED);
     byte[] payload = Topics.payload(message.topic, message.number);

@@ -142,7 +142,7 @@ final class Report {
     }
   }
 
-  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
+  @SuppressWarnings("AnnotateFormatMethod") // `@FormatMethod` is not available
   private void line(String format, Object... values) {
     text.append(String.format(Locale.ROOT, format, values)).append('\n');
   }

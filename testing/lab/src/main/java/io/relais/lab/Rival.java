@@ -35,7 +35,9 @@ final class Rival {
     }
   }
 
-  /// Publishes a retained message, because only the owner of a session may store anything.
+  /// Tries to publish a retained message on the old connection, and records it if the node accepts
+  /// the message. A retained message must be stored, and only the current owner of a session may
+  /// store anything.
   private void use(Connection old, int number) throws IOException {
     client.record(Kind.USING, number, old.node());
     old.send(new Packet.Publish(false, 1, true, "lab/rival", 1, Properties.NONE, new byte[1]));

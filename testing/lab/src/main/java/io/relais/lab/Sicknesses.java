@@ -31,23 +31,26 @@ final class Sicknesses {
     return cluster.nodes().stream().filter(other -> other != node).toList();
   }
 
-  /// Flips a bit in the log or a table file of `node`, and waits until the node is repaired.
+  /// Flips a bit in the Raft log or in a RocksDB table file of `node`, and waits until the node is
+  /// repaired.
   ///
   /// @param other a second node that may lose its disk at the same time, so that it needs a copy of
-  ///   the data
+  ///   the data while `node` is damaged
   String flipBit(Node node, Node other) throws IOException, InterruptedException, StuckException {
     node.endanger();
     node.stop();
     long outputPosition = node.outputBytes();
     String done;
     if (random.nextInt(3) == 0) {
-      // Damage the first entry of the file, because damage at the end looks like a power cut.
+      // Damage the first entry of the file, because the node would take damage at the end for a
+      // write that a power cut interrupted.
       flipBitAt(largestFile(node.data().resolve("log"), "log_.*"), 12);
       node.disk().adopt();
       node.start();
       done = "has flipped a bit in the log of " + node;
     } else {
-      node.start(); // this writes a table file, and the first scrub follows soon
+      // Starting writes a RocksDB table file, and the node soon checks its table files for damage.
+      node.start();
       cluster.awaitReady(List.of(node));
       Path table = largestFile(node.data().resolve("state"), ".*\\.sst");
       flipBitAt(table, random.nextLong(Files.size(table) / 2));
@@ -81,8 +84,9 @@ final class Sicknesses {
     }
   }
 
-  /// Restores either one node while the others keep running, or the whole cluster as the manual
-  /// describes, starting the node with the newest data first.
+  /// Restores nodes from disk snapshots, in one of two ways chosen at random. Either `node` is
+  /// restored while the others keep running. Or the whole cluster is restored as the manual
+  /// describes, and the node with the newest data starts first.
   String restoreSnapshots(Node node) throws IOException, InterruptedException, StuckException {
     boolean restoresAll = random.nextBoolean();
     for (Node target : restoresAll ? cluster.nodes() : List.of(node)) {

@@ -30,7 +30,8 @@ final class Statistics {
     /// How often a node exited on its own.
     int stops;
 
-    /// Whether the round has reached its deadline, so that it was checked completely.
+    /// Whether the round has reached its delivery deadline, at which the checker looks for lost
+    /// messages. Only then has the round been checked completely.
     boolean hasEnded;
 
     private Round(String faults) {
@@ -42,9 +43,10 @@ final class Statistics {
 
   private final List<Round> rounds = new ArrayList<>();
   private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
-  // messages that await an acknowledgement
+  // The send time of each message that has not been acknowledged yet.
   private final Map<Message, Long> sentMillis = new HashMap<>();
-  // a placeholder for the cluster's startup, which is not reported
+  // The current round. Its initial value collects the figures of the cluster's startup, which are
+  // not reported.
   private Round round = new Round("");
   private long ackedMillis;
   private long healedMillis;

@@ -15,7 +15,8 @@ public final class Topics {
   /// The prefix of the retained topics `q1` and `q2`.
   public static final String RETAINED = "lab/retained/";
 
-  /// A topic with a single retained message, so that no later message can hide its loss.
+  /// A topic that gets only one retained message, so that no later message can hide the loss of
+  /// that message.
   static final String KEPT = RETAINED + "kept";
 
   /// The topic of all wills. Each will has its own number, and every subscriber must receive each
@@ -25,7 +26,7 @@ public final class Topics {
   /// The prefix of the topics of the [Pair], which uses a new topic each time it connects.
   static final String PAIRS = "lab/pairs/";
 
-  /// The topic of the large message. It has no subscribers.
+  /// The topic on which the `LARGE_MESSAGE` fault publishes. It has no subscribers.
   static final String LARGE = "lab/large";
 
   private static final int LARGE_BYTES = 20_000;

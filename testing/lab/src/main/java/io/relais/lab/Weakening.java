@@ -41,7 +41,8 @@ public enum Weakening {
       "kill",
       new Edit("storage/Messages", "sessions.receive(publisher, c.receivedId());", "")),
 
-  /// A session takeover relies on the direct link to the old node, and the log does not enforce it.
+  /// A session takeover relies only on the direct link to close the old connection. The store
+  /// neither rejects commands with an outdated epoch nor tells the old node about the takeover.
   NO_FENCING(
       Rule.OWNERS,
       null,
@@ -76,7 +77,7 @@ public enum Weakening {
     }
   }
 
-  /// The rule that the checker should report as violated.
+  /// The kind of violation that the checker should report for this bug.
   public final Rule breaks;
 
   /// The faults that expose this bug in the lab, or null if only the simulation finds it reliably.

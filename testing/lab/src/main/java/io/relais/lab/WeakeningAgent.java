@@ -14,10 +14,12 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
-/// A Java agent that replaces some classes of a node before the node starts. Changing the class
-/// path would also work, but would invalidate the startup cache.
+/// A Java agent that replaces some classes of a node before the node starts, to plant a deliberate
+/// bug ([Weakening]). Changing the class path would also work, but would invalidate the JVM's
+/// startup cache.
 ///
-/// Limits: only method bodies may differ, and lambdas must keep their types.
+/// Limits: only method bodies may differ from the original classes, and lambdas must keep their
+/// types.
 public final class WeakeningAgent {
   private WeakeningAgent() {}
 

@@ -99,7 +99,8 @@ public final class SimulatedDisk {
     return copy;
   }
 
-  /// Returns the cluster's roster, or null if the node has not found its cluster.
+  /// Returns the cluster's member list as this node knows it, or null if the node has not found its
+  /// cluster yet.
   public @Nullable Roster roster() {
     return membership == null ? null : membership.roster();
   }

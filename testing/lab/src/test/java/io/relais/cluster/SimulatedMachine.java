@@ -62,8 +62,9 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     this.random = random;
   }
 
-  /// Records the last applied entry on the disk. Call this after each step, because the tables
-  /// always reflect the last entry.
+  /// Stores the position of the last applied log entry on the simulated disk. Call this after each
+  /// simulation step, so that the stored position matches the tables, which every entry changes
+  /// immediately.
   void noteApplied() {
     if (entries != null) {
       disk.applied = entries.last();
@@ -112,7 +113,9 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
 
   @Override
   public EntryApplier openData(Membership membership) {
-    if (disk.checkpoint.at().index() > disk.applied.index()) { // the checkpoint was downloaded
+    // A checkpoint that is ahead of the tables was downloaded from another node, so it replaces
+    // them.
+    if (disk.checkpoint.at().index() > disk.applied.index()) {
       disk.tables = SimulatedDisk.copyOf(disk.checkpoint.tables());
       disk.applied = disk.checkpoint.at();
     }
@@ -125,7 +128,8 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
   }
 
   @Override
-  public void useDownloadedCheckpoint() {} // `accept` has already emptied the log
+  // Nothing to do, because `accept` has already emptied the log.
+  public void useDownloadedCheckpoint() {}
 
   @Override
   public void storeTerms(List<Milestone> starts) {
@@ -219,7 +223,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     return StoreException.damage("A block has a wrong checksum", null);
   }
 
-  /// The disk's tables, with simulated damage and lack of space.
+  /// The disk's tables, which can simulate damaged data and a full disk.
   private final class DiskTables implements Tables {
     private final HeapTables tables = disk.tables;
 

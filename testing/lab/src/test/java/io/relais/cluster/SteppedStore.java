@@ -61,7 +61,8 @@ public final class SteppedStore {
     /// @throws IOException if the member is currently unreachable
     SteppedStore reach(String member) throws IOException;
 
-    /// @param createsCluster whether the node is the first voter, if the log is new
+    /// @param createsCluster whether the node creates the cluster, with itself as the first voter.
+    ///   This matters only if the log is new
     ReplicatedLog openLog(ReplicatedLog.Replica replica, boolean createsCluster);
 
     void afterLatency(Runnable task);
@@ -158,7 +159,8 @@ public final class SteppedStore {
     }
     ClusterMember.Open open = member.started();
     if (open == null) {
-      // A real node would wait for an entry within the step.
+      // A real node would block in this step until a log entry arrives. The simulation cannot
+      // block, so it schedules the next step after a short delay.
       return pause.isZero() ? CATCH_UP_MILLIS : pause.toMillis();
     }
     store =
@@ -227,13 +229,15 @@ public final class SteppedStore {
     HexFormat hex = HexFormat.of();
     try (Cursor cursor = disk.tables.cursor(new byte[0], new byte[] {-1})) {
       for (; cursor.isValid(); cursor.next()) {
-        // omit the queue's head, which is only a lower bound after a restart
+        // Omit the position of a queue's head. After a restart it is only a lower bound, so it can
+        // differ between nodes.
         if (cursor.key()[0] == Keys.QUEUE) {
           Queue queue = Queues.decode(cursor.key(), cursor.value());
           records.add(
               "queue " + List.of(queue.id, queue.next(), (long) queue.count(), queue.bytes()));
-          // skipped, because it also contains the system time
         } else if (cursor.key()[0] != Keys.META) {
+          // The META record is skipped, because it contains the system time, which differs between
+          // nodes.
           records.add(hex.formatHex(cursor.key()) + "=" + hex.formatHex(cursor.value()));
         }
       }
@@ -241,7 +245,8 @@ public final class SteppedStore {
     return records;
   }
 
-  /// Returns the cluster format that a node must support to read an entry.
+  /// Returns the lowest version of the cluster format (see `ClusterFormats`) that a node must
+  /// support to read a log entry.
   public static int formatNeededFor(byte[] bytes) {
     LogEntry entry = LogEntry.read(bytes);
     int format = entry.format();

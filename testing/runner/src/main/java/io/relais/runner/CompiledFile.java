@@ -65,8 +65,8 @@ record CompiledFile(
   }
 
   private static byte[] signature(ClassModel type) {
-    // If the class has a supertype outside java.lang, even a private field matters, because it can
-    // hide an inherited field.
+    // Private fields are normally not part of the signature. They are if the class has a supertype
+    // outside java.lang, because a private field can hide an inherited field.
     boolean inherits =
         Stream.concat(type.superclass().stream(), type.interfaces().stream())
             .anyMatch(supertype -> !supertype.asInternalName().startsWith("java/lang/"));
@@ -80,7 +80,9 @@ record CompiledFile(
                 case MethodModel method ->
                     out.transformMethod(
                         method, MethodTransform.dropping(CodeModel.class::isInstance));
-                // These two attributes also list classes that only method bodies use.
+                // Drop `NestMembers`, and keep only this class's own entry of `InnerClasses`. Both
+                // attributes also list classes that only method bodies use, which are not part of
+                // the signature.
                 case NestMembersAttribute _ -> {}
                 case InnerClassesAttribute nested ->
                     nested.classes().stream()
@@ -129,7 +131,8 @@ record CompiledFile(
   }
 
   /// Returns a copy that matches no source text, so the file is compiled again. The copy keeps the
-  /// signature, so that a typo does not invalidate other files.
+  /// signature hash, so that a compile error in this file does not force other files to be
+  /// recompiled.
   CompiledFile invalidated() {
     return new CompiledFile(0, signatureHash, inputsHash, classes, sourceNames, signatureNames);
   }

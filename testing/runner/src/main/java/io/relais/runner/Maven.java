@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Runs Maven for everything except compilation: class paths, resources and the dashboard. Maven
-/// runs only if the input files of these have changed. This class works together with the
-/// `incremental` profile of the root POM.
+/// runs only if the input files for one of these three have changed. This class works together with
+/// the `incremental` profile of the root POM.
 ///
 /// Owner: the holder of the build's lock.
 final class Maven {
@@ -43,7 +43,8 @@ final class Maven {
   }
 
   /// @param scope `compile` or `test`
-  /// @return jars, output folders of modules, and the POMs of modules that must only be built
+  /// @return jars, output folders of modules, and the POM paths of modules that must be built but
+  ///   do not belong on the class path
   List<Path> classPath(Path module, String scope) throws IOException {
     return Stream.of(Files.readString(classPathFile(module, scope)).split(File.pathSeparator))
         .filter(entry -> !entry.isEmpty())
@@ -90,8 +91,9 @@ final class Maven {
     }
   }
 
-  /// Returns the stamp of other files from which a module generates resources. The API module
-  /// extracts its own Javadoc, and the dashboard contains the manual.
+  /// Returns the names, sizes and modification times of the files from which a module generates
+  /// resources, so that changes can be detected. The API module extracts its own Javadoc, and the
+  /// dashboard includes the manual.
   private String generatorStamp(Path module) throws IOException {
     if (module.endsWith("core/api")) {
       return stamp(module.resolve("src/main/java"), _ -> false, _ -> true);

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 ///
 /// Owner: the holder of the build's lock.
 final class SourceSet {
-  /// The version of the index format. Increase it when the index or the compiler options change.
+  /// The format version of the index file, which records what has been compiled. Increase it when
+  /// that format or the compiler options change.
   private static final int FORMAT = 2;
 
   private final Path output;
@@ -32,8 +33,9 @@ final class SourceSet {
   private final Map<Path, byte[]> sources = new TreeMap<>();
   private final Map<Path, CompiledFile> compiled = new TreeMap<>();
 
-  /// @param libraries the jars, which never change, and the output folders of other source sets
-  /// @param upstream the [#files] of those source sets
+  /// @param libraries the class path: jars, which are assumed never to change, and the output
+  ///   folders of other source sets
+  /// @param upstream the compiled files ([#files]) of those other source sets
   SourceSet(
       List<Path> folders, Path output, List<Path> libraries, Collection<CompiledFile> upstream)
       throws IOException {
@@ -80,7 +82,8 @@ final class SourceSet {
       try {
         compile(batch);
       } catch (BuildException failure) {
-        // The cause can be a stale class file that refers to a type that has moved.
+        // The error can come from a stale class file that refers to a type that has moved. So try
+        // again, and also recompile the files that use the batch.
         if (!batch.addAll(usersOf(batch))) {
           throw failure;
         }
@@ -121,8 +124,9 @@ final class SourceSet {
   }
 
   private void compile(Set<Path> batch) throws IOException, BuildException {
-    // If the compiler fails or is killed, it leaves some new class files behind. Invalidate the
-    // batch first, so that they are not mistaken for the old ones.
+    // If the compiler fails or is killed, it leaves some new class files behind. Mark the batch as
+    // outdated first, so that the next build does not mistake those files for the result of the
+    // last successful build.
     batch.forEach(source -> compiled.computeIfPresent(source, (_, file) -> file.invalidated()));
     writeIndex();
     for (Path source : batch) {

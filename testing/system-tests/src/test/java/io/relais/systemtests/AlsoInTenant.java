@@ -8,10 +8,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.ClassTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Runs a test class twice. The class must start its own [EmbeddedRelais]. In the second run, its
-/// clients belong to a tenant, and a neighbouring tenant uses the same client IDs and topics.
-/// Settings and API requests must get their topics and client IDs from [TenantRun#topic] and
-/// [TenantRun#clientId].
+/// Runs a test class twice. The class must start its own [EmbeddedRelais]. In the second run, the
+/// test's clients belong to a tenant, and a neighbouring tenant uses the same client IDs and
+/// topics. Settings and API requests see topics and client IDs with the tenant's prefix, so they
+/// must get them from [TenantRun#topic] and [TenantRun#clientId].
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

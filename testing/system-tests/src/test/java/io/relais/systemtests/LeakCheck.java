@@ -44,7 +44,8 @@ public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
   }
 
   static void assertNoLeaks() throws JMException {
-    // Most classes release everything, and so need no garbage collection.
+    // Collect garbage only if the running test class has unreleased objects. Most test classes have
+    // none.
     if (UNRELEASED.stream().anyMatch(tracker -> tracker.testClass.equals(runningClass))) {
       collectGarbage();
     }
@@ -72,7 +73,7 @@ public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
 
   private static final class DetectorFactory extends ResourceLeakDetectorFactory {
     @Override
-    @SuppressWarnings("deprecation") // the only abstract method, which the others call
+    @SuppressWarnings("deprecation") // the only abstract factory method is deprecated
     public <T> ResourceLeakDetector<T> newResourceLeakDetector(
         Class<T> type, int samplingInterval, long maxActive) {
       return new ResourceLeakDetector<>(type, samplingInterval) {

@@ -36,7 +36,8 @@ public record TenantRun(boolean isInTenant)
     return IS_ACTIVE.get();
   }
 
-  /// Returns the name under which an operator sees a topic or filter that the test's clients use.
+  /// Converts a topic or filter that the test's clients use to the form that an operator sees. In
+  /// the run with a tenant, this adds the tenant's prefix.
   public static String topic(String localTopic) {
     return isActive() ? MOUNT.mounted(localTopic) : localTopic;
   }

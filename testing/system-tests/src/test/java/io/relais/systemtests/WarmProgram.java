@@ -56,8 +56,8 @@ public final class WarmProgram implements AutoCloseable {
     process = builder.start();
   }
 
-  /// Copies the `Loop` class into a separate directory. Local nodes inherit the class path, so it
-  /// must not contain the other test files.
+  /// Copies the nested `Loop` class into a separate directory for the process's class path. Nodes
+  /// that the commands start inherit that class path, so it must not contain the other test files.
   private static Path classesOfTheLoop(Path folder) throws IOException {
     Path classes = Files.createTempDirectory(folder, "classes");
     String name = Loop.class.getName().replace('.', '/') + ".class";

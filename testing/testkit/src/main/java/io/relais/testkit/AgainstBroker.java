@@ -13,7 +13,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Marks a test class whose methods take a [Clients] parameter. The methods run concurrently
 /// against one shared broker, so that waiting for keep-alives or expiries takes no longer than the
 /// longest single wait. Each class runs three times: on one node, with its clients spread over
-/// three nodes, and in a tenant whose [Neighbour] uses the same client IDs and topics.
+/// three nodes, and in a tenant while a second tenant ([Neighbour]) uses the same client IDs and
+/// topics.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -46,7 +46,8 @@ public interface BrokerUnderTest extends AutoCloseable {
     /// Starts three nodes of one cluster.
     BrokerUnderTest startCluster();
 
-    /// Starts a node on which the clients belong to a tenant that has a neighbour.
+    /// Starts a node on which the test clients belong to a tenant. The node also has a second
+    /// tenant, which [#neighbour] returns.
     BrokerUnderTest startInTenant();
   }
 

@@ -65,7 +65,8 @@ public final class Clients implements AutoCloseable {
 
   /// Like [#open], but uses the given link, which is closed when the test ends.
   public MqttSocket over(Link link, ProtocolVersion version) {
-    var _ = neighbour(); // starts the neighbour even if the test chooses its own IDs and topics
+    // start the second tenant's clients even if the test never calls id() or topic()
+    var _ = neighbour();
     // A, B, ..., Z, A1, B1, ...
     int n = sockets.size();
     String name = (char) ('A' + n % 26) + (n < 26 ? "" : String.valueOf(n / 26));

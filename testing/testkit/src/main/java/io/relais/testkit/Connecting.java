@@ -56,7 +56,8 @@ public final class Connecting {
     return this;
   }
 
-  /// Sets bit 0x80 of the protocol level.
+  /// Marks the client as a bridge that does not want its own messages back, by setting bit 0x80 of
+  /// the protocol level.
   public Connecting bridge() {
     bridge = true;
     return this;

@@ -78,21 +78,23 @@ public final class FaultyDisk {
   public enum Remains {
     /// Only synced data survives.
     STRICT,
-    /// A prefix of the data that was appended to each file after its last sync, and the first few
-    /// of the sectors (512 bytes) that were overwritten.
+    /// Some unsynced data survives too: the first part of the data that was appended to each file
+    /// after its last sync, and the first few of the sectors (512 bytes) that were overwritten
+    /// since then.
     TORN,
     /// Like [#TORN], but in log files (`*.log` and `log_inprogress_*`) the rest of the appended
     /// data is replaced by zeros or garbage.
     TORN_AND_DIRTY,
-    /// Some pages (4 KiB) of the data that was appended to log files after their last sync, with
-    /// zeros in place of the others. In all files, some of the overwritten pages are new and the
-    /// others are old.
+    /// Random unsynced pages (4 KiB) survive. In data that was appended to a log file after its
+    /// last sync, the lost pages are zeros. In any file, each page that was overwritten has either
+    /// its new or its old contents.
     HOLES,
-    /// All file names, even unsynced ones. Each file has the contents of its last sync.
+    /// All file names survive, even if their directory was not synced. Each file has the contents
+    /// of its last sync.
     NAMES
   }
 
-  private static byte @Nullable [] compiled; // the library, compiled once per JVM
+  private static byte @Nullable [] compiled; // faultydisk.c, compiled once per JVM
 
   private final Path watched;
   private final Path image;
@@ -261,8 +263,8 @@ public final class FaultyDisk {
     return get(FAULTS);
   }
 
-  /// The number of calls that this simulation does not support. The process has printed them to
-  /// standard error. Must be 0.
+  /// The number of system calls that the process made but that this simulation does not support.
+  /// The process has printed them to standard error. Must be 0.
   public long violations() {
     return get(VIOLATIONS);
   }
@@ -302,6 +304,8 @@ public final class FaultyDisk {
     return new Cut(remains, losses);
   }
 
+  /// Recreates one directory in `to`, with the entries that survive the power cut.
+  ///
   /// @param real the directory as the process saw it, or null if it did not exist
   private void restore(
       @Nullable Path real,

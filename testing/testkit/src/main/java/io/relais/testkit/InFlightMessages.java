@@ -10,13 +10,14 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The session state of a client that publishes with QoS 1 and 2. It outlives connections, matches
-/// acknowledgements to messages, and resends unacknowledged packets. Callbacks run before the
-/// packet that follows them is sent, so a broken connection cannot hide an event from a checker.
+/// The session state of a test client that publishes with QoS 1 and 2. It outlives connections,
+/// matches acknowledgements to messages, and resends unacknowledged packets. A callback runs before
+/// the resulting packet (a PUBREL or a resent PUBLISH) is sent, so the test learns of the event
+/// even if the write fails.
 ///
 /// Owner: its client, which must not use it from two threads at once. Limits: the client's window.
 ///
-/// @param <M> how the client's checker identifies a message
+/// @param <M> the type by which the test identifies a message
 public final class InFlightMessages<M> {
   /// Writes a packet to the current connection.
   public interface Sender<E extends Exception> {

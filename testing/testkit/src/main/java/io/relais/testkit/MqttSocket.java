@@ -52,7 +52,8 @@ public final class MqttSocket implements AutoCloseable {
   /// @param body everything after the fixed header
   private record Frame(int firstByte, byte[] body) implements Event {}
 
-  /// @param clean whether the server closed the connection properly
+  /// @param clean whether the connection was closed or reset, as opposed to ending in the middle of
+  ///   a packet or with another error
   /// @param how a description for error messages
   private record Closed(boolean clean, String how) implements Event {}
 
@@ -303,9 +304,9 @@ public final class MqttSocket implements AutoCloseable {
     }
   }
 
-  /// The server must refuse the client and close the connection. Before that, it may send one
-  /// CONNACK (if it has not sent any) or one DISCONNECT (5.0, after CONNACK) with one of these
-  /// reasons. In 3.x, only CONNACK is possible.
+  /// Expects the server to refuse the client and close the connection. Before closing, the server
+  /// may send one packet with one of the given reasons: a CONNACK if it has not sent one yet, or
+  /// otherwise a DISCONNECT (in 5.0 only; 3.x allows only the CONNACK).
   ///
   /// @return the reason, or null if the server only closed the connection
   public @Nullable ReasonCode expectRefused(ReasonCode... reasons) {
@@ -349,8 +350,8 @@ public final class MqttSocket implements AutoCloseable {
     return other == null;
   }
 
-  /// Like [#expectRefused], but the server may also send another packet instead, because the
-  /// standard allows both.
+  /// Like [#expectRefused], but also accepts any other packet instead of the refusal. Use this
+  /// where the standard lets the server choose between refusing the client and responding.
   ///
   /// @return the other packet, or null if the server closed the connection
   public @Nullable Packet expectRefusedOr(ReasonCode... reasons) {

@@ -54,8 +54,9 @@ final class Neighbour implements AutoCloseable {
     receiveOwnMessagesUntil(Packet.Puback.class);
   }
 
-  /// Skips messages from neighbours until `response` arrives. The neighbours of concurrent tests
-  /// share one tenant, so they receive each other's messages.
+  /// Reads packets until `response` arrives, and skips the messages that any [Neighbour] has
+  /// published. The instances for concurrent tests share one tenant, so they receive each other's
+  /// messages.
   private void receiveOwnMessagesUntil(Class<? extends Packet> response) {
     Packet next = subscriber.expectPacket();
     while (next instanceof Packet.Publish message) {

@@ -87,13 +87,15 @@ public final class Packages {
     return variant("9.9.9-broken", read("bin/relais").replace("set -eu", failure + "\nset -eu"));
   }
 
-  /// Runs `./relais package` once with these options, like `--deb --cpu=arm64`, and returns the
-  /// last file that it prints.
+  /// Runs `./relais package` with these options, like `--deb --cpu=arm64`, and returns the last
+  /// file that it prints. Later calls with the same options return that file without building it
+  /// again.
   public static synchronized Path built(String options) {
     return BUILT.computeIfAbsent(options, _ -> build(FOLDER, options));
   }
 
-  /// Builds one package. It reuses only the results of earlier builds in the same folder.
+  /// Builds one package in `folder`. Intermediate results are reused only from earlier builds in
+  /// the same folder.
   public static Path build(Path folder, String options) {
     String output =
         Commands.run(
@@ -127,8 +129,9 @@ public final class Packages {
     }
   }
 
-  /// Builds a variant of the archive by replacing its first part, which contains only `VERSION` and
-  /// the launcher.
+  /// Builds a copy of the archive with another version and launcher script. The archive consists of
+  /// concatenated gzip parts, and only the first part, which contains just `VERSION` and the
+  /// launcher, has to be rebuilt.
   private static synchronized Path variant(String version, String launcher) {
     Path file = FOLDER.resolve("relais-" + version + ".tar.gz");
     String script =

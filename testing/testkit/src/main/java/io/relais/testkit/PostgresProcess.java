@@ -116,13 +116,14 @@ public final class PostgresProcess implements AutoCloseable {
 
   /// Sends SIGKILL to all of the server's processes and waits for them to exit.
   public void kill() throws IOException {
-    signal("STOP"); // so that the server neither starts nor reaps child processes
+    signal("STOP"); // freeze the server, so that it neither starts nor reaps child processes
     awaitState(process.pid(), "T");
     List<ProcessHandle> children =
         ProcessHandle.of(process.pid()).orElseThrow().children().toList();
     children.forEach(ProcessHandle::destroyForcibly);
     for (ProcessHandle child : children) {
-      // until a child is a zombie, it holds shared memory that prevents a restart
+      // Wait until the killed child has become a zombie (state Z). Until then, it holds shared
+      // memory that prevents a restart.
       awaitState(child.pid(), "Z");
     }
     process.kill();

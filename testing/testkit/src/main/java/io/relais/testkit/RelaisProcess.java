@@ -150,20 +150,22 @@ public final class RelaisProcess implements BrokerUnderTest {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
-                // See testing/jvm.options.
+                // Speed up Argon2id and the creation of TLS contexts. testing/jvm.options explains
+                // these options.
                 "-XX:CompileCommand=quiet",
                 "-XX:CompileCommand=inline,com.password4j.Argon2Function::fBlaMka",
                 "-XX:CompileCommand=inline,com.password4j.Argon2Function::rotr64",
                 "-Dkeystore.pkcs12.keyPbeIterationCount=1",
-                // Saves a quarter of the startup time when there is no startup cache. The package
-                // tests do verify bytecode.
+                // Skipping bytecode verification saves a quarter of the startup time when the JVM
+                // has no startup cache. The tests of the packages keep verification on.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
                 // Most processes exit before early JIT compilation would pay off.
                 "-XX:-AOTReplayTraining",
                 "-XX:CompileThresholdScaling=3",
-                // The fault lab's agent needs this module, and a startup cache is valid only for
-                // the same set of modules.
+                // The Java agent of the fault lab (testing/lab) needs this module. All processes
+                // get it, because the JVM's startup cache is valid only for the same set of
+                // modules.
                 "--add-modules=java.instrument",
                 "-ea"));
     command.addAll(launcherOptions());
@@ -181,8 +183,8 @@ public final class RelaisProcess implements BrokerUnderTest {
     }
   }
 
-  /// Returns the class path of the program. It omits the test libraries, because the JVM would open
-  /// them all.
+  /// Returns the class path for a Relais process. It omits the test libraries, because the JVM
+  /// would otherwise open all their jars.
   public static String classPath() {
     String cli = "tools/cli/" + Commands.buildFolder();
     String cliEntry =

@@ -170,7 +170,7 @@ public final class ServerProcess implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // the JVM is shutting down and runs the hook itself
+      // the JVM is shutting down, so the hook can no longer be removed, and the JVM runs it
       process.destroyForcibly();
     }
   }

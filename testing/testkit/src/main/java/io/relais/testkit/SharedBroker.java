@@ -19,7 +19,8 @@ final class SharedBroker
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(SharedBroker.class);
 
-  /// Runs a test class against each broker.
+  /// Runs a test class once per broker setup: one broker and, if Relais is embedded, also three
+  /// nodes and a tenant.
   static final class Each implements ClassTemplateInvocationContextProvider {
     @Override
     public boolean supportsClassTemplate(ExtensionContext context) {

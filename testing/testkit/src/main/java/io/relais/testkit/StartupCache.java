@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// One startup cache that all [RelaisProcess] processes share, across all test JVMs. Java caches
-/// only classes from jars, so `mvnw verify` has a cache and `mvnw test` has none.
+/// The JVM startup cache (AOT cache) that all [RelaisProcess] processes share, across all test
+/// JVMs. Java caches only classes from jars, so there is a cache in `mvnw verify`, which builds
+/// jars, but not in `mvnw test`.
 ///
 /// The first test that starts a process creates the cache.
 ///
@@ -52,7 +53,8 @@ final class StartupCache {
                     TRAINING,
                     cache.toString()));
         command.addAll(RelaisProcess.java());
-        // These processes do not use the optimizing compiler, so they need no profiles.
+        // A short training run is enough. The processes that tests start do not use the optimizing
+        // compiler, so the cache needs no method profiles for it.
         command.addAll(List.of("-Drelais.training.short=true", "-cp", classPath));
         Commands.run(command.toArray(String[]::new));
       }

@@ -51,7 +51,10 @@ final class LanGuide {
     }
   }
 
-  /// @param key the name of the setting that defines the address
+  /// Describes the URLs at which other devices can reach a bound address.
+  ///
+  /// @param key the name of the setting that defines the address. If the address is loopback, the
+  ///   result tells the user to remove this setting
   static String urls(
       String scheme,
       InetSocketAddress bound,

@@ -44,8 +44,8 @@ final class NodeProcess {
             Relais.Extensions.NONE,
             Version.withCommit(),
             cause -> {
-              // Halt if the failure happens during startup, which would otherwise wait forever for
-              // the failed store.
+              // Halt at once if the failure happens during startup, because the startup would
+              // otherwise wait forever for the failed store.
               if (Relais.isUrgent(cause) || !hasStarted.get()) {
                 halt(cause, err);
               }
@@ -119,7 +119,8 @@ final class NodeProcess {
     return secure ? "https://" : "http://";
   }
 
-  /// Builds the one-line ready message. Other programs wait for the beginning of this line.
+  /// Builds the line `Relais is ready on ...`, which lists the node's addresses. Other programs
+  /// wait for the beginning of this line.
   static String readyMessage(List<Relais.Serving> serving, InetSocketAddress api, boolean secure) {
     List<String> all = new ArrayList<>();
     List<String> local = new ArrayList<>();

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the common forms of `relais start` without picocli, which would take a quarter of the
-/// startup time because its class files are too old for the startup cache. [StartCommand] handles
-/// help, usage errors and all other forms.
+/// Runs the common forms of `relais start` without picocli. Loading picocli would take a quarter of
+/// the startup time, because its class file version is too old for the JVM's startup cache.
+/// [StartCommand] handles help, usage errors and all other forms.
 final class PlainStart {
   private PlainStart() {}
 
@@ -33,7 +33,7 @@ final class PlainStart {
   }
 
   private static boolean add(ConfigurationOptions options, String name, String value) {
-    if (value.startsWith("-") || value.startsWith("@")) { // an option or an argument file
+    if (value.startsWith("-") || value.startsWith("@")) { // leave options and @files to picocli
       return false;
     }
     return switch (name) {

@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `relais cluster recover`.
+/// `relais cluster recover`: uses the data of one stopped node to start a new cluster or a single
+/// node, when the old cluster cannot regain a majority.
 @Command(
     name = "recover",
     mixinStandardHelpOptions = true,
@@ -48,7 +49,8 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Configuration configuration = options.load().configuration();
-    // The environment can configure a cluster too.
+    // Even without options, environment variables can configure a cluster, which then also counts
+    // as a given configuration.
     boolean isGiven = !options.isEmpty() || configuration.cluster() != null;
     Path path = directory == null ? configuration.data() : directory;
     ClusterRecovery.Recovered recovered =

@@ -13,7 +13,8 @@ import picocli.CommandLine.Help.Ansi;
 /// Writes the man pages and the completion script. `dist/packaging/package` runs this class. Both
 /// are generated from the same model that parses the command line.
 final class ShellFiles {
-  /// `man` indents by up to 7 of its 78 columns.
+  /// The width of the help text in man pages. `man` shows 78 columns, and uses up to 7 of them for
+  /// indentation.
   private static final int COLUMNS = 71;
 
   private ShellFiles() {}

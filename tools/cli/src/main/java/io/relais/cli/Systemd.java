@@ -50,7 +50,7 @@ final class Systemd {
     Epoll.ensureAvailability();
     Socket socket = Socket.newSocketDomainDgram();
     try {
-      // An address with @ is in the abstract namespace.
+      // A leading @ stands for a NUL byte, which puts the socket in Linux's abstract namespace.
       socket.connect(new DomainSocketAddress(address.replaceFirst("^@", "\0")));
       ByteBuffer buffer = ByteBuffer.allocateDirect(message.length).put(message);
       if (socket.write(buffer, 0, message.length) == 0) {

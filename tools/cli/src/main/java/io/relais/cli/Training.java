@@ -17,9 +17,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The training run that `dist/packaging/train` executes to create the startup cache. The cache
-/// records the classes of only one JVM, so a single node, the commands and a cluster all run in
-/// this JVM.
+/// The training run that `dist/packaging/train` executes to create the JVM's startup cache (AOT
+/// cache). The cache records only the classes that one JVM loads, so this one JVM runs a single
+/// node, some `relais` commands and a cluster.
 ///
 /// Limits: five minutes.
 final class Training {
@@ -43,8 +43,8 @@ final class Training {
         new FutureTask<>(
             () -> {
               boolean isCluster = arguments[0].equals("cluster");
-              // In a cluster, messages take different branches, so optimizing the single-node path
-              // would be wasted.
+              // A cache for clusters skips the long single-node run. Messages take different code
+              // paths in a cluster, so optimizing the single-node path would be wasted.
               runNode(!isCluster && !Boolean.getBoolean("relais.training.short"));
               if (isCluster) {
                 runCluster();

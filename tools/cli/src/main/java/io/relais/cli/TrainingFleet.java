@@ -9,12 +9,14 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The simulated devices of [Training]. Their packets are constants, so that the startup cache does
-/// not record the encoder's code paths for packets that only clients send.
+/// The simulated devices of [Training], which creates the JVM's startup cache. Their packets are
+/// constants, so that the cache does not record the encoder's code paths for packets that only
+/// clients send.
 ///
 /// There are enough devices for the JVM's quick compiler (C1) to compile the CONNECT path, but too
-/// few for the optimizing compiler (C2). The cache records this, so a node compiles the path early
-/// and without the profiling counters that make it slow.
+/// few for the optimizing compiler (C2). The cache records that this path needed only C1. A node
+/// that uses the cache therefore compiles the path early, and without the slow profiling counters
+/// that only C2 needs.
 final class TrainingFleet {
   /// The user `u` with the password `p`.
   static final String PASSWORD_FILE =

@@ -16,13 +16,13 @@ import java.util.concurrent.TimeUnit;
 
 /// The message traffic of [Training]: many clients that each receive one message at a time.
 ///
-/// The startup cache records which methods the JVM has compiled, and their profiles. A node then
-/// compiles these methods early, and skips the slow code that would collect the profiles again. A
-/// branch that the training never takes is only compiled later, so the clients differ in protocol
-/// version, QoS and payload size.
+/// The startup cache records which methods the JVM has compiled, and their profiles. A node that
+/// uses the cache compiles these methods early, and skips the slow code that would collect the
+/// profiles again. A branch that the training never takes is only compiled later. To cover more
+/// branches, the clients differ in protocol version, QoS and payload size.
 ///
-/// The clients encode their packets only once. Otherwise, a node would also optimize the clients'
-/// encoding code.
+/// The clients encode their packets only once. Otherwise, the cache would record the clients'
+/// encoding code as frequently used, and a node would optimize it needlessly.
 ///
 /// Owner: one thread. Limits: a slow machine skips the remaining messages after [#TIME_MAX].
 final class TrainingTraffic implements AutoCloseable {

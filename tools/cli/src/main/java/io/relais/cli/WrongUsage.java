@@ -48,7 +48,8 @@ final class WrongUsage implements IParameterExceptionHandler {
             command.findOption("--config") == null ? "" : "; name a configuration file with -c");
   }
 
-  /// Rewrites a picocli message without Java's names for numeric types and enum constants.
+  /// Rewrites a picocli error message in plain words: `int` becomes "whole number", `double`
+  /// becomes "number", and enum constants are shown in lower case.
   private static String plain(String message) {
     return Pattern.compile("expected one of \\[([\\w, -]*)] \\(case-insensitive\\) but was")
         .matcher(message)

@@ -1,4 +1,5 @@
-/// See ARCHITECTURE.md.
+/// The `relais` command. Start with `Main`. ARCHITECTURE.md describes the broker that the command
+/// runs.
 @NullMarked
 package io.relais.cli;
 

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the clients of the startup cache training against a single node.
+/// Runs the MQTT clients of [Training] against a single node. `Training` is the workload that
+/// creates the JVM's startup cache.
 @Tag("modules")
 class TrainingTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

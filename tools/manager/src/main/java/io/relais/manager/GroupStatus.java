@@ -24,9 +24,12 @@ public record GroupStatus(
     Group.@Nullable Provider provider,
     List<Entry> instances,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String problem) {
+  /// The status of one instance.
+  ///
   /// @param state `running`, `starting`, `no-quorum`, `draining`, `stopped`, `failed`,
   ///   `not-installed`, `unreachable`, or `unknown` if sudo is not available
-  /// @param dashboard the dashboard URL, or null if only the `open` command can reach the dashboard
+  /// @param dashboard the dashboard URL, or null if the dashboard is reachable only through the SSH
+  ///   tunnel of `relais manager open`
   /// @param connections the number of connections, or null for a broker other than Relais
   /// @param problem the reason why part of the status is missing, or null
   public record Entry(

@@ -49,8 +49,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The operations on one group. Each change edits the group's file, inspects the hosts, and
-/// performs only the missing steps, so repeating a failed change resumes it.
+/// The operations on one group, which is one broker (a single node or a cluster) that the manager
+/// installs. Each change edits the group's file, inspects the hosts, and performs only the missing
+/// steps, so repeating a failed change resumes it.
 ///
 /// Owner: the thread that runs the command. The first change locks the group until this object is
 /// closed.
@@ -68,10 +69,12 @@ public final class ManagedGroup implements AutoCloseable {
   private final Secrets secrets;
   private final Map<Instance, Installation> installations = new ConcurrentHashMap<>();
   private @Nullable Group group;
-  private @Nullable Group saved; // as in the group's file; `group` may have unsaved edits
+  // the definition that is in the group's file, whereas `group` may have unsaved edits
+  private @Nullable Group saved;
   private Runnable onSave = () -> {};
   private @Nullable Closeable lock;
-  private boolean isDraft; // the group exists only for a dry run
+  // whether the group was created only for a dry run, so that `close` deletes its folder
+  private boolean isDraft;
 
   public ManagedGroup(GroupFiles files, Dialog dialog, Options options) {
     this(files, dialog, options, new ManagerEnvironment.Real());
@@ -105,8 +108,9 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// Locks the group, and fails if a restore or recovery has not finished replacing the data. For
-  /// commands that may start nodes.
+  /// Locks the group, and fails if an interrupted restore or recovery has not finished replacing
+  /// the data. Commands that may start nodes call this, because nodes must not start with partly
+  /// replaced data.
   private void lockConsistentGroup() throws IOException {
     lock();
     RebuildProgress.read(files).requireDataInPlace(files);
@@ -125,9 +129,9 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// Writes the file of a new group, without installing anything.
   ///
-  /// If the first installation has failed, the same definition is accepted again. A different
-  /// definition replaces the old one, unless the user has edited the file or the manager has
-  /// changed a host.
+  /// Fails if the group already exists, unless its first installation has failed. In that case, the
+  /// same definition is accepted again. A different definition replaces the old one only if the
+  /// user has not edited the file and the manager has not changed a host.
   ///
   /// @param count how many instances to add on this machine or in the cloud
   /// @param hosts the hosts on which to add one instance each
@@ -137,7 +141,9 @@ public final class ManagedGroup implements AutoCloseable {
         "docker-version %s is from Docker's own repository, but the manager installs the distribution's docker.io. Leave it out, or take one from `apt-cache madison docker.io`"
             .formatted(first.dockerVersion()));
     Group newGroup = new NewInstances(files, steps).addTo(first, count, hosts);
-    if (newGroup.provider().isCloud()) { // a copied file lists another group's machines
+    // Clear the hosts and addresses, because a definition that was copied from another group lists
+    // that group's machines.
+    if (newGroup.provider().isCloud()) {
       newGroup =
           newGroup.withInstances(
               newGroup.instances().stream()
@@ -274,13 +280,15 @@ public final class ManagedGroup implements AutoCloseable {
     if (options.isDry && remaining.size() < group().instances().size()) {
       return Optional.empty();
     }
-    disconnect(); // a new machine may reuse the old machine's address
+    // drop the cached connections, because a new machine may reuse an old machine's address
+    disconnect();
     steps.each(chosen(List.of()), node -> cloud.awaitBoot(node, options.timeout));
     return Optional.of(new Ready(surveyed(), packageId));
   }
 
-  /// Takes a backup from the first remaining instance that responds, if any, and returns the error
-  /// to throw. The cluster has lost its majority, so new machines could not join it.
+  /// Handles a cloud group that has lost the machines of half or more of its instances. Without a
+  /// majority, new machines could not join the cluster, so this returns an error that recommends
+  /// `recover`. It first takes a backup from a remaining instance, if one responds.
   private IOException rescue(List<Installation> remaining, Set<String> lost) throws IOException {
     for (Installation node : remaining) {
       if (!node.health().equals(Installation.SILENT)) {
@@ -340,7 +348,8 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// Replaces the data of the group with a backup. Installs the group first, if necessary.
   ///
-  /// @param lost see [Survivors#requireNamed]
+  /// @param lost the instances that the user has declared permanently lost with `--lost`. They must
+  ///   be exactly those whose hosts are unreachable, see [Survivors#requireNamed]
   /// @param force whether to continue even if the address of a lost node still accepts connections
   public void restore(Backup backup, List<String> lost, boolean force) throws IOException {
     lock();
@@ -358,16 +367,19 @@ public final class ManagedGroup implements AutoCloseable {
     if (!options.isDry) {
       save(group());
       rebuild.restore(backup);
-      var _ = secrets.showOnce(); // never show it: the backup has its own accounts
+      // Mark the initial admin password as shown, because the backup's accounts replace it.
+      var _ = secrets.showOnce();
       startRebuilt(survivors);
     }
   }
 
-  /// Rebuilds a cluster that has lost its majority from the newest remaining data.
+  /// Rebuilds a cluster that has lost its majority, using the data of the most up-to-date remaining
+  /// node.
   ///
-  /// @param lost see [Survivors#requireNamed]
-  /// @param force as for [#restore]. Also continues without the data of nodes that cannot be
-  ///   recovered
+  /// @param lost the instances that the user has declared permanently lost with `--lost`. They must
+  ///   be exactly those whose hosts are unreachable, see [Survivors#requireNamed]
+  /// @param force whether to continue even if the address of a lost node still accepts connections,
+  ///   a node's data cannot be recovered, or starting the stopped nodes would restore the majority
   public void recover(List<String> lost, boolean force) throws IOException {
     lock();
     requireRelais();
@@ -379,7 +391,8 @@ public final class ManagedGroup implements AutoCloseable {
       throw new IOException("The group is not installed, so it has no data to recover");
     }
     Survivors survivors = Survivors.find(chosen(List.of()), steps);
-    // Hosts that come back during an unfinished recovery are included in that recovery.
+    // If a majority is running, there is nothing to recover. An unfinished recovery continues
+    // anyway, and includes any hosts that have come back.
     if (progress != RebuildProgress.RECOVER && survivors.haveMajority(steps)) {
       if (progress != RebuildProgress.START || !survivors.lost().isEmpty()) {
         throw new WrongCommandException(
@@ -582,7 +595,9 @@ public final class ManagedGroup implements AutoCloseable {
     }
     cloud.approve(List.of());
     if (!cloud.hadMachine(name)) {
-      forget(name); // even if the quota is too small for the other machines
+      // There is no machine to delete, so remove the instance now. Applying the plan below may
+      // fail, for example if the cloud quota is too small for the other machines.
+      forget(name);
     } else if (group().packageId() != null) {
       var _ = leaveCluster(name, leaving, force || lost.contains(name));
     }
@@ -593,7 +608,8 @@ public final class ManagedGroup implements AutoCloseable {
     Group rest = group().without(name);
     if (!options.isDry) {
       secrets.forget(name);
-      // The group's file may have edits that have not been applied to the hosts.
+      // Remove the instance from the copy of the last installed definition, instead of copying the
+      // group's file, which may have edits that have not been applied to the hosts.
       files.keepCopy(
           files
               .installed()
@@ -604,7 +620,9 @@ public final class ManagedGroup implements AutoCloseable {
     save(rest);
   }
 
-  /// @return the leaving instance, or an empty list if its host does not respond
+  /// Removes an instance from the cluster, and from the configuration of the other nodes.
+  ///
+  /// @return a list with the removed instance, or an empty list if its host does not respond
   private List<Installation> leaveCluster(String name, List<Installation> leaving, boolean force)
       throws IOException {
     List<Installation> reached = surveyToDelete(leaving, force);
@@ -637,7 +655,10 @@ public final class ManagedGroup implements AutoCloseable {
     return leaving.stream().filter(reached::contains).toList();
   }
 
-  /// @param force whether the hosts of `toDelete` may be unreachable or wrong
+  /// Inspects all hosts before instances are deleted. Fails if the host of an instance in
+  /// `toDelete` is unreachable, or is not the host on which that instance was installed.
+  ///
+  /// @param force whether to skip these two checks
   /// @return all instances whose hosts have responded
   private List<Installation> surveyToDelete(List<Installation> toDelete, boolean force)
       throws IOException {
@@ -875,7 +896,8 @@ public final class ManagedGroup implements AutoCloseable {
     return fleet(survey(chosen(names), ""));
   }
 
-  /// Surveys all hosts.
+  /// Inspects all hosts. An unreachable host causes a warning, or an error if its instance is in
+  /// `needed`.
   ///
   /// @return the instances whose hosts have responded
   private List<Installation> survey(List<Installation> needed, String advice) throws IOException {

@@ -94,19 +94,21 @@ public final class FakeHost implements Host {
   /// The number of messages in the node's data.
   volatile int messages;
 
-  /// Whether the node's data has been recovered to form the start of a new cluster.
+  /// Whether the manager has run `recover_data` on this host, which prepares the node's data for
+  /// starting a new cluster.
   volatile boolean hasRecovered;
 
   volatile boolean isDataCorrupt;
 
-  /// The number of messages in each folder of data that was set aside.
+  /// The number of messages in each data folder that a restore or a recovery has moved aside.
   final List<Integer> setAside = new CopyOnWriteArrayList<>();
 
   /// The number of scripts that still succeed before the connection fails once. A negative value
   /// means that it never fails.
   final AtomicInteger scriptsUntilFailure = new AtomicInteger(-1);
 
-  /// Whether the connection fails after the script has run, rather than before it.
+  /// Whether the failure that `scriptsUntilFailure` triggers happens after the script has run,
+  /// rather than before.
   volatile boolean failsAfterScript;
 
   int starts;

@@ -141,7 +141,9 @@ final class FakeNodes {
             .replace("Bearer ", "");
     String state = state(host);
     if (state.equals("gone") && call.equals("GET /health/ready")) {
-      send(exchange, 503, Map.of()); // without a response, the manager would try TLS on this port
+      // Respond instead of closing the connection, or the manager would retry with TLS on this
+      // port.
+      send(exchange, 503, Map.of());
     } else if (state.equals("gone")) {
       exchange.close();
     } else if (call.equals("GET /health/ready")) {
@@ -254,7 +256,8 @@ final class FakeNodes {
     HttpExchange listener = listeners.get(to);
     if (to.version().equals(deafVersion)) {
       surroundings.pause(
-          // advance the clock, because no message will arrive however long the manager waits
+          // Advance the fake clock so that the manager times out at once, because this node will
+          // never receive a message.
           Programs.SHORT_TIMEOUT);
     } else if (listener != null) {
       try {

@@ -88,8 +88,8 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     runs(upgrade("1.0"));
   }
 
-  /// Returns a command that upgrades to this version. The same command performs the first
-  /// installation of a package.
+  /// Returns a command that upgrades the group to this version, or installs this version if the
+  /// group is not installed yet.
   public Command upgrade(String version) throws IOException {
     return upgrade(version, 17);
   }

@@ -24,9 +24,10 @@ public final class Accounts {
 
   public static final String FIRST_PASSWORD = "public";
 
-  /// The maximum number of waiting sign-ins. One address may use half of the slots, which is more
-  /// than the connection limit per address. Password guessing therefore cannot block other users
-  /// behind the same proxy.
+  /// The maximum number of sign-ins that can wait for their password check. One address may use
+  /// half of these slots, which is more than the number of connections that it may open. So an
+  /// attacker who guesses passwords cannot use up the slots of other users who share the address of
+  /// a proxy.
   private static final int WAITING_MAX = 400;
 
   private static final int PASSWORD_BYTES = 18;
@@ -91,7 +92,8 @@ public final class Accounts {
       if (!passwords.execute(address, passwordCheck)) {
         throw ApiException.unavailable("The node is stopping");
       }
-      // The queue's size bounds this wait. With a timeout, password guessing could lock a user out.
+      // Wait without a timeout, because the queue of password checks is bounded. With a timeout, an
+      // attacker who keeps the queue long could make a real user's sign-ins fail.
       return passwordCheck.get() ? account : null;
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();

@@ -27,8 +27,9 @@ public final class KeyCreators {
     this.keyExists = keyExists;
   }
 
-  /// Records the creators of a key. Omits deleted keys, so that the chain does not grow with each
-  /// key rotation.
+  /// Stores who created an API key: `creator`, followed by the chain of creators of `creator`. API
+  /// keys that have been deleted are left out of the chain, so that it does not grow each time a
+  /// key creates its own replacement.
   void note(String id, Caller creator) {
     chains.put(id, chainOf(creator));
   }

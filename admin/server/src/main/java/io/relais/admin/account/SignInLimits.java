@@ -35,7 +35,9 @@ public final class SignInLimits {
     this.nowSeconds = nowSeconds;
   }
 
-  /// @param address the address block of the caller
+  /// Runs a password check, unless the account has had too many failures from this address.
+  ///
+  /// @param address the caller's IPv4 address or IPv6 prefix
   /// @param check returns a result if the password is correct, otherwise null
   /// @return the result of the check
   /// @throws LimitException if there were too many failures

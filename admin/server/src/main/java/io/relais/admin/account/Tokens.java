@@ -53,9 +53,10 @@ public final class Tokens {
   private static final int KEY_ID_BYTES = 8;
   private static final String KEY_PREFIX = "rk_";
 
-  /// A session. Its ID is the hash of its token.
+  /// A session, stored under the hash of its token.
   ///
-  /// @param first whether it was opened with the password `public`
+  /// @param first whether the user signed in with the default password `public`, and so must change
+  ///   the password
   record StoredSession(String account, boolean first, Instant expiresAt) {}
 
   /// A session that is not stored, so other nodes cannot end it.
@@ -106,8 +107,8 @@ public final class Tokens {
   }
 
   /// @param token a token or a token ID
-  /// @return the provider that issued the token, or null if the token belongs to an account or is
-  ///   an API key
+  /// @return the external sign-in provider that issued the token, or null if the token belongs to a
+  ///   Relais account or is an API key
   public @Nullable SessionProvider providerOf(String token) {
     return providers.stream().filter(provider -> provider.owns(token)).findFirst().orElse(null);
   }
@@ -170,9 +171,9 @@ public final class Tokens {
     return new Caller(Caller.KEY + key.name(), key.role(), "", false, key.expiresAt(), scopes, id);
   }
 
-  /// @param staySignedIn whether to open a long session. Ignored for a sign-in with the first
-  ///   password, and for a session that cannot be stored, because other nodes could not revoke that
-  ///   session
+  /// @param staySignedIn whether the session lasts for [#LONG_LIFETIME]. Ignored for a sign-in with
+  ///   the default password `public`. Also ignored if the session cannot be stored for lack of a
+  ///   quorum, because other nodes could not revoke such a session
   public Session open(
       String account, Accounts.Stored stored, boolean first, boolean staySignedIn, Instant now) {
     String token = BearerTokens.random();
@@ -186,8 +187,8 @@ public final class Tokens {
     } else {
       makeRoom(account, isLong, now);
       sessions.put(id, session);
-      // Check again, because a concurrent password change ends only the sessions that were already
-      // stored.
+      // Check that the password has not changed during the sign-in. A password change ends only the
+      // sessions that were already stored, so it could have missed this new session.
       if (!passwordHash.equals(accounts.passwordHash(account))) {
         sessions.drop(id);
         throw ApiException.unauthorized("The password has just changed; sign in again");
@@ -227,7 +228,9 @@ public final class Tokens {
     }
   }
 
-  /// Turns a session into a normal session after it has been used to change the account's password.
+  /// Called after a session has changed its account's password. Lifts the restriction of a session
+  /// that was opened with the default password `public`, and makes the session last for at least
+  /// [#LIFETIME] from now.
   public void promoteSession(String tokenId, String account, Instant now) {
     StoredSession before = sessions.get(tokenId);
     Instant renewed = now.plus(LIFETIME);
@@ -280,8 +283,8 @@ public final class Tokens {
     var stored = new StoredKey(name, role, BearerTokens.hash(key), now, expiresAt, scopes);
     creators.note(id, creator);
     keys.put(id, stored);
-    // The creating key may have just been revoked, together with only those of its keys that were
-    // already stored.
+    // The API key that made this request may have just been revoked, along with the keys that it
+    // created. That revocation could have missed the new key, so remove the new key here.
     if (creator.keyId() != null && key(creator.keyId()) == null) {
       dropKey(id);
       throw ApiException.unauthorized("Your API key has just been removed");
@@ -297,7 +300,8 @@ public final class Tokens {
     return keys.get(id);
   }
 
-  /// Returns the key's chain of creators. See [KeyCreators#of].
+  /// Returns who created an API key, then who created that creator, and so on. See
+  /// [KeyCreators#of].
   public List<String> creatorsOf(String id) {
     return creators.of(id);
   }

@@ -131,8 +131,8 @@ public final class DeclarationEndpoints {
         return sections;
       }
       throw ApiException.badRequest(errorMessage);
-      // do not pass on the exception's message, which could quote a secret
     } catch (JacksonException e) {
+      // do not pass on the exception's message, which could quote a secret
       throw ApiException.badRequest(errorMessage);
     }
   }

@@ -18,10 +18,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Adds [ApiClient#DECLARED_HEADER] to the response of each request that has changed a declared
-/// entry, so that a client can warn that the next `relais ctl apply` will undo the change.
+/// Adds the header [ApiClient#DECLARED_HEADER] to the response of each request that has changed a
+/// declared entry: a user, setting or other item that `relais ctl apply` manages from files. A
+/// client can then warn that the next `apply` will undo the change.
 ///
-/// Owner: any thread. Limits: [#HEADER_CHARS_MAX], because proxies refuse large headers.
+/// Owner: any thread. Limits: the header is cut off at [#HEADER_CHARS_MAX] characters, because
+/// proxies refuse large headers.
 public final class DeclaredChangeHeader {
   private static final int HEADER_CHARS_MAX = 1_000;
 
@@ -57,9 +59,10 @@ public final class DeclaredChangeHeader {
     };
   }
 
-  /// Returns the current entries of a section. Settings and API keys are compared before and after
-  /// the request, so the header can include an entry that a concurrent request changed. Other
-  /// sections need no snapshot, because their endpoints name the changed entries.
+  /// Returns the current entries of a section, so that the caller can compare them before and after
+  /// a request to find what changed. The comparison may also pick up a change by a concurrent
+  /// request. Only settings and API keys are compared. For other sections, the result is empty,
+  /// because their endpoints report which entries they change.
   private Map<String, ?> snapshot(String section) {
     return switch (section) {
       case "configuration" -> settings();
@@ -72,7 +75,8 @@ public final class DeclaredChangeHeader {
     return new StoredSettings(configuration).valuesByEntry();
   }
 
-  /// An API key cannot be edited, so only its existence matters.
+  /// Returns the IDs of the API keys, each mapped to `true`. An API key cannot be edited, so
+  /// comparing IDs is enough to detect changes.
   private Map<String, ?> apiKeys() {
     return tokens.keyIds().stream().collect(Collectors.toMap(id -> id, id -> true));
   }
@@ -94,7 +98,8 @@ public final class DeclaredChangeHeader {
     }
   }
 
-  /// @return the header value, or an empty string if none of the entries is declared
+  /// @return the header value, which lists the changed entries that `relais ctl apply` manages, or
+  ///   an empty string if there are none
   static String headerValue(
       String section, Collection<String> changedEntries, Predicate<String> isDeclared) {
     var header = new StringJoiner(", ");

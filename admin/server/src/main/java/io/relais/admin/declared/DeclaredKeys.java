@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The `api-keys` section of a declaration. It is a list, because several keys can have the same
-/// name.
+/// The `api-keys` section of a declaration (the files that `relais ctl apply` reads). The section
+/// is a list instead of a map by name, because several API keys can have the same name.
 record DeclaredKeys(Tokens tokens, Scopes scopes, Clock clock) implements Declarable {
   private static final String ID = "[0-9a-f]{16}";
   private static final Pattern KEY = Pattern.compile("rk_(" + ID + ")_[\\w-]{32,200}");

@@ -16,17 +16,20 @@ import io.relais.runtime.problem.ApiException;
 import java.util.List;
 import java.util.function.Function;
 
-/// The endpoint that reports which entries are declared. The entries themselves have no field for
-/// this, because clients send an entry back when they edit it.
+/// The endpoint that reports which users, settings or other entries are declared, that is, managed
+/// from files by `relais ctl apply`. This is a separate endpoint instead of a field of each entry,
+/// because clients would send such a field back when they edit the entry.
 ///
-/// Owner: any thread. Limits: the size of a request body limits the number of names.
+/// Owner: any thread. Limits: the size of a request body limits the number of names in one lookup.
 public record DeclaredLookupEndpoints(DocumentStore store, ConfigurationEndpoints configuration) {
 
-  /// Where a declaration keeps one kind of entry.
+  /// Where one kind of resource, such as bridges, appears in a declaration (the files that `relais
+  /// ctl apply` reads).
   ///
-  /// @param listPath the path of the endpoint that lists this kind. A lookup needs the same role
-  ///   and scope as that endpoint
-  /// @param entriesOf maps a name to the entries of the section that it may belong to
+  /// @param listPath the path of the endpoint that lists this kind of resource. A lookup needs the
+  ///   same role and scope as that endpoint
+  /// @param entriesOf maps a resource's name to the entries of `section` that could declare it, for
+  ///   example the bridge `cloud` to `bridges.cloud`
   private record Location(
       String listPath, String section, Function<String, List<String>> entriesOf) {}
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/// The `access-rules` section of a declaration. The order of the rules matters, so the whole list
-/// is one entry.
+/// The `access-rules` section of a declaration (the files that `relais ctl apply` reads). The order
+/// of the rules matters, so the whole list is compared and replaced as one entry.
 record DeclaredRules(AccessRules rules) implements Declarable {
   @Override
   public String section() {

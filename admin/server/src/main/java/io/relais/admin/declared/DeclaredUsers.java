@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The `users` section of a declaration.
+/// The `users` section of a declaration (the files that `relais ctl apply` reads).
 record DeclaredUsers(Users stored, BuiltInUsers users, Passwords passwords) implements Declarable {
-  // every apply checks each plaintext password against its stored hash
+  // Limits plaintext passwords, because each `relais ctl apply` checks every one of them against
+  // its stored hash, which is slow.
   private static final int PASSWORDS_MAX = 200;
 
   record Entry(

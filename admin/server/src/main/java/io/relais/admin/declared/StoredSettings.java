@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// A snapshot of the settings that the API has set, split into the entries that a declaration
-/// tracks: `limits.queue-messages`, `tenants.acme` or `webhooks[office]`.
+/// A snapshot of the settings that were set through the API. It groups them into entries, the units
+/// that `relais ctl apply` manages, such as `limits.queue-messages`, `tenants.acme` or
+/// `webhooks[office]`.
 final class StoredSettings {
   private final ConfigurationEndpoints configuration;
   private final Map<String, JsonNode> maskedValues;
@@ -38,11 +39,12 @@ final class StoredSettings {
     return values;
   }
 
-  /// Returns the entries that a setting may belong to: the setting itself and its enclosing
-  /// sections.
+  /// Returns the entries under which `relais ctl apply` could manage a setting: the setting itself
+  /// and its enclosing sections. For `a.b.c`, these are `a.b.c`, `a` and `a.b`.
   List<String> entriesOf(String setting) {
     List<String> entries = new ArrayList<>(List.of(setting));
-    // Limits the work for a long name. No entry is nested this deeply.
+    // Split into at most 8 parts, to limit the work for a very long name. No real entry has that
+    // many parts.
     String[] parts = setting.split("\\.", 8);
     for (int count = 1; count < parts.length; count++) {
       entries.add(String.join(".", List.of(parts).subList(0, count)));

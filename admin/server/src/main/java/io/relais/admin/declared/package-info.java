@@ -1,4 +1,5 @@
-/// The endpoints for declarations, and the kernel's sections of a declaration.
+/// The endpoints for declarations (the files that `relais ctl apply` reads), and the sections of a
+/// declaration that the kernel handles, such as `users` and `api-keys`.
 @NullMarked
 package io.relais.admin.declared;
 

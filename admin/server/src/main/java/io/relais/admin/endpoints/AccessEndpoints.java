@@ -254,8 +254,8 @@ public final class AccessEndpoints {
     return tokens.creatorsOf(id).stream().findFirst().orElse(null);
   }
 
-  /// Revokes the API keys that a removed account or key created, if requested. Otherwise, lists
-  /// their IDs in a response header.
+  /// Handles the API keys that were created by an account or API key that has been removed. If
+  /// `revokes` is true, revokes those keys. Otherwise, lists their IDs in a response header.
   private void revokeOrReportKeys(String creator, boolean revokes, Call call) {
     Set<String> remaining = tokens.keysOf(creator);
     while (revokes && !remaining.isEmpty()) {
@@ -334,7 +334,7 @@ public final class AccessEndpoints {
     return copied;
   }
 
-  /// Finds out what new rules would change, without applying them.
+  /// Finds out what the proposed access rules would change for clients, without applying the rules.
   ///
   /// @throws ApiException if a rule is invalid. The error names the field
   private RulesTried tryRules(List<Rule> proposedRules, boolean withOffline) {

@@ -161,8 +161,8 @@ public final class ClientEndpoints {
         .toList();
   }
 
-  /// Returns a filter for client IDs that, if the request has `?node=`, excludes clients connected
-  /// to other nodes. Offline clients belong to all nodes.
+  /// Returns a filter for client IDs. If the request has `?node=`, the filter excludes clients that
+  /// are connected to any other node than the requested one. Offline clients always pass.
   static Predicate<String> ofNode(Administration broker, Call call) {
     String requestedNode = call.query("node");
     if (requestedNode == null) {

@@ -33,8 +33,9 @@ public final class ClusterAudience {
     this.nearMisses = rpc.define("near-misses", Typed.class, String[].class, this::nearMissesHere);
   }
 
-  /// Returns the recipients of a topic. Queries only the nodes that have subscribers. This node
-  /// adds the stored sessions that their responses do not cover.
+  /// Returns the recipients of a topic in the whole cluster. Queries only the nodes that have
+  /// subscribers for the topic. Stored sessions whose clients are offline, or connected to a node
+  /// that gave no response, are added from this node's store.
   Audience of(String topic) {
     NodeAnswers<Audience> others =
         connected.askEach(broker.subscriptions().otherNodes(topic), topic, NodeRpc.SHORT_TIMEOUT);

@@ -27,8 +27,9 @@ public final class ClusterEndpoints {
       Pattern.compile(
           "(?:\\[(?<six>[0-9A-Fa-f:.]{2,45})]|(?<name>[\\w.-]{1,253})):(?<port>[1-9]\\d{0,4})");
 
-  /// Matches loopback hosts literally, without a DNS lookup, because any other name could later
-  /// resolve to another machine.
+  /// Matches loopback hosts, the only hosts that may join a cluster without TLS. Other names are
+  /// not looked up in DNS, because a name that resolves to loopback now could later resolve to
+  /// another machine.
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|::1");
 
   private static final int PORT_MAX = 65_535 - ClusterSettings.LOG_PORT_OFFSET;

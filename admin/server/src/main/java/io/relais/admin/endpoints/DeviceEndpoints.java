@@ -24,9 +24,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The endpoints for devices. Each node may hold part of the facts about a device, so a list takes
-/// two requests to the nodes: one for the IDs that may belong on the page, and one for the facts
-/// about those IDs.
+/// The endpoints for devices. Each node may know only part of a device's activity, so listing
+/// devices takes two rounds of requests to the nodes. The first collects the client IDs that may
+/// belong on the requested page, and the second fetches the details for those IDs.
 public final class DeviceEndpoints {
   enum Only {
     CONNECTED,
@@ -88,7 +88,9 @@ public final class DeviceEndpoints {
     Only only = call.choice("only", Only.class);
     String text = Objects.requireNonNullElse(call.query("filter"), "").toLowerCase(Locale.ROOT);
     int limit = call.limit();
-    // Most IDs with a session takeover are not duplicates, so fetch more candidates.
+    // A client ID counts as a duplicate (shared by two devices) only after several session
+    // takeovers. The search returns every ID with even one takeover, so fetch extra candidates to
+    // fill the page.
     int maxIds = only == Only.DUPLICATE ? Call.LIMIT_MAX : limit;
     var search = new Search(text, only, call.cursor(), maxIds + 1);
     NodeAnswers<Ids> idResponses =

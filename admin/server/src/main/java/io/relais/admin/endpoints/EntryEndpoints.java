@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
-/// The endpoints behind the dashboard's forms for bridges, queues, streams, webhooks and listeners.
-/// They change nothing; [ConfigurationEndpoints] saves an entry.
+/// The endpoints that the dashboard's forms use to show and test bridges, queues, streams, webhooks
+/// and listeners. These endpoints change nothing. The forms save through [ConfigurationEndpoints].
 public final class EntryEndpoints {
   private static final List<String> SECTIONS =
       List.of("bridges", "queues", "streams", "webhooks", "listeners");
@@ -105,9 +105,10 @@ public final class EntryEndpoints {
             .toList();
   }
 
-  /// Returns the default entries of a list section. A configured list replaces the default
-  /// listeners, so the list must repeat them. `allow-anonymous` is omitted, so that its value
-  /// continues to depend on the bind address.
+  /// Returns the initial entries for editing a list section that has not been configured yet. Only
+  /// `listeners` has any: a saved list replaces the default listeners, so they would be lost unless
+  /// the list includes them. `allow-anonymous` is omitted, so that its value continues to depend on
+  /// the bind address.
   private JsonNode defaults(String section) {
     ArrayNode list = Json.MAPPER.createArrayNode();
     if (section.equals("listeners")) {

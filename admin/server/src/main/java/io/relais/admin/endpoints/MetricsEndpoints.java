@@ -82,8 +82,8 @@ public final class MetricsEndpoints {
     }
   }
 
-  /// Returns the totals of the cluster. Queries the other nodes once per sample, regardless of the
-  /// number of callers.
+  /// Returns the metrics summed over the cluster. The result is cached until this node takes its
+  /// next metrics sample, so more callers do not cause more queries to the other nodes.
   private synchronized Overview ofCluster(Overview local) {
     if (sum == null
         || !sum.time().equals(local.time()) && local.uptimeSeconds() >= sum.uptimeSeconds()) {

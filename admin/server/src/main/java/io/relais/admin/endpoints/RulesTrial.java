@@ -40,7 +40,7 @@ final class RulesTrial {
   /// The placeholder address of offline clients. No rule matches this address.
   private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("", 0);
 
-  /// The decision of a set of rules.
+  /// The decision of a set of access rules about one action.
   ///
   /// @param rule the index of the rule that decided, or null if no rule did
   private record Finding(String verdict, @Nullable Integer rule) {
@@ -63,7 +63,8 @@ final class RulesTrial {
   /// @param withOffline whether to check offline clients. In a cluster, only one node checks them
   RulesTrial(Administration broker, boolean withOffline, Rules before, Rules after) {
     this.withOffline = withOffline;
-    // When another node requested the trial, finish well before that node's request times out.
+    // `withOffline` is false if this node runs the check for another node. In that case, finish
+    // well before the other node's request times out.
     this.timeoutNanos = withOffline ? TIMEOUT_NANOS : NodeRpc.LONG_TIMEOUT.toNanos() / 2;
     this.broker = broker;
     this.before = before;
@@ -77,8 +78,8 @@ final class RulesTrial {
         checkedSubscriptions, checkedPublishes, truncated, List.copyOf(changes), null);
   }
 
-  /// Whether the limit on changes or the timeout has been reached. If so, marks the result as
-  /// truncated.
+  /// Whether the number of changes found has reached `changesMax`, or the time is up. If so, marks
+  /// the result as truncated.
   private boolean isFull(int changesMax) {
     boolean full = changes.size() >= changesMax || System.nanoTime() - startNanos >= timeoutNanos;
     truncated |= full;

@@ -23,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 
 /// The endpoints for signing in and out.
 public final class SessionEndpoints {
-  /// How long the first password works after startup. Requests through some proxies on this machine
-  /// appear to be local, so without this limit, remote users could use the password indefinitely.
+  /// How long after startup the default password `public` works. It is accepted only from this
+  /// machine, but requests through some local proxies appear to be local too. Without this limit,
+  /// remote users behind such a proxy could use the password indefinitely.
   private static final long FIRST_PASSWORD_LIFETIME_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final Accounts accounts;
@@ -118,8 +119,8 @@ public final class SessionEndpoints {
     return tokens.open(username, account, first, Boolean.TRUE.equals(given.staySignedIn()), now);
   }
 
-  /// Returns the key under which failed sign-ins are counted. The key includes the password hash,
-  /// so a new password works immediately.
+  /// Returns the map key under which an account's failed sign-ins are counted. It includes the
+  /// password hash, so changing the password resets the count and ends any lockout.
   private String failureKey(String username) {
     return username + '\n' + accounts.passwordHash(username);
   }

@@ -70,8 +70,8 @@ public final class TimelineEndpoints {
         call);
   }
 
-  /// Returns an ID that sorts entries by time. Two entries of one connection never have the same
-  /// time.
+  /// Returns an ID that sorts timeline entries by time. The ID is unique, because it also
+  /// identifies the connection, and two entries of one connection never have the same time.
   private static String id(TimelineEntry entry) {
     return "%019d %s %s"
         .formatted(

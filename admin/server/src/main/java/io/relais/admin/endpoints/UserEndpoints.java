@@ -251,8 +251,9 @@ public final class UserEndpoints {
     return scram ? Passwords.hash(password, true) : users.algorithm().hash(password);
   }
 
-  /// Whether the cluster format allows SCRAM verifiers. Nodes of the previous version cannot check
-  /// a verifier, so they would reject the user.
+  /// Whether the cluster has been upgraded to a format that allows storing SCRAM verifiers. Before
+  /// that, it may contain older nodes that cannot check a verifier, and so would reject the user's
+  /// login.
   private boolean allowsVerifiers() {
     return broker.store().format() >= ClusterFormats.SECOND;
   }
@@ -407,7 +408,7 @@ public final class UserEndpoints {
     var report = new Report();
     TenantMembers.GroupChanges tenants = groupChanges(call);
     Map<String, Integer> seen = new HashMap<>();
-    // submit all before waiting, so that they share a few disk syncs
+    // submit all users before waiting for any result, so that their writes share a few disk syncs
     List<Sent> sent = new ArrayList<>();
     for (UserFile.Line line : lines) {
       ImportedUser user = line.user();
@@ -447,8 +448,8 @@ public final class UserEndpoints {
         } else {
           (submission.isNew ? report.added : report.replaced).add(submission.username);
         }
-        // a store error; earlier lines are already stored, so still return the report
       } catch (ApiException e) {
+        // a store error; earlier lines are already stored, so still return the report
         report.refuse(submission.line, "could not be stored: " + e.getMessage());
       }
     }

@@ -125,8 +125,8 @@ final class UserFile {
             user == null
                 ? Line.wrong(number, null, "is not an object")
                 : new Line(number, user, null));
-        // do not pass on the exception's message, which quotes the input
       } catch (JacksonException e) {
+        // do not pass on the exception's message, which quotes the input
         JsonNode name = element.get("username");
         add(
             Line.wrong(

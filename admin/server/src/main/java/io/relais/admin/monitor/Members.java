@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
-/// Describes the nodes of the cluster for operators. Each node reports its own status, and its lag
-/// is computed from the reports of all nodes.
+/// Describes the nodes of the cluster for operators. Each node reports its own status. A node's lag
+/// is the highest committed log index in any report, minus the index that the node has applied.
 ///
 /// Owner: any thread; the methods may block.
 public final class Members implements MetricsSampler.Watcher {
@@ -158,8 +158,8 @@ public final class Members implements MetricsSampler.Watcher {
       return text.isEmpty()
           ? NodeReport.STARTING
           : NodeRpc.reader().forType(NodeReport.class).readValue(text);
-      // no need to log this, because the operator sees the node as `gone`
     } catch (IOException | JacksonException e) {
+      // no need to log this, because the operator sees the node as `gone`
       return null;
     }
   }

@@ -72,8 +72,9 @@ public final class MetricsSampler implements AutoCloseable {
     worker.startAfter(PERIOD);
   }
 
-  /// Takes a sample and returns the delay until the next one. Keeps a fixed rate, but catches up on
-  /// at most one missed sample.
+  /// Takes a sample and returns the delay until the next one. The delay is chosen to keep a fixed
+  /// rate. If sampling has fallen behind, the next sample is taken immediately, and any further
+  /// missed samples are skipped.
   private Duration sample() {
     Overview now = recordSample();
     watchers.forEach(watcher -> watcher.onSample(now));
@@ -165,8 +166,8 @@ public final class MetricsSampler implements AutoCloseable {
     return names;
   }
 
-  /// Passes the past values of a series to the visitor. Uses the fine resolution if it reaches back
-  /// far enough, otherwise the coarse resolution.
+  /// Passes the past values of a metric to the visitor. Uses the values at 5 s resolution if they
+  /// reach back to `fromMillis`, otherwise those at one-minute resolution.
   ///
   /// @return the interval between values, in seconds
   public synchronized int history(

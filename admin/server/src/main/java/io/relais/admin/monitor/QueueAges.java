@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /// Estimates how long the first message of each queue has waited. Queue entries have no timestamp,
-/// so this class records each queue's next sequence number whenever it samples the queues. Messages
-/// that were already queued at the first sample are counted from that time.
+/// so whenever this class samples the queues, it records a mark: the current time together with the
+/// queue's next sequence number. A message's age is counted from the first mark after it was
+/// queued.
 ///
-/// Owner: guarded by this object's lock. Limits: [#MARKS_MAX] marks per queue. Beyond that, marks
-/// are merged, which rounds ages up.
+/// Owner: guarded by this object's lock. Limits: [#MARKS_MAX] marks per queue. Beyond that,
+/// neighboring marks are merged and keep the earlier time, which rounds ages up.
 final class QueueAges {
   private static final int MARKS_MAX = 128;
 

@@ -39,8 +39,9 @@ public final class Sums {
         first.reason(), first.count() + other.count(), first.recorded() + other.recorded());
   }
 
-  /// Merges two nodes' subscriber counts for a filter. Every node knows all stored sessions, so
-  /// those sessions are counted only once.
+  /// Merges two nodes' subscriber counts for a filter. Both counts include all stored sessions of
+  /// the cluster, so stored sessions are counted once, and only the transient sessions are added
+  /// up.
   public static Topic of(Topic first, Topic other) {
     int stored = Math.max(first.kept(), other.kept());
     int transients = first.subscribers() - first.kept() + other.subscribers() - other.kept();

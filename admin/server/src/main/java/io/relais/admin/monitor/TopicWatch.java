@@ -23,7 +23,7 @@ public final class TopicWatch implements MetricsSampler.Watcher {
   static final int FILTERS_MAX = 512;
   private static final int RATE_SECONDS = 5;
 
-  /// The stored document.
+  /// A topic filter whose messages are counted, in the form in which it is stored.
   record Stored(String filter, Instant createdAt, String by) {}
 
   private record CounterSample(long nanos, TopicMeter.Counts counts) {
@@ -91,7 +91,8 @@ public final class TopicWatch implements MetricsSampler.Watcher {
     broker.documentChanges().follow("topic-metrics", this::refresh);
   }
 
-  /// Starts and stops meters to match the stored filters, which other nodes can change too.
+  /// Starts counting messages for filters that were added to the store, and stops counting for
+  /// filters that were removed. Such changes can also come from other nodes.
   private synchronized void refresh() {
     for (String filter : documents.ids()) {
       Stored stored = entries.containsKey(filter) ? null : documents.get(filter);

@@ -77,7 +77,8 @@ public final class ClusterTraces {
   public void stop(String name) {
     traces.stop(name);
     var unused =
-        // a part that could not be stopped is still listed as running
+        // Ignore nodes that do not respond. Their part of the trace stays listed as running, so the
+        // operator can see it.
         stop.askOthers(name, NodeRpc.LONG_TIMEOUT);
   }
 
@@ -120,8 +121,9 @@ public final class ClusterTraces {
         : Objects.requireNonNullElse(part.node(), "unknown");
   }
 
-  /// Marks the part of an unreachable node as finished once its duration has passed, because a dead
-  /// node cannot report that.
+  /// Returns an unreachable node's part of a trace, marked as finished if the trace's duration has
+  /// passed. A dead node cannot report the end itself, so its part would otherwise appear to run
+  /// forever.
   private static Trace ofUnreachableNode(Trace part) {
     Instant end = part.startedAt().plusSeconds(part.seconds());
     return part.endedAt() == null && end.isBefore(Instant.now())
@@ -129,8 +131,9 @@ public final class ClusterTraces {
         : part;
   }
 
-  /// Merges two parts of a trace. The trace ends when its last part ends. If the earlier part hit
-  /// the size or disk limit, that limit is reported as the reason.
+  /// Merges the parts of a trace that two nodes recorded. The merged trace ends when the later part
+  /// ends. If the part that ended first hit the size or disk limit, that limit is reported as the
+  /// reason why the trace ended.
   private static Trace sum(Trace first, Trace second) {
     Trace last =
         first.endedAt() == null

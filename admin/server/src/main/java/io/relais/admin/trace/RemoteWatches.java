@@ -16,8 +16,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Watches clients on behalf of the live timelines of other nodes, which fetch the entries several
-/// times per second. The first fetch starts a watch, and the watch ends when the fetches stop.
+/// Records a client's packets on this node while another node streams that client's live timeline
+/// to an operator. The other node fetches the recorded entries several times per second. Its first
+/// fetch starts the recording (a watch), and the watch ends when the fetches stop.
 ///
 /// Owner: guarded by this object's lock. Limits: [#WATCHES_MAX] watches, and about [#BATCH_BYTES]
 /// bytes per response.
@@ -26,7 +27,10 @@ public final class RemoteWatches implements MetricsSampler.Watcher {
   private static final int BATCH_BYTES = 1 << 20;
   private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// @param stream an ID that distinguishes several streams for the same client
+  /// Another node's request for the new timeline entries of a client.
+  ///
+  /// @param stream identifies the live timeline, because several operators can watch the same
+  ///   client at once
   public record Fetch(UUID stream, String clientId, int payloadBytes) {}
 
   /// @param dropped the number of entries dropped since the last fetch

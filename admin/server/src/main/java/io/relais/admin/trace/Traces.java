@@ -180,8 +180,9 @@ public final class Traces implements AutoCloseable {
     return !broker.store().isShared() || node().equals(trace.node());
   }
 
-  /// Returns the document ID of this node's part of a trace. A trace that was recorded before the
-  /// node became part of a cluster keeps its plain name as the ID.
+  /// Returns the ID of the document that describes this node's part of a trace. In a cluster, the
+  /// ID is `name@node`. It is just `name` on a single node, and for a trace that was recorded
+  /// before the node joined a cluster.
   private String id(String name) {
     Trace plain = documents.get(name);
     return !broker.store().isShared() || plain != null && isLocal(plain)
@@ -189,8 +190,9 @@ public final class Traces implements AutoCloseable {
         : name + "@" + node();
   }
 
-  /// Ends traces that were running when the node stopped. Deletes files without a document, and
-  /// documents without a file.
+  /// Cleans up this node's traces at startup. Ends the traces that were running when the node
+  /// stopped. Each trace needs both a file and a stored document that describes it, so if one of
+  /// them is missing, the other is deleted.
   private void restore() {
     for (String id : List.copyOf(documents.ids())) {
       Trace trace = documents.get(id);
@@ -386,8 +388,9 @@ public final class Traces implements AutoCloseable {
     }
   }
 
-  /// Stops and deletes all parts of a trace. The other nodes delete their recordings when they
-  /// notice that the documents are gone.
+  /// Stops and deletes a trace on all nodes. This method deletes the stored documents that describe
+  /// the trace, and each other node deletes its own recording when it notices that its document is
+  /// gone.
   public synchronized void remove(String name) {
     end(name, "removed");
     documents.dropAll(

@@ -11,8 +11,8 @@ public sealed interface Answer {
   /// The client has disconnected before it was checked.
   Answer LEFT = new Refuse(ReasonCode.UNSPECIFIED_ERROR, "the client has disconnected");
 
-  /// The login was not checked, because too many logins are waiting. The node retries it until the
-  /// client's time runs out. No other refusal is retried.
+  /// The login was not checked, because too many logins are waiting. The node retries the login
+  /// internally for as long as the login timeout allows. No other refusal is retried.
   Refuse NO_ROOM = new Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting");
 
   /// The authentication sources of a new listener have not been set up yet.
@@ -25,8 +25,10 @@ public sealed interface Answer {
     }
   }
 
-  /// @param why the explanation for the log and for `explain`. It is not sent to the client, and
-  ///   must not contain secrets
+  /// A decision to refuse the login.
+  ///
+  /// @param why the explanation for operators, which appears in the log and when the API explains a
+  ///   login. It is not sent to the client, and must not contain secrets
   record Refuse(ReasonCode reason, String why) implements Answer {
     /// Whether the node is stopping or the listener is opening, so the client should connect again.
     public boolean isForMaintenance() {

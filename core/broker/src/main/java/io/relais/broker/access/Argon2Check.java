@@ -14,8 +14,10 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /// Checks Argon2id hashes created by other programs. Each check can need hundreds of megabytes.
 ///
-/// password4j needs twice that memory, and permanently keeps half of it for each set of parameters.
-/// It is therefore only the fallback for an embedded broker without BouncyCastle.
+/// This class uses the BouncyCastle library if it is present, which may not be the case in an
+/// embedded broker. The password4j library is only the fallback, because it needs twice as much
+/// memory per check, and never frees half of that memory for each distinct set of Argon2
+/// parameters.
 ///
 /// Owner: any thread. Limits: concurrent checks use at most three eighths of the heap in total.
 /// Further checks wait.
@@ -31,7 +33,8 @@ final class Argon2Check {
       (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 1024 * 3 / 8);
   private final Semaphore memoryPermits =
       new Semaphore(HAS_BOUNCY_CASTLE ? kibibytesMax : kibibytesMax / 2, true);
-  // parameter sets whose memory password4j keeps; guarded by this
+  // The Argon2 parameter sets for which the password4j library has allocated memory that it never
+  // frees. Guarded by this.
   private final Set<Parameters> retained = new HashSet<>();
 
   /// @throws RuntimeException if the hash is malformed, or needs more memory than the limit allows
@@ -74,7 +77,8 @@ final class Argon2Check {
     return retained.contains(parameters);
   }
 
-  /// A separate class, so that it is loaded only if the library is present.
+  /// The calls to the optional BouncyCastle library. They are in a separate class, so that the JVM
+  /// loads them only if the library is present.
   private static final class BouncyCastle {
     static byte[] hash(Parameters parameters, String password, byte[] salt) {
       var generator = new Argon2BytesGenerator();

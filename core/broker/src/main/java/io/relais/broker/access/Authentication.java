@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class Authentication {
   public static final long WAITING_BYTES_MAX = 16 << 20;
 
-  /// The memory charged for each login in addition to its credentials, because the connection stays
-  /// open.
+  /// The bytes that each waiting login counts toward the memory limit in addition to its
+  /// credentials. They stand for the login's open connection.
   private static final int LOGIN_OVERHEAD_BYTES = 4_096;
 
   /// The factor for the size of credentials, which are in memory several times: as bytes, as
@@ -56,7 +56,7 @@ public final class Authentication {
   ///
   /// @param configured whether the source knows any users
   /// @param accepted the number of accepted logins with a password or a token
-  /// @param problem see [AuthenticationSource#problem]
+  /// @param problem why the source cannot check clients at the moment, or null if it works
   public record SourceCounts(
       String name, boolean configured, long accepted, long refused, @Nullable String problem) {}
 
@@ -145,7 +145,7 @@ public final class Authentication {
       return;
     }
     if (chain.stream().noneMatch(link -> link.source.isConfigured())) {
-      // Without any source, credentials are ignored, and all clients are anonymous.
+      // No source knows any users, so ignore the credentials and treat the client as anonymous.
       Answer refusal = username == null ? anonymousRefused(client) : NO_USERS;
       reply.accept(client.anonymousAllowed() ? new Answer.Accept(null) : refusal);
       return;

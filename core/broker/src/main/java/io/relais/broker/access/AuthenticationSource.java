@@ -45,9 +45,9 @@ public interface AuthenticationSource {
             "the source '" + name() + "' does not implement authenticate"));
   }
 
-  /// Called when this source did not know the client and the later sources have refused it. A
-  /// refusal that comes too quickly lets attackers find out which users exist, so a source can
-  /// delay the reply for as long as a real check takes.
+  /// Called when this source did not know the client and the later sources have refused the client.
+  /// An implementation can delay `reply` for as long as its own password check would take, because
+  /// a faster refusal would show attackers that the user does not exist.
   ///
   /// @param refusal the answer for the client
   default void onRefusedByOthers(
@@ -81,9 +81,10 @@ public interface AuthenticationSource {
     void step(byte @Nullable [] data, Consumer<Step> next);
   }
 
-  /// The result of a step.
+  /// The result of one step in an exchange of AUTH packets: continue, accept or refuse.
   sealed interface Step {
-    /// The equivalent of [Answer#NO_ROOM].
+    /// The step was not checked, because too many logins are waiting. The equivalent of
+    /// [Answer#NO_ROOM].
     Step NO_ROOM = new Refuse(Answer.NO_ROOM.reason(), Answer.NO_ROOM.why());
 
     /// The client must send more data. The broker sends it AUTH 0x18.

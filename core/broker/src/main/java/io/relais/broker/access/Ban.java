@@ -48,7 +48,8 @@ public record Ban(Kind kind, String value, long untilMillis) {
     };
   }
 
-  /// Whether this ban must be compared with each client. Other bans are found in a map.
+  /// Whether this ban is a pattern or an address range, which must be tested against each client.
+  /// Other bans are exact values, which can be looked up in a map.
   public boolean isCompared() {
     return switch (kind) {
       case CLIENT, USER -> false;

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// All bans. Most are looked up in a map. Only ranges and patterns must be compared one by one.
+/// All bans. Most are looked up in a map. Only address ranges and patterns must be compared one by
+/// one.
 ///
 /// Owner: immutable, so any thread may use it. A change replaces the whole list. Limits: the caller
-/// must limit the number of bans, especially of bans for which [Ban#isCompared()] is true.
+/// must limit the number of bans, especially of the slower ranges and patterns (see
+/// [Ban#isCompared()]).
 public final class BanList {
   public static final BanList EMPTY = new BanList(List.of());
 
@@ -115,12 +117,12 @@ public final class BanList {
   /// last `*`, so the time is at most proportional to the product of both lengths.
   static boolean matches(String pattern, String text) {
     if (!suffixMayMatch(pattern, text)) {
-      return false; // rejects most IDs without scanning the whole of a long ID
+      return false; // shortcut: the suffix rules out most IDs without scanning all of a long ID
     }
     int p = 0;
     int t = 0;
     int star = -1; // index of the last `*` seen in the pattern
-    int starMatchEnd = 0; // index in the text just after the part that this `*` matches
+    int starMatchEnd = 0; // index in the text just after what the last `*` has matched
     while (t < text.length()) {
       char expected = p < pattern.length() ? pattern.charAt(p) : 0;
       if (p < pattern.length() && expected == '*') {

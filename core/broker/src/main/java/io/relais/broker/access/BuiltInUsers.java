@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// Users with passwords, from the store and from a password file. If both contain a user, the file
 /// takes precedence. Users whose hash is a SCRAM verifier can also log in with a [ScramExchange].
 ///
-/// Owner: any thread. Limits: see [Passwords] and [PasswordChecks]. Unknown user names are checked
-/// up to a length of [#NAME_LENGTH_MAX].
+/// Owner: any thread. Limits: see [Passwords] and [PasswordChecks]. An unknown user name that is
+/// longer than [#NAME_LENGTH_MAX] characters is refused without hashing the password.
 public final class BuiltInUsers implements AuthenticationSource {
-  /// The maximum length of an unknown user name, in characters. Longer names are refused without
-  /// hashing the password.
+  /// A login with an unknown user name normally still hashes the password, so that it takes as long
+  /// as a real login. If the name has more characters than this, the login is refused immediately.
   private static final int NAME_LENGTH_MAX = 1_024;
 
   private volatile @Nullable PasswordFile file;
@@ -29,7 +29,8 @@ public final class BuiltInUsers implements AuthenticationSource {
   private final String name;
   private final Passwords passwords;
   private final PasswordChecks checks;
-  // by listener name: whether other sources follow this one
+  // Tests whether the listener with a given name queries further authentication sources after this
+  // one.
   private volatile Predicate<String> followed;
   private volatile HashAlgorithm algorithm = HashAlgorithm.ARGON2ID;
   private volatile @Nullable Rehashing rehashing;
@@ -41,8 +42,9 @@ public final class BuiltInUsers implements AuthenticationSource {
     this(file, stored, passwords, false);
   }
 
-  /// @param followed whether other sources follow this one. Unknown users are then passed to those
-  ///   sources immediately, without the delay of a wrong password
+  /// @param followed whether further authentication sources are queried after this one. If so, an
+  ///   unknown user is passed to those sources immediately, without first spending the time of a
+  ///   password check
   public BuiltInUsers(
       @Nullable PasswordFile file, Users stored, Passwords passwords, boolean followed) {
     this("users", file, stored, passwords, followed);
@@ -91,7 +93,8 @@ public final class BuiltInUsers implements AuthenticationSource {
 
   /// Replaces the password file.
   ///
-  /// @param nowFollowed tests, by listener name, whether other sources follow this one
+  /// @param nowFollowed tests whether the listener with a given name queries further authentication
+  ///   sources after this one
   public void change(@Nullable PasswordFile otherFile, Predicate<String> nowFollowed) {
     file = otherFile;
     followed = nowFollowed;
@@ -183,9 +186,9 @@ public final class BuiltInUsers implements AuthenticationSource {
     return password == null ? "" : new String(password, StandardCharsets.UTF_8);
   }
 
-  /// Makes a refusal by the other sources take as long as a wrong password. Unknown users are
-  /// passed to the other sources immediately, so without this delay, attackers could find out which
-  /// users exist.
+  /// Delays a refusal by the later authentication sources, so that it takes as long as checking a
+  /// wrong password. This source passes unknown users to those sources immediately, so without the
+  /// delay, a fast refusal would show attackers that the user does not exist.
   @Override
   public void onRefusedByOthers(
       Client client,
@@ -252,7 +255,8 @@ public final class BuiltInUsers implements AuthenticationSource {
         : null;
   }
 
-  /// See [PasswordChecks#checkProof].
+  /// Checks a SCRAM proof, subject to the limit on wrong passwords. See
+  /// [PasswordChecks#checkProof].
   void checkProof(
       Client client, String name, String nonce, Supplier<Answer> check, Consumer<Answer> callback) {
     checks.checkProof(client.network(), name, nonce, check, callback);

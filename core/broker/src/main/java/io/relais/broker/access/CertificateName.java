@@ -26,8 +26,8 @@ public enum CertificateName {
   EMAIL,
   /// The whole subject, like `CN=pump,O=Plant`.
   SUBJECT,
-  /// The common name that OpenSSL lists first. If the subject has several common names, this is the
-  /// least specific.
+  /// The first common name in the order in which OpenSSL lists the subject. If the subject has
+  /// several common names, this is the least specific one.
   FIRST_COMMON_NAME;
 
   /// The type codes of alternative names in a certificate (GeneralName in RFC 5280).

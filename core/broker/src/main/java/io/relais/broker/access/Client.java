@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// @param certificate the client certificate, which TLS has verified
 /// @param listener the name of the listener
 /// @param anonymousAllowed whether the listener accepts clients without credentials
-/// @param grant what the authentication source has reported in addition to the user name
+/// @param grant what the authentication source has reported in addition to the user name, such as
+///   groups
 /// @param forwarded whether the client appears to connect through a proxy
 /// @param attachment the data that plugins keep about the connection, or null if there are no
 ///   plugins
-/// @param mount the mount point of the client's tenant, which is then part of `clientId`, or null
-///   if the client has no tenant
+/// @param mount the topic prefix of the client's tenant, or null if the client has no tenant.
+///   `clientId` includes this prefix
 public record Client(
     String clientId,
     @Nullable String username,
@@ -217,7 +218,7 @@ public record Client(
         mount);
   }
 
-  /// Returns the client ID as the client knows it, without the tenant's mount point.
+  /// Returns the client ID as the client knows it, without the prefix that its tenant adds.
   public String ownId() {
     return mount == null ? clientId : mount.unmountedId(clientId);
   }

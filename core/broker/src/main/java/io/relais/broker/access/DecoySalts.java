@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /// these salts must look real: random, but always the same for a given name. They are derived from
 /// a secret key in the store, which the first SCRAM login creates.
 ///
-/// Owner: any thread. Limits: one command at a time. Logins wait at most [#WAIT_SECONDS] seconds
-/// for the command.
+/// Owner: any thread. Limits: only one attempt to store the secret key runs at a time. Logins wait
+/// at most [#WAIT_SECONDS] seconds for that attempt.
 public final class DecoySalts {
   private static final Logger LOG = LoggerFactory.getLogger(DecoySalts.class);
   private static final String COLLECTION = "scram";
@@ -39,8 +39,11 @@ public final class DecoySalts {
     this.store = store;
   }
 
+  /// Finds the fake salt for a user name.
+  ///
   /// @param callback receives the salt, either immediately or on another thread. It receives null
-  ///   if the key cannot be stored at the moment
+  ///   if the secret key from which salts are derived does not exist yet and cannot be stored at
+  ///   the moment
   void find(String username, Consumer<byte @Nullable []> callback) {
     byte[] salt = salt(username);
     if (salt == null) {

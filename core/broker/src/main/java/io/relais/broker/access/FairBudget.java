@@ -3,9 +3,10 @@ package io.relais.broker.access;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A budget that no single holder can use up. A holder, such as an address or an account, may hold
-/// at most as much as remains free. A single holder therefore gets half of the budget, each of
-/// several holders gets less, and there is always room for a new holder.
+/// A budget that no single holder, such as an address or an account, can use up. A request is
+/// granted only if the holder's total afterwards is no larger than the amount that remains free. A
+/// single holder can therefore take at most half of the budget, each of several holders gets less,
+/// and there is always room for a new holder.
 ///
 /// Everything that is taken must be given back exactly once.
 ///

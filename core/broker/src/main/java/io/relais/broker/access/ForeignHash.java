@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param iterations the PBKDF2 iteration count, or 0 for a single SHA-512
 record ForeignHash(int iterations, byte[] salt, byte[] hash) {
-  /// With more iterations, a check would take seconds.
+  /// The maximum PBKDF2 iteration count. With more iterations, a check would take seconds.
   static final int ITERATIONS_MAX = 1_000_000;
 
   /// Up to this iteration count, a check takes about a millisecond.
@@ -24,7 +24,7 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
   static final String PBKDF2 = "$7$";
   private static final int HASH_BYTES = 64;
   private static final int SALT_BYTES_MAX = 1_024;
-  private static final int SALT_BYTES = 12; // Mosquitto 2.0 accepts only this length
+  private static final int SALT_BYTES = 12; // the only salt length that Mosquitto 2.0 accepts
   private static final SecureRandom RANDOM = new SecureRandom();
 
   static ForeignHash of(String password, int iterations) {

@@ -27,10 +27,10 @@ public final class Forwarding {
 
   /// Whether a request that arrives over loopback appears to come through a proxy.
   ///
-  /// @param isHttp11 whether the request uses HTTP/1.1. By default, nginx forwards requests as HTTP
-  ///   1.0
-  /// @param host the `Host` header. It also reveals a website that reaches loopback through DNS
-  ///   rebinding
+  /// @param isHttp11 whether the request uses HTTP/1.1. Any other version counts as proxied,
+  ///   because nginx forwards requests as HTTP 1.0 by default
+  /// @param host the `Host` header. A host other than this machine counts as proxied, which also
+  ///   catches a website that reaches loopback through DNS rebinding
   public static boolean looksProxied(
       boolean isHttp11, Collection<String> headerNames, @Nullable String host) {
     return !isHttp11
@@ -50,8 +50,9 @@ public final class Forwarding {
     return colon > text.lastIndexOf(']') ? text.substring(0, colon) : text;
   }
 
-  /// Returns the last forwarded address that is not a trusted proxy. The client can forge the
-  /// addresses before that one.
+  /// Returns the client's address from the forwarding headers: the last address in the list that is
+  /// not a trusted proxy. Earlier addresses in the list are ignored, because the client can forge
+  /// them.
   ///
   /// @param header returns the lines of the header with a given name
   /// @return null if the headers contain no address

@@ -23,11 +23,11 @@ public record Grant(
 
   /// Where the user is stored.
   public enum Origin {
-    /// In the store, which also holds the user's current groups.
+    /// The user is in the store, so the user's current groups can be read from there.
     STORED_USER,
     /// In the password file.
     FILE_USER,
-    /// Elsewhere, for example in a token.
+    /// The user comes from another source, for example a token.
     ELSEWHERE
   }
 
@@ -87,7 +87,8 @@ public record Grant(
     return origin == Origin.STORED_USER;
   }
 
-  /// Reads access rules from JSON: up to three lists of filters.
+  /// Reads access rules from a JSON object with up to three lists of topic filters: `pub`, `sub`
+  /// and `all`.
   ///
   /// @param acl parsed JSON: maps, lists and strings
   /// @throws IllegalArgumentException if the JSON is invalid. The message says why, without quoting

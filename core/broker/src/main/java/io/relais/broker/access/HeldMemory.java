@@ -8,21 +8,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the memory that unfinished handshakes, logins and packets hold on one event loop. When
-/// there is no more room, the oldest holder is evicted, so clients that never finish cannot block
-/// others. However, each holder gets at least [#TIMEOUT_NANOS], because otherwise no client could
-/// finish during a surge. If all holders are newer than that, the holder that requests memory is
-/// evicted instead. If a holder keeps sending, [#checkProgress] gives it more time.
+/// Limits the memory that unfinished handshakes, logins and packets hold on one event loop. Each
+/// connection that holds such memory is a [Holder]. When there is no more room, the oldest holder
+/// is evicted (disconnected), so clients that never finish cannot block others.
 ///
-/// All loops share one [Budget]. A loop cannot evict the holders of another loop, so it may exceed
-/// the budget by the amount that the overdue holders of other loops use. The other loops then evict
-/// those holders.
+/// A holder can be evicted for others only once it is overdue, that is, after [#TIMEOUT_NANOS].
+/// Otherwise, no client could finish during a surge. If no holder is overdue, the holder that
+/// requests memory is evicted instead. [#checkProgress] restarts the timeout of a holder that keeps
+/// sending.
 ///
-/// Owner: the event loop. Limits: each holder is charged at most half of the budget, so that a very
-/// large holder still fits. The budget is exceeded by at most half.
+/// All loops share one [Budget], but a loop can evict only its own holders. So a loop may
+/// temporarily exceed the budget by the amount that overdue holders on other loops use. Those loops
+/// then evict their overdue holders.
+///
+/// Owner: the event loop. Limits: a holder counts as at most half of the budget, even if it uses
+/// more, so that a very large packet still fits. The budget is exceeded by at most half.
 public final class HeldMemory {
   static final long TIMEOUT_NANOS = 2_000_000_000;
-  // a holder must progress fast enough to finish within this many checks
+  // A connection gets more time only if, since its timeout last started, it has received more than
+  // its held bytes divided by this number.
   private static final int CHECKS_MAX = 128;
 
   /// A user of memory, such as a connection with an unfinished handshake, login or packet.
@@ -37,7 +41,9 @@ public final class HeldMemory {
     }
   }
 
-  /// @param received the value of `Holder.received()` when the holder's timeout last started
+  /// The memory that one holder uses, and when its timeout last started.
+  ///
+  /// @param received the value of `Holder.received()` at that time
   private record Held(long bytes, long sinceNanos, long received) {}
 
   /// The memory budget that all loops share.
@@ -46,7 +52,7 @@ public final class HeldMemory {
   public static final class Budget {
     private final long max;
     private final ByteBudget bytes;
-    // bytes used by holders whose timeout has passed
+    // bytes held by connections that have exceeded `TIMEOUT_NANOS`, and so may be evicted
     private final AtomicLong overdue = new AtomicLong();
 
     public Budget(long max) {
@@ -112,7 +118,8 @@ public final class HeldMemory {
     return true;
   }
 
-  /// Restarts the timeout of a holder that has finished one item and is starting the next.
+  /// Restarts the timeout of a holder that has finished one handshake, login or packet, and is
+  /// starting the next.
   public void restartTimeout(Holder holder) {
     restartTimeout(holder, 0);
   }
@@ -124,9 +131,10 @@ public final class HeldMemory {
     }
   }
 
-  /// Restarts the timeout of holders that have made enough progress, so that slow connections can
-  /// finish. Called every second. The required progress is a fraction of the holder's memory,
-  /// because otherwise an occasional byte would be enough.
+  /// Restarts the timeout of each holder that has received enough new bytes, so that slow
+  /// connections can finish. Called every second. A holder must have received a fixed fraction of
+  /// the memory that it holds, because otherwise it could keep that memory by sending an occasional
+  /// byte.
   public void checkProgress() {
     List<Holder> progressing = new ArrayList<>();
     holders.forEach(
@@ -154,8 +162,9 @@ public final class HeldMemory {
     return true;
   }
 
-  /// Evicts overdue holders while the shared budget is exceeded, and publishes this loop's overdue
-  /// bytes to the other loops. Called several times per second.
+  /// While the shared budget is exceeded, evicts this loop's overdue holders: those whose timeout
+  /// has passed. Then tells the other loops how many bytes the remaining overdue holders use.
+  /// Called several times per second.
   public void makeRoomForOtherLoops() {
     boolean hasMore = true;
     while (hasMore && bytes() > max) {

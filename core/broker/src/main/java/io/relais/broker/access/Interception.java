@@ -14,7 +14,7 @@ public interface Interception {
   /// @param why the explanation for operators and the client
   record Refused(ReasonCode reason, String why) implements Result {}
 
-  /// Nothing was decided, so the client must send the message again.
+  /// The interceptor could neither pass nor refuse the message, so the client must send it again.
   record Failed(String why) implements Result {}
 
   /// Whether messages on this topic must go through [#intercept].

@@ -118,8 +118,9 @@ final class JwkSet implements TokenKeys {
     }
   }
 
-  /// Looks up the keys again, and fetches the set if necessary. Runs on the thread `relais-keys`,
-  /// so tokens that waited during a fetch find the new keys.
+  /// Looks up the keys for a token again, and fetches the key set if there is still no match. All
+  /// fetches run on the same thread as this method, `relais-keys`, so a token that was queued
+  /// behind a fetch finds the new keys without fetching again.
   private Found fetchAndFind(JWSHeader header) {
     List<TokenKey> matching = matchingKeys(header);
     boolean found = matching != null && !matching.isEmpty();
@@ -153,8 +154,8 @@ final class JwkSet implements TokenKeys {
       Thread.currentThread().interrupt(); // the node is stopping
     } catch (IOException e) {
       warn(e.getMessage());
-      // do not log the exception's message, which quotes the content
     } catch (ParseException | RuntimeException unused) {
+      // do not log the exception's message, which quotes the content
       warn("this is not a key set (JWKS)");
     } finally {
       fetchedNanos = System.nanoTime();
@@ -201,8 +202,8 @@ final class JwkSet implements TokenKeys {
         }
       } catch (GeneralSecurityException | JOSEException e) {
         LOG.warn("Cannot use a key from {}: {}", where, e.getMessage());
-        // do not log the exception's message, which quotes the key
       } catch (RuntimeException unused) {
+        // do not log the exception's message, which quotes the key
         damaged++;
       }
     }

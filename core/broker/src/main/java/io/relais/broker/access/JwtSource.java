@@ -151,8 +151,8 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     SignedJWT token;
     try {
       token = SignedJWT.parse(text);
-      // do not pass on the exception's message, which quotes the token
     } catch (ParseException | RuntimeException e) {
+      // do not pass on the exception's message, which quotes the token
       reply.accept(refused("the token is malformed or not signed"));
       return;
     }
@@ -184,8 +184,8 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
         }
       }
       return refused("the token has an invalid signature");
-      // do not pass on the exception's message, which quotes the token
     } catch (ParseException unused) {
+      // do not pass on the exception's message, which quotes the token
       return refused("the token has malformed claims");
     } catch (RuntimeException e) { // the login must get an answer, whatever fails
       // omit the message, which may quote the token
@@ -254,8 +254,9 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     }
   }
 
-  /// Returns the value of a claim. The name can be a path, like `realm_access.roles`. A claim whose
-  /// own name contains the dots takes precedence.
+  /// Returns the value of a claim. The name can be a path into nested objects, like
+  /// `realm_access.roles`. If the token has a claim that is literally named `realm_access.roles`,
+  /// that claim takes precedence.
   public static @Nullable Object claim(Map<?, ?> claims, String name) {
     Object found = claims.get(name);
     for (int dot = name.lastIndexOf('.');
@@ -287,9 +288,9 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     return date == null ? absent : date.toInstant().toEpochMilli();
   }
 
-  /// Returns when the connection must end, which is normally when the token expires. If the token
-  /// has already expired but was accepted within the leeway, the connection ends when the leeway
-  /// does.
+  /// Returns when the connection must end, which is normally when the token expires. A token is
+  /// still accepted for [#LEEWAY_MILLIS] after it expires. If the client logs in during that grace
+  /// period, the connection ends when the period ends.
   private static long end(long expires, long now) {
     return expires > now ? expires : expires + LEEWAY_MILLIS;
   }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: this object's lock guards changes. Any thread may query.
 public final class LivePolicy implements Policy {
-  /// @param rules the general rules, which a login's own rules replace
+  /// @param rules the general access rules. They apply to each client whose login did not supply
+  ///   its own rules
   /// @param rest all policies in `others`, combined into one
   private record Snapshot(Policy rules, List<NamedPolicy> others, Policy rest) {
     Policy rulesFor(Client client) {
@@ -53,8 +54,8 @@ public final class LivePolicy implements Policy {
     setOfPlugins(Stream.concat(pluginPolicies.stream(), Stream.of(policy)).toList());
   }
 
-  /// Combines the policies. If there are no access rules, the host's policy also decides who may
-  /// read `$SYS`.
+  /// Combines the policies. If there are no access rules, the policy of the embedding program also
+  /// decides who may read `$SYS`.
   private static Snapshot combine(
       Policy rules, Policy hostPolicy, List<NamedPolicy> pluginPolicies) {
     boolean hasRules = rules instanceof Rules ruleSet && !ruleSet.rules().isEmpty();

@@ -6,8 +6,9 @@ import java.util.function.Consumer;
 ///
 /// @param name the name shown in explanations, such as `authorization.office-hours`
 public record NamedPolicy(String name, Policy policy) {
-  /// The callback of a caller that wants to explain a verdict. A policy with several sources passes
-  /// the deciding source to `source` before it reports the verdict.
+  /// A callback for a caller that wants to know where a policy's decision came from. A policy that
+  /// consults several permission sources passes the name of the deciding source to `source` before
+  /// it reports the decision.
   public record Asker(Consumer<Policy.Verdict> later, Consumer<String> source)
       implements Consumer<Policy.Verdict> {
     @Override

@@ -11,15 +11,16 @@ import java.util.stream.Stream;
 /// still log in from other addresses.
 ///
 /// Only distinct passwords count. A password that was wrong before is refused without a check. A
-/// device with an outdated password therefore costs nothing, and does not block the user's other
-/// devices behind the same address.
+/// device that keeps retrying an outdated password therefore counts only once, and does not block
+/// the user's other devices behind the same address.
 ///
 /// The limiter stores no names or passwords, only their 64-bit hashes with a random key.
 ///
 /// Owner: guarded by this object's lock. Limits: [#KNOWN_MAX] pairs of name and address, divided
-/// fairly between addresses. No pair is evicted early, because an attacker could force that by
-/// trying other names. Instead, all further names from an address share one limit. These shared
-/// limits are kept for the last [#KNOWN_MAX] addresses.
+/// fairly between addresses. No pair is evicted early, because an attacker could then reset a count
+/// by trying many other names. Instead, once an address has used up its share of pairs, all further
+/// names from that address count toward one common limit. These common limits are kept for the last
+/// [#KNOWN_MAX] addresses.
 public final class PasswordAttemptLimiter {
   public enum Verdict {
     /// Check the password, and call [#checked] with the result.
@@ -37,7 +38,7 @@ public final class PasswordAttemptLimiter {
     final long sinceMillis;
     long[] wrong = {};
     final List<Long> inProgress = new ArrayList<>(0);
-    final List<Long> postponed = new ArrayList<>(0); // without duplicates
+    final List<Long> postponed = new ArrayList<>(0); // distinct passwords whose check was deferred
 
     Attempts(String address, long sinceMillis) {
       this.address = address;
@@ -82,9 +83,11 @@ public final class PasswordAttemptLimiter {
   }
 
   private final LinkedHashMap<Long, Attempts> known = new LinkedHashMap<>(); // oldest first
-  // keyed by address
+  // For each address that has no room left in `known`, the attempts for all of its further user
+  // names, counted together.
   private final LinkedHashMap<String, Attempts> overflow = new LinkedHashMap<>();
-  private final FairBudget room = new FairBudget(KNOWN_MAX); // the slots in `known`
+  // divides the slots of `known` fairly between addresses
+  private final FairBudget room = new FairBudget(KNOWN_MAX);
   private final KeyedHash keyed = new KeyedHash();
 
   /// Returns the keyed hash of one or more strings.
@@ -119,8 +122,9 @@ public final class PasswordAttemptLimiter {
     return Verdict.CHECK;
   }
 
-  /// Identifies a guess. When names share a limit, the same password for a different name counts as
-  /// a different guess.
+  /// Combines the hashes of the user name, address and password into the ID of a guess. Several
+  /// user names can count toward one limit, and trying the same password for each of them must
+  /// count as separate guesses.
   private static long guess(long pairHash, long password) {
     return pairHash ^ password;
   }
@@ -139,8 +143,9 @@ public final class PasswordAttemptLimiter {
     }
   }
 
-  /// Called instead of [#checked] to defer a check. The password keeps counting toward the limit
-  /// until it is checked after another [#begin].
+  /// Called instead of [#checked] when the check of a password is deferred. The caller must call
+  /// [#begin] again before the deferred check. Until that check ends, the password still counts
+  /// toward the limit on wrong passwords.
   synchronized void postpone(long pairHash, String address, long password) {
     long guess = guess(pairHash, password);
     Attempts pairAttempts = known.get(pairHash);

@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks passwords, subject to the limit on wrong passwords. A check has two steps, each with its
-/// own threads. The quick step accepts a password that is cached or matches a quick hash. All other
-/// passwords go on to the slow step, which takes the same time for a wrong password as for an
-/// unknown user.
+/// own threads. The quick step accepts a password that is cached as correct, or whose stored hash
+/// takes only about a millisecond to check. All other passwords go on to the slow step, which takes
+/// the same time for a wrong password as for an unknown user.
 ///
 /// Owner: any thread. Limits: see [PasswordAttemptLimiter] and [RememberedPasswords].
 final class PasswordChecks {
@@ -47,8 +47,9 @@ final class PasswordChecks {
           } else if (isRemembered(name, given, hash) || passwords.matchesQuickly(given, hash)) {
             reply.accept(guess.end(ifRight));
           } else {
-            // The guess counts from now on, because the delay alone shows an attacker that it was
-            // wrong.
+            // Count the guess toward the limit already while it waits for the slow check. An
+            // attacker need not wait for that check: the lack of a quick acceptance can show that
+            // the guess was wrong.
             guess.postpone();
             Supplier<Answer> check = () -> checkSlowly(name, given, hash, ifRight);
             slowStep(address, () -> reply.isWanted() ? guess.judge(check) : Answer.LEFT, reply);
@@ -64,7 +65,8 @@ final class PasswordChecks {
   }
 
   private Answer checkSlowly(String name, String given, @Nullable String hash, Answer ifRight) {
-    // another login of this user has cached the password in the meantime
+    // While this check waited, another login of the same user may have cached the password as
+    // correct.
     if (isRemembered(name, given, hash)) {
       return ifRight;
     }

@@ -31,8 +31,8 @@ public final class Passwords implements AutoCloseable {
   private static final int HASH_BYTES = 32;
   private static final int SALT_BYTES = 16;
 
-  /// The memory limit for hashes from other programs. With more memory, logins could be used for a
-  /// denial-of-service attack.
+  /// The most memory that an Argon2id hash from another program may require. Checking hashes that
+  /// need more would let attackers exhaust the memory with logins.
   private static final int MEMORY_KIBIBYTES_MAX = 256 * 1024;
 
   private static final int PASSES_MAX = 16;
@@ -125,15 +125,16 @@ public final class Passwords implements AutoCloseable {
       return "needs more than %d KiB, %d passes or %d lanes"
           .formatted(MEMORY_KIBIBYTES_MAX, PASSES_MAX, LANES_MAX);
     }
-    // Do not let the library parse the hash, because it would allocate the hash's memory and never
-    // free it.
+    // Validate the format here instead of with password4j. When that library parses a hash, it
+    // allocates the memory that the hash's parameters call for, and never frees it.
     boolean hasLanes = Long.parseLong(parameters.group(3)) > 0;
     return hasLanes && SALT_AND_HASH.matcher(hash.substring(parameters.end())).matches()
         ? null
         : "is not an Argon2id hash";
   }
 
-  /// Whether [#matchesQuickly] can check this hash.
+  /// Whether the hash is a mosquitto_passwd hash that takes only about a millisecond to check, so
+  /// that [#matchesQuickly] can check it.
   static boolean isQuick(String hash) {
     return quick(hash) != null;
   }
@@ -150,15 +151,17 @@ public final class Passwords implements AutoCloseable {
     }
   }
 
-  /// Like [#execute], for a task that may call [#matchesQuickly].
+  /// Like [#execute], but runs the task on separate threads, so that it does not wait for slow
+  /// checks. The task may call [#matchesQuickly].
   boolean executeQuick(String address, Runnable check) {
     return quickWorkers.execute(address, check);
   }
 
-  /// Checks a password against a quick hash. A failed check takes the same time for any hash,
-  /// including null.
+  /// Checks a password against a hash that takes only about a millisecond to check (see
+  /// [#isQuick]). A failed check takes the same time for any hash, including null, so timing does
+  /// not reveal which users exist.
   ///
-  /// @return false if the password is wrong or the hash is not a quick hash
+  /// @return false if the password is wrong or the hash needs a slow check
   boolean matchesQuickly(String given, @Nullable String hash) {
     ForeignHash quick = quick(hash);
     if (quick != null && quick.matches(given)) {
@@ -178,7 +181,7 @@ public final class Passwords implements AutoCloseable {
 
   /// Runs a task that may call [#matches]. Tasks from different addresses take turns.
   ///
-  /// @param address see [Client#network]
+  /// @param address the client's IPv4 address or IPv6 prefix, from [Client#network]
   /// @return false if the node is stopping, in which case the task does not run
   public boolean execute(String address, Runnable check) {
     return workers.execute(address, check);
@@ -212,7 +215,8 @@ public final class Passwords implements AutoCloseable {
       if (isRight && against.equals(hash)) {
         return true;
       }
-      if (verifier == null) { // so that a refusal takes as long as for a user with a verifier
+      // a dummy SCRAM check, so that refusals take equally long for all users
+      if (verifier == null) {
         var unused = DUMMY_VERIFIER.matches(given);
       }
       return false;

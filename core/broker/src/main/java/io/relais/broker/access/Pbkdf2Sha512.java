@@ -9,10 +9,11 @@ import java.util.stream.Stream;
 
 /// PBKDF2 with HMAC-SHA512 and a result of 64 bytes (RFC 8018, RFC 2104 and FIPS 180-4).
 ///
-/// The JDK's implementation hashes the padded password again in each iteration, which doubles the
-/// work. It also consists of a dozen methods that the JVM must compile while a fleet logs in. Here,
-/// an iteration is two calls of [#compress]. No branch or index depends on the content of the
-/// password.
+/// This class replaces the JDK's implementation, which is slower for two reasons. It hashes the
+/// padded password again in each iteration, which doubles the work. It also consists of a dozen
+/// methods that the JIT compiler must first optimize, just when many devices log in after a
+/// restart. Here, an iteration is two calls of [#compress]. To prevent timing attacks, no branch or
+/// array index depends on the content of the password.
 ///
 /// Owner: one call of [#derive].
 final class Pbkdf2Sha512 {
@@ -56,8 +57,9 @@ final class Pbkdf2Sha512 {
   private final long[] initialState = new long[HASH_WORDS];
   private final long[] roundConstants = new long[ROUNDS];
 
-  /// The SHA-512 message schedule. It begins with the current block, whose first words [#compress]
-  /// overwrites with the resulting hash.
+  /// The SHA-512 message schedule (`W` in FIPS 180-4). Its first words hold the input block.
+  /// [#compress] overwrites the first half of that block with the resulting hash, which is the
+  /// input of the next call.
   private final long[] schedule = new long[ROUNDS];
 
   private Pbkdf2Sha512() {
@@ -75,7 +77,8 @@ final class Pbkdf2Sha512 {
     long[] outer = stateAfterKey(key, 0x5c);
     byte[] saltAndIndex = ByteBuffer.allocate(salt.length + 4).put(salt).putInt(1).array();
     long[] result = hash(outer, BLOCK_BYTES, bytes(hash(inner, BLOCK_BYTES, saltAndIndex)));
-    // The schedule now begins with that hash and its padding, which is the next block.
+    // `schedule` now begins with `result` and its padding. That is exactly the input block of the
+    // next iteration, so nothing needs to be copied.
     for (int i = 1; i < iterations; i++) {
       compress(inner);
       compress(outer);
@@ -113,7 +116,8 @@ final class Pbkdf2Sha512 {
   }
 
   /// The compression function of SHA-512, with the variable names of FIPS 180-4, section 6.4.2. It
-  /// overwrites the first half of the block with the next state.
+  /// reads the input block from the start of `schedule`, and overwrites the first half of that
+  /// block with the resulting hash state.
   private void compress(long[] state) {
     long[] w = schedule;
     for (int t = BLOCK_WORDS; t < ROUNDS; t++) {

@@ -30,8 +30,9 @@ public final class Rehashing implements AutoCloseable {
     this.store = store;
   }
 
-  /// Rehashes the password if necessary. Skips SCRAM verifiers, which SCRAM logins need, and
-  /// generated passwords, which need no slow hash.
+  /// Rehashes the password if its hash uses another algorithm. Keeps SCRAM verifiers, because SCRAM
+  /// logins need them. Also skips the random passwords that Relais generated, because they cannot
+  /// be guessed and so need no slow hash.
   void onLogin(String username, String password, String hash, HashAlgorithm algorithm) {
     if (algorithm.isAlgorithmOf(hash)
         || keepsHash.test(username)

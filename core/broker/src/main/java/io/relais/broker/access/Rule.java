@@ -66,9 +66,9 @@ public record Rule(
   public enum Action {
     PUBLISH,
     SUBSCRIBE,
-    /// Publishing and subscribing.
+    /// The rule applies to both publishing and subscribing.
     ALL,
-    /// Connecting with a client ID.
+    /// The rule decides whether a client may connect with its client ID.
     CONNECT;
 
     boolean isPublish() {
@@ -112,8 +112,9 @@ public record Rule(
     return action == Action.CONNECT && clientId != null ? ClientIdPattern.problem(clientId) : null;
   }
 
-  /// Whether the rule names a listener, or uses `%u` or `%c` as only part of a topic level. Nodes
-  /// of the second release would misread such a rule.
+  /// Whether the rule uses a feature that older nodes would misread: it names a listener, or uses
+  /// `%u` or `%c` as only part of a topic level, as in `device-%c`. Such a rule cannot be saved
+  /// while the cluster contains older nodes.
   public boolean isNewKind() {
     return listener != null
         || Stream.of(filter.split("/"))

@@ -12,8 +12,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A list of access rules. The first rule that applies decides. If none applies, the request is
-/// denied, unless there are no rules at all. Connect rules and topic rules are independent. Clients
-/// on the same machine may read `$SYS` and `$events`. Other clients need a rule that allows it.
+/// denied, unless there are no rules at all. Rules for connecting and rules for topics are
+/// evaluated separately, so a list without connect rules lets every client connect. Clients on the
+/// same machine as the broker may read `$SYS` and `$events`. Other clients need a rule that allows
+/// it.
 ///
 /// A rule allows a subscription only if it covers the subscription's whole filter. If another rule
 /// denies a part of the filter, the subscription is allowed, but each message is checked when it is
@@ -21,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: immutable, so any thread may use it.
 public final class Rules implements Policy {
-  /// A rule together with its parsed filter, if the filter is the same for all clients.
+  /// An access rule with its filter parsed in advance.
+  ///
+  /// @param forAll the rule with its parsed filter, or null if the filter contains `%u` or `%c`,
+  ///   and so differs for each client
   private record Prepared(Rule rule, @Nullable Applied forAll) {
     /// @return null if the rule does not apply to this client
     @Nullable Applied to(Client client, @Nullable String commonName, Set<String> groups) {
@@ -147,10 +152,11 @@ public final class Rules implements Policy {
     return new Decision(verdict == Verdict.ALLOW, index);
   }
 
-  /// Whether `authorization.wide-filters: narrow` grants a filter that the rules deny. The filter
-  /// must be denied because of its topics, not its QoS. It must also be a plain filter, because a
-  /// member of a shared group would take messages away from the other members, and `$exclusive`
-  /// would lock out other subscribers.
+  /// Whether the setting `authorization.wide-filters: narrow` would accept a subscription that the
+  /// access rules deny. The client then receives only the topics that it may read. This applies
+  /// only if the filter is denied because of its topics, not its QoS. The filter must also have no
+  /// prefix: with `$share`, the client would take messages that it may not read away from the other
+  /// members, and with `$exclusive`, it would lock out other subscribers.
   ///
   /// @param policy the rules, or the result of [#forClient]
   public static boolean narrows(Policy policy, Client client, SubscriptionFilter filter) {
@@ -164,7 +170,8 @@ public final class Rules implements Policy {
   /// @return the index of that rule, or -1 if there is none
   public int heldBackBy(Client client, String filter, Decision whole) {
     int index = first(client, candidate -> candidate.deniesPartOf(filter));
-    // Rules after the rule that allows the whole subscription are never evaluated.
+    // The first matching rule decides, so a deny rule has no effect if it comes after the rule that
+    // allows the whole subscription.
     return whole.index() >= 0 && index > whole.index() ? -1 : index;
   }
 

@@ -97,10 +97,9 @@ final class ScramExchange implements AuthenticationSource.Exchange {
       next.accept(wrong("the first SCRAM message asks to act as another user (a=)"));
     } else if (client.username() != null && !client.username().equals(username)) {
       next.accept(wrong("the SCRAM user does not match the certificate or the earlier login"));
-      // look up a decoy salt for real users too, so that both take the same time and fail in the
-      // same
-      // way
     } else {
+      // Look up a fake salt even for a real user, so that real and unknown users take the same time
+      // and fail in the same way.
       salts.find(username, salt -> next.accept(challenge(first, username, salt)));
     }
   }
@@ -116,7 +115,8 @@ final class ScramExchange implements AuthenticationSource.Exchange {
     ScramVerifier verifier =
         Objects.requireNonNullElseGet(
             ScramVerifier.parse(user != null && user.hasVerifier() ? user.hash() : decoyText),
-            () -> ScramVerifier.ofNobody(decoySalt)); // the stored verifier is malformed
+            // fall back to a dummy if the stored verifier is malformed
+            () -> ScramVerifier.ofNobody(decoySalt));
     String nonce = first.group("nonce") + serverNonce;
     String answer = "r=" + nonce + "," + verifier.saltAndIterations();
     String header = ScramVerifier.base64(first.group("header").getBytes(UTF_8));

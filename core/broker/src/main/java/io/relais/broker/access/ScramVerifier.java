@@ -60,7 +60,8 @@ final class ScramVerifier {
         iterations, salt, sha256(hmac(salted, "Client Key")), hmac(salted, "Server Key"));
   }
 
-  /// Returns a verifier that no password matches, because no key is known whose hash is all zeros.
+  /// Returns a dummy verifier that no password matches. Its stored key is all zeros, and no input
+  /// is known whose SHA-256 hash is all zeros.
   static ScramVerifier ofNobody(byte[] salt) {
     return new ScramVerifier(ITERATIONS, salt, new byte[KEY_BYTES], new byte[KEY_BYTES]);
   }
@@ -125,8 +126,8 @@ final class ScramVerifier {
     try {
       String prepared = SASLPREP.prepareStored(password);
       return prepared.isEmpty() ? password : prepared;
-      // IndexOutOfBoundsException means that SASLprep removed all characters
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      // IndexOutOfBoundsException means that SASLprep removed all characters
       return password;
     }
   }

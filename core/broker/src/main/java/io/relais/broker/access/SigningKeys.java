@@ -30,8 +30,8 @@ public record SigningKeys(List<JWK> keys, int total, int unreadable) {
         if (isForSignatures(key)) {
           keys.add(key);
         }
-        // do not pass on the exception's message, which quotes the key
       } catch (ParseException | RuntimeException unused) {
+        // do not pass on the exception's message, which quotes the key
         unreadable++;
       }
     }

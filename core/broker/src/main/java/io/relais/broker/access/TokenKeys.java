@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /// Finds the keys that can verify a token: either a single key from the configuration ([FixedKey]),
 /// or keys from a key set ([JwkSet]).
 interface TokenKeys extends AutoCloseable {
-  /// The result of a search.
+  /// The result of looking up the keys that can verify a token.
   sealed interface Found {
     /// The keys that could have signed the token. The list is empty if there are none.
     record Keys(List<TokenKey> keys) implements Found {}

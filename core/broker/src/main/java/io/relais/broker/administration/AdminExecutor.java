@@ -42,7 +42,8 @@ public final class AdminExecutor implements AutoCloseable {
     try {
       thread.execute(task);
     } catch (RejectedExecutionException e) {
-      // Callers that wait for a response notice the shutdown when their connection closes.
+      // The executor has shut down. A caller that is still waiting for a result will notice when
+      // the shutdown closes the caller's connection.
       throw new IllegalStateException("The broker is stopping", e);
     }
   }

@@ -18,8 +18,8 @@ public interface ConnectionControl {
 
   ConnectionTrace trace();
 
-  /// The acknowledgement level for this client's messages, unless a rule for the topic overrides
-  /// it.
+  /// The acknowledgement level for this client's messages, unless an acknowledgement rule
+  /// (`AckRule`) for the topic overrides it.
   AckLevel ackLevel();
 
   /// The largest payload that the listener accepts.
@@ -44,7 +44,8 @@ public interface ConnectionControl {
 
   void resume(PauseReason reason);
 
-  /// Ends the connection if the client's input has ended and all responses have been sent.
+  /// Ends the connection if the client has closed its side, and all responses to its packets have
+  /// been sent.
   void endIfHandled();
 
   /// Ends the connection. An MQTT 5 client is told why.
@@ -53,7 +54,8 @@ public interface ConnectionControl {
   /// Ends the connection of a 3.x client, which cannot be told that its message was refused.
   void closeRefused(ReasonCode reason, String description);
 
-  /// Ends the connection without responding to a request that could be neither allowed nor denied,
-  /// so that the client retries.
+  /// Ends the connection without a response, so that the client reconnects and tries again. Used
+  /// when a policy or an interceptor has failed, and so has neither allowed nor denied the client's
+  /// request.
   void closeUndecided(String description);
 }

@@ -13,8 +13,9 @@ import io.relais.protocol.ProtocolVersion;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Records what operators can see of a connection. The loop's [Timeline] always gets the important
-/// packets and events. While the client is being watched, every packet is recorded.
+/// Records a connection's activity for operators. The loop's [Timeline] gets events, and all
+/// packets except PUBLISH, its acknowledgements and pings. While an operator is tracing the client,
+/// every packet is recorded.
 ///
 /// Owner: the connection's loop.
 public final class ConnectionTrace {
@@ -24,7 +25,7 @@ public final class ConnectionTrace {
   private final SocketAddress address;
   private @Nullable Client client; // null until CONNECT arrives
   private @Nullable String claimedName; // the user name in CONNECT, until the login completes
-  private @Nullable Probe probe; // null unless this client is being watched
+  private @Nullable Probe probe; // null unless an operator is tracing this client
 
   public ConnectionTrace(Timeline timeline, Watches watches, Outbox outbox, SocketAddress address) {
     this.timeline = timeline;
@@ -73,7 +74,8 @@ public final class ConnectionTrace {
     }
   }
 
-  /// Records a packet in the timeline, if it is one of the important types.
+  /// Records a packet in the loop's timeline, unless it is a PUBLISH, the acknowledgement of a
+  /// PUBLISH, or a ping.
   public void recordPacket(Direction direction, Packet packet, ProtocolVersion version, int bytes) {
     if (timeline.isOn() && Timeline.isControl(packet.type())) {
       timeline.packet(id(), username(), addressText(), direction, packet, version, bytes);
@@ -101,8 +103,8 @@ public final class ConnectionTrace {
     }
   }
 
-  /// Releases the user name from CONNECT, because a running login check may still hold a reference
-  /// to this connection.
+  /// Drops the reference to the user name from CONNECT, so that its memory can be freed. A login
+  /// check that is still running may keep this object reachable after the connection has closed.
   public void close() {
     claimedName = null;
   }

@@ -4,15 +4,18 @@ import io.relais.broker.access.ByteBudget;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 
-/// Accounts for the memory used by a connection's long names: the filters of a transient session,
-/// or topic aliases. Names of normal length are not charged, because their number is limited.
+/// Limits the memory that a connection uses for unusually long names: the topic filters of a
+/// transient session, or the topics behind its topic aliases. Only the part of a name beyond
+/// [#USUAL_BYTES] bytes or [#USUAL_LEVELS] levels counts. Shorter names need no accounting, because
+/// other limits cap their number.
 ///
 /// Owner: the connection's loop. Limits: one byte limit for the connection, and another for all
-/// connections of the loop.
+/// connections of the node.
 public final class LongNames {
   static final int USUAL_BYTES = 128;
   private static final int USUAL_LEVELS = 10;
-  private static final int LEVEL_BYTES = 90; // one node of the subscription tree
+  // memory per filter level: one node of the subscription tree
+  private static final int LEVEL_BYTES = 90;
 
   private final ByteBudget loopBudget;
   private final long max;
@@ -25,7 +28,8 @@ public final class LongNames {
 
   public static long bytesOf(SubscriptionFilter filter) {
     int levels = Topics.levels(filter.filter());
-    return 2 * bytesOf(filter.text().length()) // stored once as a whole, and once split into levels
+    // twice, because the filter is stored whole and also split into levels
+    return 2 * bytesOf(filter.text().length())
         + (long) LEVEL_BYTES * Math.max(0, levels - USUAL_LEVELS);
   }
 

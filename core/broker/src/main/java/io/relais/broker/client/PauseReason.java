@@ -9,7 +9,8 @@ public enum PauseReason {
   POLICY,
   /// Too many messages of the client are unacknowledged.
   ACKS,
-  /// In a cluster, the client's next message would overtake its earlier messages.
+  /// In a cluster, messages reach other nodes either directly or through the log. The client's next
+  /// message must wait, so that it does not overtake earlier messages on the other path.
   ORDER,
   /// The client's next message is waiting for its earlier messages to be written. See `WriteWait`.
   WRITE,

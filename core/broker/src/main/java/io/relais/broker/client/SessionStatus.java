@@ -55,7 +55,8 @@ public final class SessionStatus {
     return tenant;
   }
 
-  /// Whether a topic or filter lies outside the mount point of the client.
+  /// Whether a topic or filter lies outside the topic prefix of the client's tenant. Always false
+  /// for a client without a tenant.
   public boolean isForeign(String topic) {
     return tenant != null && !tenant.settings().mount().contains(topic);
   }
@@ -73,17 +74,20 @@ public final class SessionStatus {
     return username;
   }
 
-  /// The access rules for this client.
+  /// The complete policy for this client: the access rules, combined with the policies of plugins
+  /// and of the embedding application.
   public Policy policy() {
     return policy;
   }
 
-  /// The part of [#policy] that always decides synchronously.
+  /// The access rules, without the other parts of [#policy]. The access rules always decide
+  /// synchronously.
   public Policy rulesAlone() {
     return parts.rules();
   }
 
-  /// The parts of [#policy] other than [#rulesAlone].
+  /// The policies of plugins and of the embedding application, which is [#policy] without the
+  /// access rules.
   public Policy otherPolicies() {
     return parts.others();
   }
@@ -99,7 +103,8 @@ public final class SessionStatus {
     return livePolicy.rules(client);
   }
 
-  /// Whether a policy besides the rules can refuse something.
+  /// Whether a policy other than the access rules, such as a plugin's policy, may refuse this
+  /// client's actions.
   public boolean hasOtherPolicies() {
     return !parts.others().isOpen();
   }

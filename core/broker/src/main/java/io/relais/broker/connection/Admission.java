@@ -48,7 +48,8 @@ public final class Admission {
   private final Loop loop;
   private final Connection connection;
   private @Nullable Client client; // set when CONNECT arrives
-  private @Nullable Login login; // dropped at CONNACK, unless the client may re-authenticate
+  // set to null at CONNACK, unless the client used AUTH and so may re-authenticate
+  private @Nullable Login login;
   private @Nullable Tenant tenant;
   private boolean isCountedByTenant;
   private boolean policyAsked;
@@ -96,7 +97,7 @@ public final class Admission {
     loop.updateTime();
     if (refuseIfBanned(rules.bans().now().ofAddress(peer.address(), loop.nowMillis()))
         || refuseIfTooFast(rates.exceededBeforeLogin(unverified, loop.nowMillis()))) {
-      return; // before querying an authentication source or hashing a password
+      return; // refuse early, to avoid querying an authentication source or hashing a password
     }
 
     login = new Login(authentication, loop, connection);
@@ -203,7 +204,8 @@ public final class Admission {
   private void limitRates() {
     if (client != null && !connection.isOfBridge()) {
       PacketReader reader = connection.reader();
-      reader.limitBy(null); // release first, so that the client can reuse its previous allowance
+      // Release the old throttle first, so that the new one can reuse the client's rate allowance.
+      reader.limitBy(null);
       reader.limitBy(rates.throttle(client, loop.index(), loop.nowMillis()));
     }
   }
@@ -421,8 +423,9 @@ public final class Admission {
         : PublishTracing.describeDecision(deciding, deciding.onConnect(identity), identity);
   }
 
-  /// Adds the user's groups if the user is kept in the store. This must run on the loop, so that
-  /// [#onUsersChanged] finds this client if the groups change concurrently.
+  /// Adds the user's groups if the user is kept in the store. This must run on the loop. If the
+  /// groups change at the same time, either this method reads the new groups, or [#onUsersChanged]
+  /// runs afterwards and updates the client.
   private Client withGroups(Client identity) {
     String username = identity.username();
     return identity.grant().ofStoredUser() && username != null

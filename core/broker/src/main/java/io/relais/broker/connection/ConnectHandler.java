@@ -191,8 +191,8 @@ final class ConnectHandler {
         && Topics.levels(topic) <= settings.limits().topicLevels();
   }
 
-  /// Whether the broker must choose the client ID. The decoder has checked that this version allows
-  /// it. [MQTT-3.1.3-6]
+  /// Whether the broker must choose the client ID, because CONNECT has an empty one. The decoder
+  /// has checked that the client's MQTT version allows an empty ID. [MQTT-3.1.3-6]
   private boolean isUnnamed() {
     return connect.clientId().isEmpty();
   }
@@ -209,7 +209,7 @@ final class ConnectHandler {
 
   void onAdmitted() {
     Client client = client();
-    // The listener may have replaced the client ID with the user name.
+    // Check the client ID again if this listener replaces it with the user name.
     String problem =
         rules.tenancy().settings().withUsernameAsId().contains(client.listener())
             ? problemWithId(client.ownId())
@@ -300,7 +300,8 @@ final class ConnectHandler {
         connect.password());
   }
 
-  /// A client that may not publish its will connects without a will.
+  /// Continues once the policy has decided whether the client may publish its will. If the will is
+  /// denied, the client connects without a will.
   private void onWillVerdict(Policy.Verdict verdict) {
     Packet.Will will = connect.will();
     Interception interception = rules.interception().get();
@@ -351,8 +352,11 @@ final class ConnectHandler {
 
   // ---- the session
 
-  /// @param will the will to store, or null. The session's later policy checks use the will as it
-  ///   was before interception
+  /// Creates the session and claims it for this connection.
+  ///
+  /// @param will the will to store, as changed by interceptors, or null if there is none. When the
+  ///   session later checks the will against the policy again, it uses the will from before these
+  ///   changes
   private void takeSession(Packet.@Nullable Will will) {
     if (store.silentMillis() >= Connection.CONNECT_STORE_MILLIS) {
       life.refuseForMaintenance(ReasonCode.SERVER_UNAVAILABLE, Connection.NO_MAJORITY);
@@ -404,7 +408,8 @@ final class ConnectHandler {
       return;
     }
     if (store.isShared() && session.subscriptions().count() > 0) {
-      // A QoS 0 message that is published on another node after CONNACK must reach this client.
+      // Delay the CONNACK until the other nodes know the session's subscriptions, because a QoS 0
+      // message that is published on another node after CONNACK must reach this client.
       Outbox out = connection.outbox();
       out.hold();
       remote.afterAllKnow(false, loop, out::resume);

@@ -55,7 +55,8 @@ import org.slf4j.LoggerFactory;
 /// - [Admission] checks whether the client may connect and stay connected.
 /// - [Lifecycle] ends the connection.
 ///
-/// Owner: its loop. Limits: [Deadlines], and the limits of these types.
+/// Owner: its loop. Limits: the timeouts in [Deadlines], and the limits of the classes listed
+/// above.
 public final class Connection extends ChannelInboundHandlerAdapter
     implements SessionConnection, DirectReads.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -146,7 +147,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
     if (!channel.isActive()) {
       return; // the channel closed at the end of its handshake
     }
-    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // see PacketReader
+    // Stay open when the client closes its side, so that its last packets are still handled.
+    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     parts.connections().add(this);
     deadlines.start();
     if (reader.holdBesides(peer().listener().transport().strangerBytes()) && via.isClosed()) {
@@ -184,7 +186,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
     loop.counters().add(Counter.BYTES_RECEIVED, bytes);
     reader.read(in);
     if (bytes >= LARGE_READ_BYTES) {
-      onInputComplete(); // more reads follow in this turn
+      // Check for backpressure now, because more reads follow a large read in the same turn.
+      onInputComplete();
     }
   }
 
@@ -340,7 +343,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
       replies.onConnect(connect);
       trace.onConnect(
           ConnectHandler.client(connect, connect.clientId(), peer()), connect.username());
-      trace.received(array, at, end); // the client could not be traced before CONNECT
+      // Trace the CONNECT now. The earlier call could not, because the client was still unknown.
+      trace.received(array, at, end);
     }
     trace.recordPacket(Direction.IN, packet, replies.version(), end - at);
     switch (packet) {
@@ -402,7 +406,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   void subscribe(SubscribeRequest request) {
-    // the client may subscribe to a topic that it has just published to
+    // Deliver the client's earlier messages first, because it may be subscribing to a topic that it
+    // has just published to.
     parts.distributor().deliverOwn();
     reader.pause(PauseReason.ANSWER);
     request.run(this::respondAndResume);
@@ -677,8 +682,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
     return claim;
   }
 
-  /// Returns the session, or null if the client has not requested one yet. See
-  /// [SessionClaim#session].
+  /// Returns the session, or null if the client has not requested one yet. The session is not open
+  /// until [SessionClaim] has claimed it.
   public @Nullable Session session() {
     return claim.session();
   }

@@ -30,8 +30,9 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   /// time, the client is waiting for the broker.
   private static final long LOGIN_MILLIS = 60_000;
 
-  /// The number of bytes of an incomplete packet that count as client activity. If every byte
-  /// counted, a client could keep a connection open forever with a packet that never ends.
+  /// An incomplete packet counts as client activity each time this many of its bytes have arrived.
+  /// If every byte counted, a client could keep a connection open forever with a packet that never
+  /// ends.
   private static final int PROGRESS_BYTES = 1024;
 
   private final Loop loop;
@@ -96,8 +97,10 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   /// Called when CONNACK is sent.
   void onOpen(int keepAliveSecondsOfClient) {
     keepAliveSeconds = keepAliveSecondsOfClient;
-    onSignOfLife(); // until now, the client was waiting for the broker
-    // The timer wheel next checks this connection at the connect timeout, which may be too late.
+    // start the keep-alive period now, because the client has been waiting for CONNACK
+    onSignOfLife();
+    // The timer wheel would next check this connection at the connect timeout. Reschedule if the
+    // new deadline comes earlier, or if the connect timeout has already passed.
     if (deadlineMillis() < connectEndsMillis() || loop.nowMillis() >= connectEndsMillis()) {
       wheel.add(this, loop.nowMillis());
     }
@@ -160,7 +163,8 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
       lastActivityMillis = loop.nowMillis(); // the broker paused reading, so the client is not idle
       wheel.add(this, loop.nowMillis());
     } else if (connection.outbox().stalledMillis() < keepAliveSeconds * 1000L) {
-      // The client is still reading, and may send nothing until it has the whole message.
+      // Extend the deadline, because the client is still reading a message from the broker, and may
+      // send nothing until it has the whole message.
       lastActivityMillis = loop.nowMillis() - keepAliveSeconds * 1000L;
       wheel.add(this, loop.nowMillis());
     } else {

@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
 public final class Lifecycle implements SessionConnection.Termination {
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
-  /// How long a disconnect for maintenance waits for the store, which may be unable to reach a
-  /// majority of the cluster.
+  /// How long a disconnect for maintenance, such as draining or shutdown, waits for the store to
+  /// release the session. The store does not respond if the node cannot reach a majority of the
+  /// cluster.
   private static final long RELEASE_MILLIS = 3_000;
 
   /// A connection never returns to an earlier phase, but may skip one.
@@ -273,7 +274,8 @@ public final class Lifecycle implements SessionConnection.Termination {
     closeAfterSending(reason, Command.Parting.LOST);
   }
 
-  /// See `ConnectionControl.closeUndecided`.
+  /// Ends the connection because a request could be neither allowed nor denied, for example because
+  /// a policy failed. The reason code reports a temporary error, so that the client retries.
   void closeUndecided(String detail) {
     if (isOpening()) {
       loop.counters().increment(Counter.LOGINS_UNDECIDED);
@@ -354,8 +356,8 @@ public final class Lifecycle implements SessionConnection.Termination {
   @Override
   public void yieldSession(Runnable onEnded) {
     assert loop.inEventLoop();
-    // Read from the socket first: perhaps the old connection has already closed, and we have not
-    // noticed.
+    // Schedule the takeover, so that the loop reads from the socket first. The client may already
+    // have closed this connection without the broker noticing.
     var unused = loop.eventLoop().schedule(() -> onTakenOver(onEnded), 0, TimeUnit.NANOSECONDS);
   }
 
@@ -363,7 +365,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     PacketReader reader = connection.reader();
     if (reader.hasInputLeft() && !reader.isPausedFor(PauseReason.RATE)) {
       connection.claim().whenEnded(onEnded);
-      reader.endInput(); // packets sent before the reconnect are still handled
+      reader.endInput(); // still handle the packets that the client sent before it reconnected
       return;
     }
     end(ReasonCode.SESSION_TAKEN_OVER, onEnded);
@@ -398,7 +400,9 @@ public final class Lifecycle implements SessionConnection.Termination {
     sendTo(cluster == null ? null : cluster.otherServer(), "this node is draining");
   }
 
-  /// Like [#sendAway], with an explicit Server Reference.
+  /// Like [#sendAway], but the caller chooses the server that the client should use instead.
+  ///
+  /// @param other the Server Reference to send to the client, or null to send none
   public void sendTo(@Nullable String other, String detail) {
     Properties.Builder properties = Properties.builder();
     if (other != null) {
@@ -416,14 +420,15 @@ public final class Lifecycle implements SessionConnection.Termination {
     assert loop.inEventLoop();
     if (phase == Phase.OPEN) {
       closeAfterRelease(ReasonCode.SERVER_SHUTTING_DOWN, null, Properties.builder());
-      // otherwise, sendAway is already closing the connection
     } else if (!isOver() || !store.isDraining()) {
+      // Leave a closing connection alone while the node drains, because sendAway is closing it.
       closeNow(ReasonCode.SERVER_SHUTTING_DOWN, Command.Parting.BY_SERVER, -1);
     }
   }
 
-  /// Closes the connection only after the store has released the session. If a claim from another
-  /// node arrived before the release, it would count as a takeover and publish the will.
+  /// Closes the connection only after the store has released the session. Otherwise, the client
+  /// could reconnect to another node and claim the session before the release, which would count as
+  /// a takeover and publish the will.
   private void closeAfterRelease(
       ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     Runnable close =
@@ -446,7 +451,9 @@ public final class Lifecycle implements SessionConnection.Termination {
     beginToClose(reason, Command.Parting.BY_SERVER);
   }
 
-  /// Like [#disconnect], but for maintenance. The will is still published.
+  /// Like [#disconnect], but for a node that is temporarily unable to serve the client.
+  /// [MaintenanceReasonCodes] determines whether the client gets a DISCONNECT. The will is still
+  /// published.
   public void disconnectForMaintenance(ReasonCode reason, String detail) {
     disconnect(reason, detail, isOpen() && sendsMaintenanceReason());
   }

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class Login {
   private static final long RETRY_MILLIS_MAX = 1_000;
 
-  /// The maximum size of AUTH data for which a step is retried. No memory budget covers the data
-  /// while it waits for the retry.
+  /// The maximum size of AUTH data for which an authentication step is retried when too many logins
+  /// are waiting. The size is limited because no memory budget covers the data while it waits for
+  /// the retry.
   private static final int RETRIED_BYTES_MAX = 1_024;
 
   private final Authentication authentication;
@@ -36,7 +37,7 @@ final class Login {
   private @Nullable String method;
   private @Nullable String givenName;
   private @Nullable Exchange exchange;
-  private byte @Nullable [] lastData; // for the CONNACK
+  private byte @Nullable [] lastData; // the final Authentication Data, to be sent in CONNACK
   private boolean isStepPending; // an authentication source is still processing the last AUTH
 
   Login(Authentication authentication, Loop loop, Connection connection) {
@@ -53,7 +54,8 @@ final class Login {
     givenName = connect.username();
     method = connect.properties().string(Property.AUTHENTICATION_METHOD);
     if (method != null) {
-      // the listener may be about to get this authentication method
+      // A listener that is still starting has no authentication methods yet, so report that it is
+      // busy, not that the method is unknown.
       if (authentication.isOpening(unverified.listener())) {
         admission().refuseLogin(Answer.LISTENER_OPENING);
         return;
@@ -78,7 +80,8 @@ final class Login {
   }
 
   private void authenticate(Client unverified, Packet.Connect connect) {
-    // Many tools send empty fields where the user has entered nothing.
+    // Treat an empty user name or password as absent, because many tools send empty fields where
+    // the user has entered nothing.
     String username = "".equals(connect.username()) ? null : connect.username();
     byte[] password = connect.password();
     boolean isAnonymous = username == null && (password == null || password.length == 0);
@@ -179,7 +182,7 @@ final class Login {
           return;
         }
         admission().onReauthenticated(known);
-        if (life.isOpen()) { // otherwise the client's new identity was refused
+        if (life.isOpen()) { // the connection is no longer open if the new identity was refused
           connection.replies().answer(auth(ReasonCode.SUCCESS, data));
         }
       }

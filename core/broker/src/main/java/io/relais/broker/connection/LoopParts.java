@@ -22,10 +22,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Builds the per-loop components and runs their timers. [Connection] and [Session] pass the
-/// components on to their parts. Admin operations access them through a task on the loop.
+/// Builds the objects that all connections of a loop share, and runs the timers of these objects.
+/// [Connection] and [Session] pass the objects to the helpers that they create. Admin operations
+/// access the objects through a task on the loop.
 ///
-/// Owner: none, immutable. The parts belong to the loop.
+/// Owner: none, immutable. The shared objects belong to the loop.
 public record LoopParts(
     Loop loop,
     BufferPool buffers,

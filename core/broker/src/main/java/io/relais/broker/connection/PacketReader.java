@@ -36,8 +36,8 @@ final class PacketReader {
   /// or for a client ID and a will.
   private static final int CONNECT_BYTES_MAX = 128 * 1024;
 
-  /// How long to wait for the topic or client ID of a packet that is too large. Some libraries send
-  /// the fixed header separately.
+  /// How long to wait for the topic or client ID of an oversized packet, so that the refusal can
+  /// name it. Some client libraries send the fixed header separately from the rest of the packet.
   private static final long NAME_WAIT_MILLIS = 250;
 
   /// The state of the wait for an oversized packet's topic or client ID. The wait happens at most
@@ -258,7 +258,8 @@ final class PacketReader {
 
   // ---- memory
 
-  /// Charges additional memory that the connection uses while its client is not logged in.
+  /// Counts memory besides the input buffer, such as the TLS state and the decoded CONNECT, against
+  /// the budget for clients that are not logged in yet.
   ///
   /// @return false if there is not enough memory, in which case the connection ends
   boolean holdBesides(int bytes) {
@@ -399,7 +400,9 @@ final class PacketReader {
     if (wasOpen) {
       loop.updateTime();
       connection.deadlines().onEndBegan();
-      resume(PauseReason.OUTPUT); // few responses are left to send
+      // Stop waiting for the client to read its responses. Its input has ended, so only a few more
+      // responses can pile up.
+      resume(PauseReason.OUTPUT);
     }
     life.endIfHandled();
   }
@@ -417,7 +420,8 @@ final class PacketReader {
     return handling;
   }
 
-  /// Whether packets are waiting to be handled, in this reader or in a `WriteWait`.
+  /// Whether packets are waiting to be handled. This includes a QoS 0 message that is waiting for
+  /// the store to write the client's earlier messages (`WriteWait`).
   boolean hasInputLeft() {
     if (unfinished.length() == 0) {
       return life.isOpen() && isPausedFor(PauseReason.WRITE);

@@ -53,8 +53,8 @@ final class Replies {
     wantsProblemInformation = properties.intValue(Property.REQUEST_PROBLEM_INFORMATION, 1) == 1;
   }
 
-  /// Chooses the protocol version for refusing a malformed CONNECT. Only a client that can parse
-  /// the response gets one.
+  /// Chooses the MQTT version in which to encode the CONNACK that refuses a malformed CONNECT, so
+  /// that the client can parse the CONNACK.
   ///
   /// @param level the protocol level in CONNECT, which may be invalid
   void onMalformedConnect(int level) {
@@ -75,7 +75,8 @@ final class Replies {
   boolean refuse(ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     if (!version.isV5()) {
       if (detail != null) {
-        trace.note("refused: " + detail); // a 3.x CONNACK has no reason string
+        // only a trace can show the detail, because a 3.x CONNACK has no reason string
+        trace.note("refused: " + detail);
       }
       return reason.connackCodeV3() > 0
           && answer(new Packet.Connack(false, reason, Properties.NONE));
@@ -103,7 +104,8 @@ final class Replies {
 
   // ---- all packets
 
-  /// Sends a packet and always records it in the timeline.
+  /// Sends a packet and records it in the client's trace, even if no operator is watching this
+  /// client.
   ///
   /// @return false if the packet is larger than the client accepts
   boolean answer(Packet packet) {

@@ -28,11 +28,13 @@ final class SessionClaim {
   private enum Stage {
     /// The connection has not requested a session yet.
     NEW,
-    /// Waiting for the older connection to end, for the store, or for policies.
+    /// Waiting for the client's older connection to end, for the store to confirm the claim, or for
+    /// the policies to check the subscriptions of a resumed session.
     TAKING,
     /// The connection has the session.
     HELD,
-    /// The connection ended while waiting. The session is released once the claim completes.
+    /// The connection ended while it was waiting for its session. The session is released once the
+    /// claim completes.
     GIVEN_UP,
     ENDED
   }
@@ -163,7 +165,8 @@ final class SessionClaim {
         properties.longValue(Property.MESSAGE_EXPIRY_INTERVAL, -1));
   }
 
-  /// Whether a will property is a time interval, which is not forwarded unchanged.
+  /// Whether a will property is the Will Delay Interval or the Message Expiry Interval. These two
+  /// are stored separately from the properties that are forwarded to subscribers.
   static boolean isTimeInterval(Properties.Entry entry) {
     return entry.property() == Property.WILL_DELAY_INTERVAL
         || entry.property() == Property.MESSAGE_EXPIRY_INTERVAL;
@@ -174,8 +177,9 @@ final class SessionClaim {
       newSession.open(claimed);
     }
     if (stage == Stage.GIVEN_UP) {
-      // The client was never accepted, so its will is discarded. But if the claim dropped an
-      // earlier will, the new will must be published to announce that the client is gone.
+      // The client never got a CONNACK, so its will is normally discarded. But if the claim
+      // cancelled the pending will of an earlier connection, the new will must be published
+      // instead, to announce that the client is gone.
       if (!(outcome instanceof Outcome.Claimed claimed && claimed.droppedWill())) {
         parting = Command.Parting.GOODBYE;
       }

@@ -11,11 +11,11 @@ import io.relais.broker.loop.LoopBudgets;
 /// use memory just by announcing a large packet.
 ///
 /// Owner: the connection's loop. Limits: [HeldMemory] limits the total for all connections. A
-/// connection that holds at most [#FREE_BYTES] is not charged.
+/// connection that holds at most [#FREE_BYTES] does not count towards this total.
 final class UnfinishedInput implements HeldMemory.Holder {
   private static final byte[] NONE = {};
   private static final int SPARE_BYTES = 256;
-  // a read may extend this far past the end of the packet
+  // Extra room in the array, because the last read of a packet may include bytes that follow it.
   private static final int OVERSHOOT_BYTES = 64 * 1024;
   static final int FREE_BYTES = 1024;
 
@@ -27,7 +27,8 @@ final class UnfinishedInput implements HeldMemory.Holder {
   private int length;
   // the size of the first packet, or 0 if the size is unknown or the packet is complete
   private int needs;
-  private int additionalBytes; // bytes that the connection holds elsewhere
+  // memory that the connection uses besides the array until it is logged in
+  private int additionalBytes;
   private boolean holds;
 
   UnfinishedInput(BufferPool buffers, LoopBudgets budgets, Connection connection) {
@@ -50,7 +51,8 @@ final class UnfinishedInput implements HeldMemory.Holder {
     needs = bytes;
   }
 
-  /// Whether this many bytes can contain a complete packet.
+  /// Whether this many bytes are enough to complete the first packet. Also true if the packet's
+  /// size is not known yet.
   boolean isEnough(int bytes) {
     return bytes >= needs;
   }
@@ -91,8 +93,8 @@ final class UnfinishedInput implements HeldMemory.Holder {
       return true;
     }
     if (from == array) {
-      // A large packet that is still arriving stays in place. A small remainder moves to a small
-      // array.
+      // A large packet that is still arriving starts at 0, and is not copied. If packets before
+      // `start` were handled, move the rest to an array that fits its size.
       if (start > 0) {
         byte[] moved = buffers.borrow(rest);
         System.arraycopy(from, start, moved, 0, rest);
@@ -143,7 +145,8 @@ final class UnfinishedInput implements HeldMemory.Holder {
     }
   }
 
-  /// Charges additional memory that the connection uses while its client is not logged in.
+  /// Counts memory besides the array, such as the TLS state and the decoded CONNECT, against the
+  /// budget for clients that are not logged in yet.
   ///
   /// @return false if there is not enough memory, in which case the connection ends
   boolean holdBesides(int bytes) {

@@ -71,7 +71,7 @@ public final class AccessRules {
     }
   }
 
-  /// Applies the rules of a new configuration, see [#begin].
+  /// Applies the rules of a new configuration. The parameters have the same meaning as in [#begin].
   public synchronized void change(
       Rules configured,
       @Nullable String newOrigin,
@@ -107,7 +107,8 @@ public final class AccessRules {
     return inForce;
   }
 
-  /// The rules without the restriction that was given to [#begin].
+  /// Returns the rules as they were written, before the `restriction` function of [#begin] made
+  /// them stricter for this node.
   public synchronized Rules asWritten() {
     return written;
   }
@@ -174,8 +175,9 @@ public final class AccessRules {
     return parse(apiRules, true);
   }
 
-  /// @param areNew false for rules from the store. Their filters are not validated, because the
-  ///   previous version may have allowed more filters
+  /// @param areNew false for rules from the store. The topic filters of stored rules are not
+  ///   validated, because the previous release of Relais may have accepted filters that are now
+  ///   invalid
   private static List<io.relais.broker.access.Rule> parse(List<Rule> apiRules, boolean areNew) {
     var check = new FieldCheck();
     check.require(

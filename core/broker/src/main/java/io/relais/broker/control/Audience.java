@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The subscribers that would receive a message.
 ///
-/// @param sessions the first of the matching sessions; `sessionCount` is the total
+/// @param sessions the matching sessions. The list may be truncated, so `sessionCount` has the
+///   total
 /// @param groups the filters of the matching shared groups
-/// @param missing the nodes that did not respond, or null if all responded
+/// @param missing the cluster nodes that did not respond, or null if all responded
 public record Audience(
     List<Subscriber> sessions,
     int sessionCount,
@@ -22,13 +23,17 @@ public record Audience(
   /// A subscription that matches.
   public record Match(String filter, int qos, boolean noLocal) {}
 
-  /// @param heldBack whether a rule prevents the client from receiving the topic
-  /// @param stalled whether the client's in-flight window is full of stuck messages
+  /// @param heldBack whether an access rule or a plugin prevents the client from receiving the
+  ///   topic
+  /// @param stalled whether the client's in-flight window is full of messages whose
+  ///   acknowledgements are long overdue
   public record Subscriber(
       String clientId, List<Match> matches, boolean connected, boolean heldBack, boolean stalled) {}
 
-  /// @param withStored selects which stored sessions to include among those that are not connected
-  ///   to this node
+  /// Finds the subscribers of a topic on this node.
+  ///
+  /// @param withStored is given the client ID of a stored session, and returns whether to include
+  ///   that session in addition to the clients that are connected to this node
   public static Audience onThisNode(
       Administration broker, String topic, Predicate<String> withStored) {
     Recipients found = BrokerAnswers.await(broker.subscriptions().recipients(topic, withStored));

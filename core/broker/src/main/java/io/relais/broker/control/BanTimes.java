@@ -7,8 +7,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Interprets the times of a stored ban. An end time that an operator has entered is calendar time,
-/// so the ban ends when the system clock shows that time. A ban for flapping lasts for a duration,
-/// so its end time is log time. The creation time is always log time.
+/// so the ban ends when the system clock shows that time. An automatic ban for flapping (connecting
+/// too often) lasts for a fixed duration, so its end time is log time. The creation time is always
+/// log time.
 record BanTimes(CalendarTime calendar) {
   static final String BY_FLAPPING = "flapping";
   static final String FLAPPING_REASON = "connected too often (limits.flapping)";
@@ -40,14 +41,15 @@ record BanTimes(CalendarTime calendar) {
     return logTime == null ? null : calendar.toInstant(logTime.toEpochMilli());
   }
 
-  /// Checks the reason as well as the author, because an account can also be named `flapping`.
+  /// Whether Relais itself banned the client for connecting too often. Such bans have the author
+  /// `flapping`, but an account can have that name too, so the reason is checked as well.
   private static boolean isForFlapping(Ban stored) {
     return BY_FLAPPING.equals(stored.by()) && FLAPPING_REASON.equals(stored.reason());
   }
 
-  /// Returns the log time from which the ban may be deleted. This node's clock may be ahead, so a
-  /// ban whose end time an operator entered is kept for an extra day. The ban applies again if the
-  /// clock is set back during that day.
+  /// Returns the log time from which the ban may be deleted. A ban whose end time an operator
+  /// entered is kept for an extra day, because this node's clock may be ahead and end the ban too
+  /// early. The ban then applies again if the clock is set back during that day.
   long keptUntilMillis(Ban stored, long nowMillis) {
     long endMillis = endMillis(stored);
     return stored.until() == null || isForFlapping(stored)

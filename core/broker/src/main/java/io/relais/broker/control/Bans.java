@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /// thread bans clients that reconnect too often, and removes expired bans. [BanTimes] determines
 /// when a ban ends.
 ///
-/// Owner: its lock. Limits: [#BANS_MAX] bans. Up to [#COMPARED_MAX] of them can be ranges or
-/// patterns, because each new client is compared with every range and pattern.
+/// Owner: its lock. Limits: [#BANS_MAX] bans. Only [#COMPARED_MAX] of them can be address ranges or
+/// name patterns, because each new client is compared with every range and pattern.
 public final class Bans implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Bans.class);
   static final int BANS_MAX = 100_000;
@@ -270,7 +270,8 @@ public final class Bans implements AutoCloseable {
     }
   }
 
-  /// Applies the bans before they are stored, because they should take effect quickly.
+  /// Bans clients that have connected too often. The bans are applied before they are stored, so
+  /// that they take effect quickly.
   private synchronized void banFlapping(List<FlappingClient> batch) {
     long now = broker.store().logTimeMillis();
     List<io.relais.broker.access.Ban> added = new ArrayList<>();

@@ -20,7 +20,8 @@ public interface DocumentStore {
   /// Whether changes can be stored now.
   boolean hasQuorum();
 
-  /// Whether every node can read the data that this cluster format introduced.
+  /// Whether every node can read the data that was introduced in this version of the format that
+  /// nodes exchange. The versions are listed in `ClusterFormats`.
   boolean hasFormat(int format);
 
   /// Returns the log time, on which all nodes agree. It never runs backwards.

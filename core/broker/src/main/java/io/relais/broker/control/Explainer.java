@@ -73,7 +73,9 @@ public final class Explainer {
 
   // ---- the client
 
-  /// Returns the connected client, or the one that the request describes.
+  /// Returns the client to use in the explanation. This is the connected client if the request
+  /// gives only its client ID, and otherwise a hypothetical client with the given attributes.
+  /// Returns null if the hypothetical client could not connect.
   private @Nullable Client client(
       @Nullable String clientId,
       @Nullable String username,
@@ -139,8 +141,9 @@ public final class Explainer {
     };
   }
 
-  /// Adds a step that lists the client's groups. A real login may add groups from a token or
-  /// certificate, and this client has neither, so the explanation shows which groups were used.
+  /// Adds a step that lists the client's groups. A hypothetical client has no token or certificate,
+  /// so it may have fewer groups than after a real login. The step shows which groups the
+  /// explanation assumes.
   private static Client reportGroups(Client client, List<Step> steps) {
     Set<String> groups = client.groups();
     if (!groups.isEmpty()) {
@@ -188,13 +191,18 @@ public final class Explainer {
     return new InetSocketAddress(literal, 0);
   }
 
-  /// Returns the rules for a client. Rules from its login replace the general rules.
+  /// Returns the access rules for a client. If its login supplied access rules, for example in a
+  /// JWT, they replace the broker's general rules.
   private Rules rules(Client client) {
     Rules loginRules = client.grant().rules();
     return loginRules == null ? authorization.rules() : loginRules;
   }
 
-  /// @param noRuleReason the reason to show if no general rule applies
+  /// Adds a step that describes the decision of the access rules, and returns whether the action is
+  /// allowed.
+  ///
+  /// @param noRuleReason the reason to show if none of the broker's access rules matches. Not used
+  ///   if the client's login supplied its own rules
   private static boolean isAllowed(
       Rules.Decision decision,
       boolean isFromLogin,
@@ -210,7 +218,7 @@ public final class Explainer {
     return decision.allowed();
   }
 
-  /// Queries the policies of the application and of plugins, as the broker would.
+  /// Queries the policies of the embedding application and of plugins, as the broker would.
   private boolean policiesAllow(
       List<Step> steps, BiFunction<Policy, Consumer<Policy.Verdict>, Policy.Verdict> query) {
     for (NamedPolicy namedPolicy : broker.access().policies()) {
@@ -239,7 +247,7 @@ public final class Explainer {
     return client.grant().rules() != null;
   }
 
-  /// Returns the explanation for a decision that no rule made.
+  /// Returns the explanation for a default decision, which applies when no access rule matches.
   private static String describeNoRule(Rules.Decision decision, Rules rules, String action) {
     return decision.allowed()
         ? "there are no rules%s, so everybody may %s"
@@ -271,7 +279,8 @@ public final class Explainer {
         : noRuleReason;
   }
 
-  /// Returns the topic after rewriting, or null if a rule matches but cannot produce a valid topic.
+  /// Returns the topic after rewriting, or null if a rewrite rule matches but cannot produce a
+  /// valid topic.
   private static @Nullable String rewritten(
       Rewrites.Outcome outcome, String before, List<Step> steps) {
     return switch (outcome) {

@@ -70,7 +70,8 @@ public record NearMisses(Administration broker) {
         .orElse("a client");
   }
 
-  /// Returns one sentence for each remembered device message whose topic nearly matches the filter.
+  /// Searches the messages that the broker has sampled from devices, and returns one sentence for
+  /// each topic that nearly matches the filter.
   public List<String> ofFilter(String filter) {
     List<String> found = new ArrayList<>();
     for (DeviceFacts device : BrokerAnswers.await(broker.devices().remembered())) {
@@ -87,7 +88,7 @@ public record NearMisses(Administration broker) {
   }
 
   /// Describes how the filter and the topic differ. Returns null if they match, or if they differ
-  /// by more than the known mistakes.
+  /// by more than the typos listed in [Mistake].
   static @Nullable String difference(String filter, String topic) {
     if (Topics.matches(filter, topic) || !matchWithout(ALL, filter, topic)) {
       return null;

@@ -47,7 +47,7 @@ public final class RewriteRules {
     }
   }
 
-  /// Applies the rules of a new configuration, see [#begin].
+  /// Applies the rules of a new configuration. The parameters have the same meaning as in [#begin].
   public synchronized void change(Rewrites configured, @Nullable String newOrigin) {
     Rewrites next = newOrigin == null ? stored() : configured;
     origin = newOrigin;

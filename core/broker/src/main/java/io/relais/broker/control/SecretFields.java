@@ -8,15 +8,18 @@ public interface SecretFields<T> {
   /// Matches an encrypted secret. Group 1 is the ID of its encryption key.
   Pattern ENCRYPTED = Pattern.compile("\\$aes-gcm\\$(\\p{XDigit}{16})\\$[\\w-]{38,}");
 
-  /// Whether a secret is still encrypted after it was read, and therefore must not be used.
+  /// Whether a secret is still encrypted after its document was read. The plain text is then
+  /// unavailable, so the value must not be used.
   static boolean isMissing(@Nullable String secret) {
     return secret != null && ENCRYPTED.matcher(secret).matches();
   }
 
   /// Supplies the value that replaces a secret.
   interface Replacement {
-    /// @param name the name under which a person would re-enter the secret, or null if it never has
-    ///   to be re-entered
+    /// Returns the value that replaces a secret.
+    ///
+    /// @param name identifies the secret to a person who has to enter it again, or null if this
+    ///   secret never has to be entered again
     String of(@Nullable String name, String secret);
   }
 

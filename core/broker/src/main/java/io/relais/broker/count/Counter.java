@@ -108,7 +108,7 @@ public enum Counter {
     };
   }
 
-  /// Whether the counter counts the messages dropped for some reason, as opposed to other events.
+  /// Whether this is one of the `DROPPED_` counters, which count dropped messages by reason.
   public static boolean isDrop(Counter counter) {
     return counter.ordinal() >= DROPPED_QUEUE_FULL.ordinal();
   }

@@ -9,13 +9,15 @@ import java.lang.invoke.VarHandle;
 /// Owner: a loop, or the applier.
 public final class Counters {
   private static final VarHandle VALUES = MethodHandles.arrayElementVarHandle(long[].class);
-  private static final int PADDING = 16; // keeps neighbouring objects on other cache lines
+  // unused slots at both ends of the array, to avoid false sharing with neighbouring objects
+  private static final int PADDING = 16;
 
   private final long[] values = new long[Counter.ALL.length + 2 * PADDING];
 
   public void add(Counter counter, long n) {
-    // An opaque write would force the compiler to reload every field afterwards. This plain write
-    // becomes visible with the owner's next volatile write, which happens before the owner waits.
+    // Use a plain write, because `setOpaque` would force the JIT compiler to reload every field
+    // afterwards. Other threads see the value after this thread's next volatile write, which comes
+    // at the latest when this thread goes idle.
     values[PADDING + counter.ordinal()] += n;
   }
 

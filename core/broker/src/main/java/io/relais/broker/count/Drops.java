@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// class shows which messages were dropped. Each reason has its own sample, so that a frequent
 /// reason does not hide the others.
 ///
-/// Owner: any thread, without a lock. Once the limit for a second is reached, each further drop
-/// costs one read. Limits: for each reason, [#RECORDS_PER_SECOND] records per second, of which the
-/// latest [#KEPT] are kept.
+/// Owner: any thread, without a lock. Limits: for each reason, [#RECORDS_PER_SECOND] records per
+/// second, of which the latest [#KEPT] are kept. A drop beyond the rate limit costs only one read
+/// of an atomic counter.
 public final class Drops {
   static final int RECORDS_PER_SECOND = 10;
   static final int KEPT = 256;
@@ -70,8 +70,8 @@ public final class Drops {
     sampleListener = listener;
   }
 
-  /// Like [#setSampleListener], but the listener receives all drops. Their records have the number
-  /// 0.
+  /// Like [#setSampleListener], but the listener receives all drops, not just a sample. These drops
+  /// are not numbered, so `Drop.number` is always 0.
   public void setAllDropsListener(Consumer<Drop> listener) {
     allDropsListener = listener;
   }

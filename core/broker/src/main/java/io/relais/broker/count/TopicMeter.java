@@ -3,8 +3,8 @@ package io.relais.broker.count;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
-/// Counts the messages whose topics match a filter. Each loop has a row of its own, so counting
-/// needs no lock.
+/// Counts the messages whose topics match a filter. Each loop has its own row of counters, so
+/// counting needs no lock.
 ///
 /// Owner: each row belongs to one loop, and the last row to the applier. Any thread may read.
 public final class TopicMeter {
@@ -13,7 +13,8 @@ public final class TopicMeter {
   private static final int BYTES_OUT = 7;
   private static final int DROPPED = 8;
   private static final int KINDS = 9;
-  private static final int ROW = 32; // keeps rows on cache lines of their own
+  // array slots per thread, padded so that threads do not share a cache line
+  private static final int ROW = 32;
 
   /// A snapshot of the counts.
   ///
@@ -37,7 +38,8 @@ public final class TopicMeter {
   private final int rows;
   private final long[] values;
 
-  /// @param loops the number of loops. One more row is added for the applier
+  /// @param loops the number of loops. Each loop gets its own row of counters, and so does the
+  ///   applier
   public TopicMeter(String filter, int loops) {
     this.filter = filter;
     this.rows = loops + 1;

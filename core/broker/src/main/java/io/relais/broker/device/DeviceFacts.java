@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param visits the client's latest connections: the open connection first, then the others by end
 ///   time, newest first
 /// @param values the latest sampled message of each topic, newest first
-/// @param refusedLogin the latest refused login. Anybody can cause a refusal with this client ID,
-///   so it says nothing about the other facts
+/// @param refusedLogin the latest refused login. Anybody can try to log in with this client ID, so
+///   the attempt may not come from the device that the other fields describe
 /// @param refusedMessage the latest sampled refusal of a message or subscription
 public record DeviceFacts(
     String clientId,
@@ -103,7 +103,8 @@ public record DeviceFacts(
     }
     if (first.size() == 1
         && other.size() == 1
-        && key.apply(first.get(0)).equals(key.apply(other.get(0)))) { // a sensor with one topic
+        // fast path for merging two single items with the same key, as for a sensor with one topic
+        && key.apply(first.get(0)).equals(key.apply(other.get(0)))) {
       return time.applyAsLong(first.get(0)) >= time.applyAsLong(other.get(0)) ? first : other;
     }
     List<T> all = new ArrayList<>(first);
@@ -126,12 +127,13 @@ public record DeviceFacts(
         .toList();
   }
 
-  /// Whether a newer message may have been left out of the sample.
+  /// Whether this sampled message may not be the latest on its topic, because the client has since
+  /// published a message that was not sampled.
   public boolean mayBeOutdated(Value value) {
     return visits.stream().anyMatch(visit -> visit.skippedMillis >= value.millis);
   }
 
-  /// Returns a copy that contains only the newest values.
+  /// Returns a copy that keeps only the newest `maxValues` sampled messages.
   public DeviceFacts withValues(int maxValues) {
     return new DeviceFacts(
         clientId,

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Holds what a loop remembers about client IDs: ended connections, refusals, and a sample of
 /// messages.
 ///
-/// Each table has its own memory budget. So refused clients cannot evict accepted clients,
-/// anonymous clients cannot evict users, and messages cannot evict devices that have disconnected.
+/// Refused logins, ended connections and messages are kept in separate tables, and the last two are
+/// split into anonymous and authenticated clients. Each table has its own memory budget, so one
+/// kind of entry cannot evict another. For example, a flood of refused logins cannot evict what is
+/// known about accepted clients.
 ///
 /// Owner: the loop. Limits: the size of each table in bytes, and the number of samples per second.
 public final class DeviceMemory {
@@ -25,8 +27,8 @@ public final class DeviceMemory {
   private static final int REFUSALS_PER_SECOND = 50;
   private static final long NODE_TABLE_BYTES_MAX = 8 << 20;
 
-  /// Samples are added to the tables in batches of this size. Adding a sample touches a lot of
-  /// memory, which is cheaper in a batch.
+  /// Sampled messages are added to the tables in batches of this size. An insertion accesses many
+  /// memory locations, so consecutive insertions are cheaper than scattered ones.
   private static final int PENDING_SAMPLES_MAX = 64;
 
   private record Sample(Client client, DeviceFacts.Value value) {}
@@ -67,7 +69,9 @@ public final class DeviceMemory {
             id, List.of(), List.of(), refusal(client, nowMillis, null, reason, detail), null));
   }
 
-  /// @param isQuiet whether the client rarely publishes. Half of the samples are reserved for quiet
+  /// Whether the limit per second allows sampling another message.
+  ///
+  /// @param isQuiet whether the client rarely publishes. Half of the limit is reserved for such
   ///   clients
   public boolean wantsValue(boolean isQuiet) {
     return valuesLeft > (isQuiet ? 0 : VALUES_PER_SECOND / 2);
@@ -81,7 +85,8 @@ public final class DeviceMemory {
     while (keptBytes < length
         && keptBytes > PAYLOAD_BYTES_MAX - 3
         && (array[start + keptBytes] & 0xC0) == 0x80) {
-      keptBytes--; // text that ends in the middle of a character would look like binary data
+      // truncate at a UTF-8 character boundary, or a text payload would look like binary data
+      keptBytes--;
     }
     var value =
         new DeviceFacts.Value(
@@ -141,8 +146,9 @@ public final class DeviceMemory {
     table.add(client.network(), DeviceFacts.of(client.clientId(), visit));
   }
 
-  /// Forgets a client ID that the broker generated, because it will never be used again. Only a
-  /// refused message is kept, under [#UNNAMED].
+  /// Forgets a client ID that the broker generated, because it will never be used again. If one of
+  /// the client's messages was refused, the record of that refusal is kept under the placeholder ID
+  /// [#UNNAMED].
   public void onUnnamedLeft(Client client) {
     addPendingSamples();
     FairTable table = client.username() == null ? anonymousMessages : userMessages;

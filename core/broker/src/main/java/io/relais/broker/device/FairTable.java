@@ -10,10 +10,10 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// A table of device facts, keyed by client ID. When the table is full, it evicts the least
-/// recently changed entry of the address that uses the most memory. So an attacker who invents
-/// client IDs only evicts their own entries. Each address has its own entry for an ID, so that no
-/// address is charged for the facts of another.
+/// A table of device facts, keyed by client ID. When the table is full, it finds the client address
+/// whose entries use the most memory, and evicts that address's least recently changed entry. So an
+/// attacker who invents client IDs only evicts their own entries. If several addresses use the same
+/// client ID, each has its own entry, so that no address is charged for the facts of another.
 ///
 /// Owner: a loop. Limits: a maximum number of bytes.
 final class FairTable {
@@ -30,7 +30,7 @@ final class FairTable {
     }
 
     /// Rebuilds the map when most of its entries are gone. A hash map never shrinks its array, and
-    /// that memory would not be charged to any address.
+    /// the table's memory limit does not count that array.
     void shrink() {
       peak = Math.max(peak, entries.size());
       if (entries.size() < peak / 4) {
@@ -55,7 +55,9 @@ final class FairTable {
   }
 
   /// Merges new facts into the entry for this address and client ID.
-  @SuppressWarnings("JdkObsolete") // an ArrayList would stay large after its entries are removed
+  ///
+  /// Uses LinkedList, because an ArrayList would stay large after its entries are removed.
+  @SuppressWarnings("JdkObsolete")
   void add(String network, DeviceFacts more) {
     String id = more.clientId();
     Share share = byNetwork.computeIfAbsent(network, Share::new);

@@ -1,14 +1,14 @@
 package io.relais.broker.device;
 
 /// Measures how much a client has published in the current five-second period and in the previous
-/// period. No timer is needed, because the first message of a period starts that period.
+/// period. No timer is needed, because each message checks whether a new period has begun.
 ///
 /// Owner: the client's loop. Other threads may read the rates as an estimate, which can be stale.
 public final class Traffic {
   private static final int PERIOD_MILLIS = 5_000;
 
-  /// The maximum number of samples per period, so that a flooding client leaves samples for other
-  /// clients.
+  /// The maximum number of a client's messages that [DeviceMemory] samples per period, so that a
+  /// flooding client cannot use up the sampling limit that all clients of a loop share.
   private static final int SAMPLES_PER_PERIOD = 50;
 
   private long endsMillis;
@@ -37,7 +37,8 @@ public final class Traffic {
     refused = false;
   }
 
-  /// Whether the latest message may be sampled.
+  /// Whether the client's latest message is within its sampling limit for this period, and so may
+  /// be recorded in the [DeviceMemory].
   public boolean isSample() {
     return messages <= SAMPLES_PER_PERIOD;
   }
@@ -55,12 +56,14 @@ public final class Traffic {
     return skippedMillis;
   }
 
-  /// Lets [#takeRefusal] return true again in this period.
+  /// Lets one more refused message be recorded in this period, by making [#takeRefusal] return true
+  /// again.
   public void allowRefusal() {
     refused = false;
   }
 
-  /// Returns true only for the first call in each period.
+  /// Whether to record a refused message in the [DeviceMemory]. Returns true only for the first
+  /// call in each period, so that refusals are sampled.
   public boolean takeRefusal() {
     boolean isFirst = !refused;
     refused = true;

@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Publishes client events under `$events/client/...`, and a sample of dropped messages under
-/// `$events/message/dropped`. The messages have QoS 0, and are created only if there is a
-/// subscriber.
+/// `$events/message/dropped`. The events have QoS 0, and are created only if there is a subscriber.
 ///
-/// All events of a client are published by one loop, which is chosen by the client ID. So the
-/// events stay in order even if the client reconnects on another loop.
+/// All events of a client are published by one loop, which is selected by a hash of the client ID.
+/// So the events stay in order even if the client reconnects on another loop.
 ///
 /// Owner: any loop. Limits: [#IN_TRANSIT_MAX] events that are not published yet. Further events are
-/// dropped and counted. Events are also dropped and counted if another loop cannot keep up.
+/// dropped and counted. Events are also dropped and counted if the publishing loop hands off
+/// messages faster than another loop can deliver them.
 public final class ClientEvents {
   static final int IN_TRANSIT_MAX = 100_000;
 
@@ -53,7 +53,8 @@ public final class ClientEvents {
     }
   }
 
-  private volatile boolean on; // read when a client connects, disconnects or subscribes
+  // whether events are published; checked when a client connects, disconnects or subscribes
+  private volatile boolean on;
   private volatile @Nullable ClientObserver observer;
   private final List<Distributor> distributors;
   private final Drops drops;
@@ -134,7 +135,8 @@ public final class ClientEvents {
     return text(json.append(",\"filter\":"), seen).append(",\"qos\":").append(subscription.qos());
   }
 
-  /// Publishes an event. The client's tenant also gets a copy, without the tenant prefix in names.
+  /// Publishes an event. If the client belongs to a tenant, a copy is published under the tenant's
+  /// topic prefix. In that copy, the client ID and the filter appear without the tenant's prefix.
   private void announce(
       Topic topic,
       Loop loop,
@@ -202,9 +204,10 @@ public final class ClientEvents {
     drops.note(Counter.DROPPED_EVENTS, loop.nowMillis(), topic.name, clientId, null, 0, bytes);
   }
 
-  /// Reports a dropped message. May be called from any thread. The event is published later,
-  /// because this method can be called in the middle of a delivery. Dropped events are not
-  /// reported, because that could cause an endless chain of events.
+  /// Publishes an event about a dropped message. May be called from any thread. The event is
+  /// published later, because this method can be called in the middle of a delivery. If the dropped
+  /// message is itself an event, it is not reported, because that could cause an endless chain of
+  /// events.
   public void dropped(Drop drop) {
     if (!on || drop.topic().startsWith("$events/")) {
       return;

@@ -14,8 +14,8 @@ final class AnswerDelays {
   static final Duration DELAY_MIN = Duration.ofMillis(200);
   static final Duration WINDOW = Duration.ofSeconds(30);
 
-  /// The number of different seconds in which a node must be late to count as slow. A single
-  /// garbage collection pause is not enough.
+  /// A node counts as slow if its responses were late in at least this many different seconds
+  /// within [#WINDOW]. So a single garbage collection pause does not make a node slow.
   static final int SECONDS_MIN = 3;
 
   private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();

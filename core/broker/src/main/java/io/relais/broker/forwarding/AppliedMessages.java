@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Delivers the messages that reach transient subscribers only when the store applies them: wills,
-/// delayed messages, stored QoS 2 and API messages, and in a cluster everything that goes through
-/// the log. The first loop routes all of these messages, so subscribers on all nodes get them in
-/// log order.
+/// Delivers messages to transient subscribers after the store has applied them. This covers wills,
+/// delayed messages, QoS 2 messages and REST API messages that are stored, and in a cluster
+/// everything that goes through the log. The first loop routes all of these messages, so
+/// subscribers on all nodes get them in log order.
 ///
-/// Owner: the applier. Any loop may call the methods that append. Limits: see [LoopBackpressure].
+/// Owner: the applier. Any loop may call [#append] and its variants. Limits: [LoopBackpressure]
+/// limits the bytes that are waiting for the first loop.
 public final class AppliedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedMessages.class);
 
@@ -47,8 +48,8 @@ public final class AppliedMessages {
   ///
   /// @param send delivers the message on this node, unless the store refuses it
   /// @param stored receives the store's response, on the loop
-  /// @param passed runs on the loop once messages that the loop sends directly can no longer
-  ///   overtake this message
+  /// @param passed runs on the loop after the store's response and the delivery, if any. From then
+  ///   on, a later message that bypasses the store cannot overtake this one
   public void append(
       Loop loop,
       Command.Append command,
@@ -56,7 +57,8 @@ public final class AppliedMessages {
       Consumer<Distributor> send,
       Consumer<Outcome> stored,
       Runnable passed) {
-    // The delivery and the store's response reach the loop in either order.
+    // Wait for two events, the delivery and the store's response, which reach the loop in either
+    // order.
     int[] missing = {2};
     Runnable countDown =
         () -> {
@@ -98,7 +100,8 @@ public final class AppliedMessages {
         () -> onOutcome.accept(response[0]));
   }
 
-  /// Submits a message that [Distributor#distributeEarly] has already delivered.
+  /// Submits a message to the store without delivering it, because [Distributor#distributeEarly]
+  /// has already sent it to the connected subscribers.
   public void appendEarly(
       Loop loop,
       Command.Append command,
@@ -122,7 +125,9 @@ public final class AppliedMessages {
               }
             },
             outcome -> {
-              if (!isNew(outcome)) { // it may have been refused before it was applied
+              // Clean up here too, because the callback above does not run if the store refuses the
+              // message without applying it.
+              if (!isNew(outcome)) {
                 distributor.earlyRetained().forget(message);
               }
               onOutcome.accept(outcome);

@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// [#takeOver]. Links preserve frame order, so a response proves that earlier frames have arrived,
 /// in both directions.
 ///
-/// Each response also grants a *lease*: for half a second, the responding node confirms no
-/// subscription that is unknown to the requesting node. While a node holds leases from all others,
-/// it [#knowsAllSubscribers], and messages for transient subscribers can bypass the log. An
-/// unresponsive node has lost its lease after one second, so no request has to wait longer for it.
+/// Each response also grants a *lease*. This is a promise that, for half a second, the responding
+/// node sends no SUBACK for a subscription that the requesting node does not know yet. While a node
+/// holds leases from all others, it [#knowsAllSubscribers], and messages for transient subscribers
+/// can bypass the log. The lease that an unresponsive node holds has expired after one second, so
+/// no request has to wait longer for that node.
 ///
 /// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers] and
 /// [#applied], which take no lock. Limits: a request is kept for a few seconds, and a connection
@@ -44,8 +45,8 @@ public final class Barrier {
 
   static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// The takeover timeout is longer, because the old connection first handles its pending input.
-  /// This can be slow even on a responsive node.
+  /// The timeout for a takeover request. It is longer than [#TIMEOUT_NANOS], because the client's
+  /// old connection first handles its pending input, which can be slow even on a responsive node.
   private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -64,7 +65,8 @@ public final class Barrier {
   private static final class Other {
     final String name;
     @Nullable Link link;
-    long answeredNanos; // when this node last granted it a lease
+    // when this node last responded to the other node, and so granted it a lease
+    long answeredNanos;
 
     Other(String name, long answeredNanos) {
       this.name = name;
@@ -76,9 +78,10 @@ public final class Barrier {
   private static final class Link {
     long openedNanos;
     long leaseEndNanos;
-    // a response that becomes a lease once this node has applied the response's position
+    // A response whose lease does not count yet, because this node must first apply the log up to
+    // the position in the response.
     @Nullable Answer early;
-    // stamps of the requests that are waiting for the next flush
+    // the timestamps that identify the other node's catch-up requests waiting for the next flush
     List<Long> catchingUp = new ArrayList<>();
     boolean flushing;
     long flushNanos; // when the flush began
@@ -122,9 +125,11 @@ public final class Barrier {
   private final AnswerDelays delays = new AnswerDelays();
   private long lastStamp;
   private long renewedNanos;
-  private volatile boolean isLeaseUsed; // whether the lease was used since it was last renewed
+  // whether this node has relied on its leases since it last renewed them
+  private volatile boolean isLeaseUsed;
   private volatile long applied;
-  private long subscribedHere; // position of the last durable subscription of a client on this node
+  // the log position that includes the latest durable subscription made by a client on this node
+  private long subscribedHere;
   private long subscribedElsewhere;
   private volatile long knowsAllUntilNanos;
 
@@ -141,8 +146,9 @@ public final class Barrier {
     return now() < knowsAllUntilNanos;
   }
 
-  /// Whether this node sent the request with this stamp less than a lease duration ago. Frames that
-  /// follow the response on a link cannot be older than the request. Takes no lock.
+  /// Whether this node sent the request with this timestamp less than a lease duration ago. If so,
+  /// any frame that arrived after the response to that request is recent too, because it was sent
+  /// after the request. Takes no lock.
   boolean isRecent(long stamp) {
     useLease();
     return now() - stamp < LEASE_NANOS;
@@ -209,14 +215,15 @@ public final class Barrier {
     }
   }
 
-  /// Returns the entry for another node, and creates it if necessary. A new entry assumes that this
-  /// node's previous process granted a lease just before the restart.
+  /// Returns the entry for another node, and creates it if necessary. This node may have granted
+  /// that node a lease just before restarting, so a new entry treats the node as holding a lease.
   private Other other(String name) {
     return others.computeIfAbsent(name, absent -> new Other(name, TIMEOUT_NANOS - GRANT_NANOS));
   }
 
-  /// Whether a request must wait for a node. A healthy node renews its lease before it expires. A
-  /// disconnected node may still hold a lease.
+  /// Whether a request must wait for another node. A connected node is waited for unless it has
+  /// stopped renewing its lease, which means that it is unhealthy. A disconnected node delays only
+  /// announcements, and only while it may still hold a lease.
   private boolean waitsFor(Request request, Other other) {
     long silentNanos = now() - other.answeredNanos;
     return other.link != null
@@ -248,8 +255,9 @@ public final class Barrier {
     }
   }
 
-  /// Records how long the last node kept a request waiting. Ignores takeovers, whose delay depends
-  /// on the client rather than the node, and new links, because every node is slow during startup.
+  /// Records how long a request had to wait for the last node to respond. Ignores takeovers, whose
+  /// delay depends on the client rather than the node. Also ignores new links, because every node
+  /// is slow during startup.
   private void noteDelay(Request request, Other last) {
     Link link = last.link;
     if (request.kind != Frame.TAKE_OVER
@@ -259,7 +267,8 @@ public final class Barrier {
     }
   }
 
-  /// Returns the nodes that have recently kept this node's subscribers waiting.
+  /// Returns the nodes that have recently been slow to respond to requests, and so have delayed
+  /// this node's clients.
   synchronized Set<String> delayingNodes() {
     return delays.slowNodes(now());
   }
@@ -305,8 +314,8 @@ public final class Barrier {
 
   // ---- time
 
-  /// Renews leases and stops waiting for unresponsive nodes. An idle node renews only after half of
-  /// the lease duration.
+  /// Renews this node's leases and stops waiting for unresponsive nodes. If the leases have not
+  /// been used since their last renewal, they are renewed only after half of the lease duration.
   ///
   /// @return the longest allowed pause before the next call
   synchronized Duration tick() {
@@ -365,7 +374,8 @@ public final class Barrier {
 
   // ---- links
 
-  /// Must be called after this node's filters have been sent on the new link.
+  /// Called when a link to another node has opened. This node's topic filters must already have
+  /// been sent on that link, because the other node's response counts as proof that it knows them.
   synchronized void opened(String node) {
     Other other = other(node);
     other.link = new Link();
@@ -379,10 +389,13 @@ public final class Barrier {
     }
   }
 
-  /// Must be called before the other node's subscribers are removed.
+  /// Called when the link to another node has closed, which ends the lease from that node. Must be
+  /// called before that node's subscribers are removed, or this node would still believe that it
+  /// knows all subscribers.
   synchronized void closed(String node) {
     other(node).link = null;
-    delays.forget(node); // the next link may lead to a new process
+    // forget its delays, because the node may have restarted by the time it reconnects
+    delays.forget(node);
     updateLeases();
     stopWaiting();
   }
@@ -403,7 +416,8 @@ public final class Barrier {
       case CATCH_UP -> {
         if (link.flushing && now() - link.flushNanos > TIMEOUT_NANOS) {
           answer(
-              // this node's store is stuck, which must not slow down the other nodes
+              // This node's flush is overdue, so respond without it rather than slow down the other
+              // nodes.
               other, link, stamp);
         } else {
           link.catchingUp.add(stamp);
@@ -416,7 +430,8 @@ public final class Barrier {
 
   // ---- responses
 
-  /// One flush serves all requests that arrived during the previous flush.
+  /// Forwards and stores what this node's clients have sent so far, and then responds to the other
+  /// node's catch-up requests. Requests that arrive during a flush share the next flush.
   private void flush(Other other, Link link) {
     if (link.flushing || link.catchingUp.isEmpty()) {
       return;
@@ -435,7 +450,9 @@ public final class Barrier {
   }
 
   private synchronized void answer(Other other, Link link, long stamp) {
-    if (other.link == link) { // a new link may lead to a new process, which uses different stamps
+    // Respond only on the link that carried the request. After a reconnect, the other node may have
+    // restarted, and would misread the request's timestamp.
+    if (other.link == link) {
       other.answeredNanos = now();
       send(other, Frame.ANSWER.begin().u8(stamp).u8(applied).copy());
     }

@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Forwards one loop's QoS 1 messages over the direct links when only transient sessions subscribe
-/// to them. Each node gets one frame per turn and confirms it. Messages that are not confirmed in
-/// time must go through the log. After that timeout, the other node ignores the frame, see
-/// [RemoteNode#accepts].
+/// to them. Each receiving node gets one frame per turn and confirms it. Messages that are not
+/// confirmed in time are sent again through the log. If their frame arrives after that timeout, the
+/// receiving node ignores it, see [RemoteNode#accepts].
 ///
-/// Owner: the loop. Limits: [#BYTES_MAX] bytes in [#TURNS_MAX] turns may await confirmation.
+/// Owner: the loop. Limits: at most [#BYTES_MAX] bytes and [#TURNS_MAX] turns may await
+/// confirmation.
 public final class DirectForwarder {
   private static final Logger LOG = LoggerFactory.getLogger(DirectForwarder.class);
 
@@ -73,10 +74,13 @@ public final class DirectForwarder {
   // the frames of the current turn
   private final Map<RemoteSubscriber, ByteWriter> frames = new HashMap<>();
   private @Nullable Turn current;
-  // the start value keeps responses to an earlier process from matching
+  // The turn number. It starts from the clock, so that a confirmation of a frame from before a
+  // restart does not match a new turn.
   private long number = System.nanoTime();
   private long bytes;
-  private boolean hasFailed; // after a timeout, the node ignores all frames still in flight
+  // Set after a confirmation has timed out, because the receiving node then also ignores the later
+  // frames. Forwarding stops until all pending turns are settled.
+  private boolean hasFailed;
   private boolean isCheckScheduled;
 
   DirectForwarder(Loop loop) {
@@ -90,7 +94,8 @@ public final class DirectForwarder {
         && message.payloadBytes() <= PAYLOAD_BYTES_MAX;
   }
 
-  /// Sends the loop's current message at the end of the turn.
+  /// Adds the message that the loop is currently delivering to the frames for these nodes. The
+  /// frames are sent at the end of the turn.
   public void add(Delivery message, RemoteSubscriber[] nodes, Sender sender) {
     Turn turn = current;
     if (turn == null) {
@@ -116,7 +121,7 @@ public final class DirectForwarder {
   /// Returns the number of the last turn that the node has not confirmed, or 0 if there is none.
   private long unconfirmedBy(RemoteSubscriber node) {
     if (current != null && current.missing.containsKey(node.name())) {
-      return number; // sent on a link that broke during this turn
+      return number; // the node already got a frame in this turn, on a link that has since broken
     }
     for (Turn turn : sent.reversed()) {
       if (turn.missing.containsKey(node.name())) {

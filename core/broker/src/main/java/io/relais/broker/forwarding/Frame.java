@@ -16,20 +16,23 @@ enum Frame {
   TOLD_ALL,
   /// The messages from one turn of one loop.
   MESSAGES,
-  /// The position that the receiver must apply before it delivers the next messages.
+  /// Makes the receiver wait until it has applied the log up to a given position, so that the
+  /// messages after this frame do not overtake messages in the log.
   AFTER,
-  /// The log position up to which the sender has received the messages for its shared group
-  /// members, see [UnconfirmedMessages].
+  /// Confirms that the sender has received all messages for its shared group members up to a log
+  /// position, so the receiver can stop tracking them in [UnconfirmedMessages].
   REACHED,
-  /// See [Barrier#announce].
+  /// Requests confirmation that the receiver knows the sender's subscriptions, see
+  /// [Barrier#announce].
   ANNOUNCE,
-  /// See [Barrier#catchUp].
+  /// Asks the receiver to forward and store everything that its clients have sent so far, see
+  /// [Barrier#catchUp].
   CATCH_UP,
-  /// See [Barrier#takeOver].
+  /// Asks the receiver to end a client's older connection, see [Barrier#takeOver].
   TAKE_OVER,
-  /// The response to one of the three requests above.
+  /// The response to [#ANNOUNCE], [#CATCH_UP] or [#TAKE_OVER].
   ANSWER,
-  /// How much of their rate limits users and addresses have consumed on the sending node.
+  /// The rate limit usage of each user and address on the sending node.
   RATES,
   /// The sender supports [#FORWARD] and [#FORWARD_CONFIRMED].
   CONFIRMS,

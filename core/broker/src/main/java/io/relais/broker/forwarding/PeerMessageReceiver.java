@@ -36,8 +36,9 @@ final class PeerMessageReceiver {
     this.inflow = new LoopBackpressure(distributors.getFirst().loop().budgets().ofNode());
   }
 
-  /// Blocks a link for up to one second, until the log's messages up to `position` are delivered.
-  /// If this node lags further behind, it does not block again until it has caught up.
+  /// Blocks the reading of a link for up to one second, until the log's messages up to `position`
+  /// are delivered, so that later messages on the link do not overtake them. If this node has not
+  /// even reached the position of the previous wait, it does not block again.
   void awaitLog(RemoteNode from, long position) {
     if (position > from.awaited && barrier.applied() >= from.awaited) {
       from.awaited = position;
@@ -90,8 +91,8 @@ final class PeerMessageReceiver {
       to.distributeFromNode(begin(frame, reader, to), true);
       to.delivery().end();
     }
-    // Confirm after the turn, so that nothing sent after the acknowledgement overtakes these
-    // messages.
+    // Confirm only after this turn has passed the messages on. The confirmation lets the other node
+    // send PUBACK, and nothing published after PUBACK may overtake these messages.
     byte[] confirmation = Frame.FORWARD_CONFIRMED.begin().variable(loop).u8(turn).copy();
     to.loop().eventLoop().execute(() -> bus.send(from.name, confirmation, false));
   }
@@ -101,7 +102,7 @@ final class PeerMessageReceiver {
     to.loop().eventLoop().execute(() -> forwarders.get(to.loop().index()).onConfirmed(from, turn));
   }
 
-  /// Makes the next message in a frame the loop's current message.
+  /// Decodes the next message of a frame into the loop's `Delivery`, and returns its route.
   private static Route begin(byte[] frame, ByteReader reader, Distributor to) {
     String publisher = reader.string();
     int length = reader.variableInt();

@@ -12,13 +12,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Another node of the cluster, as a receiver of messages that the log does not carry. Each loop
-/// collects the messages of its turn and sends them as one frame.
+/// Sends another node of the cluster the messages that do not go through the log. Each loop
+/// collects the messages of its turn in a batch and sends them as one frame.
 ///
 /// Each instance represents one link to that node.
 ///
-/// Owner: each loop has its own batch, and the link updates the state that the node reports.
-/// Limits: if the node does not keep up, messages for it are dropped.
+/// Owner: each loop owns its batch. The link's thread updates the fields that hold what the other
+/// node has reported. Limits: if the other node does not keep up, messages for it are dropped.
 public final class RemoteNode implements RemoteSubscriber {
   private static final int BATCH_BYTES = 256 * 1024;
   private static final int KEPT_BYTES = 1 << 20;
@@ -27,8 +27,10 @@ public final class RemoteNode implements RemoteSubscriber {
   private static final class Batch {
     ByteWriter messages = new ByteWriter(4 * 1024);
     int count;
-    long behind; // the last position that was sent in a Frame.AFTER
-    // Details of the first message, used as the sample if the batch is dropped:
+    // the highest log position that this loop has told the node to wait for (Frame.AFTER)
+    long behind;
+    // Details of the batch's first message. If the batch is dropped, all its messages are counted,
+    // but only this one is shown to operators.
     String topic = "";
     @Nullable String publisher;
     int qos;
@@ -37,13 +39,15 @@ public final class RemoteNode implements RemoteSubscriber {
 
   final String name;
   final UnconfirmedMessages unconfirmed = new UnconfirmedMessages();
-  long awaited; // the position in the last awaited Frame.AFTER; link thread only
-  // the stamp of the newest barrier response; link thread only
+  // the last log position that this link has waited for (Frame.AFTER); link thread only
+  long awaited;
+  // the timestamp of the newest Barrier request that the node has responded to; link thread only
   long answeredStamp = Long.MIN_VALUE / 2;
 
-  private volatile long applied; // the position in the node's last response
+  private volatile long applied; // the log position that the node last reported as applied
   private volatile boolean confirms;
-  // the last accepted turn of each remote loop; first loop only
+  // For each loop of the other node, the turn number of the last FORWARD frame that was accepted.
+  // Used only by this node's first loop.
   private final Map<Integer, Long> acceptedTurns = new HashMap<>();
   private final Bus bus;
   private final Batch[] batches;
@@ -82,11 +86,13 @@ public final class RemoteNode implements RemoteSubscriber {
     confirms = supported;
   }
 
-  /// Whether to deliver a [Frame#FORWARD] from the remote node. The messages of a skipped frame
-  /// come through the log instead. Forwarded messages must not arrive after their copies from the
-  /// log, or before the messages of an earlier skipped frame.
+  /// Whether to deliver a [Frame#FORWARD] from the remote node. If a frame is skipped, the sender
+  /// gets no confirmation and resends the messages through the log. A frame is skipped if it may
+  /// have timed out, because it could then arrive after these resent copies. It is also skipped if
+  /// the previous frame was skipped, because it would overtake that frame's messages.
   ///
-  /// @param previous the turn that must already have been delivered, or 0 if there is none
+  /// @param previous the turn number of the frame that must already have been delivered, or 0 if
+  ///   there is none
   /// @param isRecent whether the frame is too recent to have timed out on the sender
   boolean accepts(int loop, long turn, long previous, boolean isRecent) {
     boolean isAccepted =

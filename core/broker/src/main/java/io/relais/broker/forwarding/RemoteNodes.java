@@ -35,15 +35,16 @@ import org.slf4j.LoggerFactory;
 /// other nodes through the log or through [DirectForwarder]. If the node chosen for a shared group
 /// fails before it receives the message, another node is chosen.
 ///
-/// Owner: the links of the [Bus]; each link handles the state of its own node. Other threads may
-/// call the methods that are marked *any thread*.
+/// Owner: the links of the [Bus]; each link updates the state of the node at its other end. Other
+/// threads may call the methods whose comments say so.
 public final class RemoteNodes implements Bus.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteNodes.class);
 
   private static final int FILTERS_BYTES = 64 * 1024;
 
-  /// How long a node's filters are kept after its link has broken. The node's clients may still be
-  /// connected, so the messages that they miss count as dropped.
+  /// How long another node's topic filters are kept after the link to it has broken. That node's
+  /// clients may still be connected, and keeping the filters lets this node count the messages that
+  /// they miss as dropped.
   private static final long FILTERS_KEPT_SECONDS = 10;
 
   /// Is notified about the members of shared groups on other nodes. May be called from any thread.
@@ -67,7 +68,7 @@ public final class RemoteNodes implements Bus.Receiver {
   private final List<DirectForwarder> forwarders; // indexed by loop
   private final List<Distributor> distributors;
   private final Map<String, RemoteNode> nodes =
-      new ConcurrentHashMap<>(); // the instance for the latest link to each node
+      new ConcurrentHashMap<>(); // replaced whenever a new link to the node opens
   private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
   private final PeerMessageReceiver arrivals;
   private final List<TurnRequests> requests; // indexed by loop
@@ -273,7 +274,8 @@ public final class RemoteNodes implements Bus.Receiver {
       case REACHED -> node(node).unconfirmed.onReached(reader.u8());
       case AFTER -> arrivals.awaitLog(node(node), reader.u8());
       case MESSAGES -> arrivals.onMessages(frame);
-      // within one cluster format, later versions add only frames that are safe to ignore
+      // Ignore unknown kinds of frames. A newer release may add only frames that are safe to
+      // ignore, unless it raises the cluster's format number.
       case null -> {}
     }
   }
@@ -307,7 +309,8 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// Whether a route contains every subscriber in the cluster.
   public boolean isComplete(Route route, Router router) {
-    // Check the barrier first, because the route may be older than what the barrier has learned.
+    // Check the route last. In the opposite order, a new subscription could arrive between the two
+    // checks, and an outdated route would count as complete.
     return barrier.knowsAllSubscribers() && router.isValid(route);
   }
 
@@ -347,25 +350,27 @@ public final class RemoteNodes implements Bus.Receiver {
     }
   }
 
-  /// See [Barrier#delayingNodes].
+  /// Returns the nodes that have recently been slow to respond to [Barrier] requests.
   public Set<String> delayingNodes() {
     return barrier.delayingNodes();
   }
 
-  /// See [Barrier#applied].
+  /// Returns the log position of the last command that this node has applied. Takes no lock.
   public long applied() {
     return barrier.applied();
   }
 
-  /// See [Barrier#onApplied].
+  /// Called when this node has applied all commands up to a log position, and has passed their
+  /// messages to the loops.
   public void onApplied(long position) {
     barrier.onApplied(position);
   }
 
   // ---- QoS 1 and 2 messages for members of shared groups; any thread
 
-  /// Tracks a message until the chosen node confirms it. Only remote nodes need tracking, because
-  /// only they can fail while this node keeps running.
+  /// Tracks a shared group's message until the node that was chosen to deliver it confirms receipt.
+  /// A message assigned to this node is not tracked, because if this node fails, it cannot choose
+  /// another member anyway.
   public void trackUnconfirmed(String node, UnconfirmedMessages.Entry entry) {
     if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
       return;
@@ -384,8 +389,9 @@ public final class RemoteNodes implements Bus.Receiver {
     }
   }
 
-  /// Chooses another member because the chosen node is down. That node may already have delivered
-  /// the message, so a QoS 2 message is dropped to avoid a duplicate.
+  /// Passes a shared group's message to another member, because the node that was chosen for it is
+  /// down. That node may already have delivered the message, so a QoS 2 message is dropped instead,
+  /// to avoid a duplicate.
   private void chooseAgain(UnconfirmedMessages.Entry entry) {
     Message message = entry.message();
     Distributor to =

@@ -28,19 +28,21 @@ final class TurnRequests {
     this.barrier = barrier;
   }
 
-  /// See [Barrier#announce].
+  /// Runs `onDone` once the other nodes know this node's subscriptions, see [Barrier#announce].
   void announce(boolean durable, Runnable onDone) {
     isDurable |= durable;
     add(announcing, onDone);
   }
 
-  /// See [Barrier#catchUp].
+  /// Runs `onDone` once this node has received everything that clients have sent to other nodes so
+  /// far, see [Barrier#catchUp].
   void catchUp(Runnable onDone) {
     add(catchingUp, onDone);
   }
 
-  /// See [Barrier#takeOver]. Each takeover is a separate request, because an old connection can
-  /// take seconds to close. The requests are still sent together.
+  /// Runs `onDone` once the client's older connection on another node has released its session, see
+  /// [Barrier#takeOver]. Takeovers do not share a request, because one slow connection would delay
+  /// the others by seconds. The requests of a turn are still sent together.
   void takeOver(String clientId, Runnable onDone) {
     add(takeOvers, () -> barrier.takeOver(clientId, () -> loop.eventLoop().execute(onDone)));
   }

@@ -21,10 +21,13 @@ public final class UnconfirmedMessages {
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
   private long bytes;
-  private long reached; // the position up to which the node has all messages
+  private long reached; // the other node has confirmed all messages up to this log position
   private boolean open = true; // whether the link to the node is open
 
-  /// @return false if there is no link to the node, so its failure would go undetected
+  /// Tracks a message until the other node confirms it.
+  ///
+  /// @return false if the link to that node is closed. The caller must then choose another group
+  ///   member
   synchronized boolean add(Entry entry) {
     if (open && entry.position > reached) {
       entries.add(entry);

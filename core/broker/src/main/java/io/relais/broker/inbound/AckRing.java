@@ -24,12 +24,16 @@ final class AckRing {
     return (int) (next - head);
   }
 
-  /// Whether all acknowledgements before this ticket have been polled.
+  /// Whether all earlier acknowledgements have been removed by [#poll].
+  ///
+  /// @param ticket the acknowledgement's sequence number, from [#reserve]
   boolean isFirst(long ticket) {
     return ticket == head;
   }
 
-  /// @return a ticket for [#complete]
+  /// Reserves the next position for an acknowledgement that is not ready yet.
+  ///
+  /// @return the sequence number to pass to [#complete]
   long reserve() {
     if (next - head == packets.length) {
       grow();
@@ -41,7 +45,8 @@ final class AckRing {
     packets[slot(ticket)] = ack;
   }
 
-  /// The next acknowledgement that can be sent, or null.
+  /// Removes and returns the oldest acknowledgement, or returns null if there is none or it is not
+  /// ready yet.
   @Nullable Packet poll() {
     if (head == next) {
       return null;

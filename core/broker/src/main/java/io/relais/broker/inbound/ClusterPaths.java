@@ -33,10 +33,11 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterPaths implements PublishPaths {
   /// After this many messages have used the log only to stay in order, the publisher is paused
   /// until none of its messages are pending in the log. Without this pause, a fast publisher would
-  /// always have messages in the log.
+  /// always have messages in the log, and could never return to the faster direct path.
   private static final int FOLLOWERS_MAX = 256;
 
-  /// The maximum wait for a direct link, see `Barrier`.
+  /// How long a forwarded QoS 0 message is assumed to be in flight on a direct link. `Barrier` uses
+  /// the same timeout for unresponsive nodes.
   private static final long FORWARDING_MILLIS = 1_000;
 
   private static final Outcome FORWARD_CONFIRMED = new Outcome.Appended(0, false, List.of());
@@ -51,10 +52,14 @@ public final class ClusterPaths implements PublishPaths {
   private final int[] inLog = new int[3]; // messages pending in the log, indexed by QoS
   private final int[] followers = new int[3];
   private long forwardsUntilMillis;
-  private long stored; // a position at or after the publisher's last message in the log
+  // a log position that includes this publisher's last message that went through the log
+  private long stored;
   private int unconfirmedForwards; // QoS 1 messages that other nodes have not confirmed yet
-  private boolean forwardsCurrent; // whether the current message is forwarded directly
-  private boolean resends; // a forwarded message fell back to the log, so the rest must follow
+  // whether the message being published takes a direct link instead of the log
+  private boolean forwardsCurrent;
+  // Set when a forwarded message timed out and was resent through the log. The other unconfirmed
+  // messages must then be resent too, to stay in order.
+  private boolean resends;
   private List<Runnable> afterPendingForwards = List.of();
   private Runnable writeObserver = () -> {};
   private boolean paused;
@@ -74,8 +79,8 @@ public final class ClusterPaths implements PublishPaths {
     this.applied = applied;
   }
 
-  /// Starts at the current log position, because messages from the client's earlier connections may
-  /// be in the log.
+  /// Records the current log position. The client's earlier connections may have put messages into
+  /// the log, and directly forwarded messages must not overtake them.
   @Override
   public void open() {
     stored = remote.applied();
@@ -91,7 +96,8 @@ public final class ClusterPaths implements PublishPaths {
     if (message.qos() == 0) {
       return message.retain() && loop.nowMillis() < forwardsUntilMillis;
     }
-    // Decide this only once, here, because other threads change the inputs of the decision.
+    // Choose the path once and remember it in `forwardsCurrent`. Other threads change the state of
+    // the remote nodes, so a second check could give a different result.
     boolean isDirect =
         message.qos() == 1
             && isComplete
@@ -153,7 +159,9 @@ public final class ClusterPaths implements PublishPaths {
   @Override
   public boolean wouldOvertakeWrites(Delivery message, Route route) {
     if (message.qos() > 0 || message.retain() || inLog[0] > 0) {
-      return false; // QoS 0 messages that go through the log stay in order
+      // No wait is needed: only QoS 0 messages wait, and only those that bypass the log, because
+      // the log keeps its messages in order.
+      return false;
     }
     return (inLog[1] + inLog[2] > 0 && route.hasListeners())
         || (unconfirmedForwards > 0 && route.hasOtherNodes());
@@ -185,7 +193,8 @@ public final class ClusterPaths implements PublishPaths {
       followers[qos] = 0;
     } else if (!needsOtherNodes && inLog[qos] == 0
         || qos == 0 && store.silentMillis() >= Store.SILENCE_MILLIS_MAX) {
-      // QoS 0 messages keep flowing even without a majority.
+      // Bypass the log. QoS 0 messages also do so while the cluster has no majority, so that they
+      // keep flowing.
       if (route.hasOtherNodes()) {
         forwardsUntilMillis = loop.nowMillis() + FORWARDING_MILLIS;
         distributor.sendBehind(stored);
@@ -196,7 +205,8 @@ public final class ClusterPaths implements PublishPaths {
       connection.pause(PauseReason.ORDER);
     }
     if (inLog[qos]++ == 0) {
-      distributor.flush(); // send the earlier messages for other loops first
+      // hand off earlier messages to the other loops now, so that this one cannot overtake them
+      distributor.flush();
     }
     return true;
   }
@@ -222,7 +232,9 @@ public final class ClusterPaths implements PublishPaths {
     distributor.distribute(route, members, true);
   }
 
-  /// @param send delivers the message on this node
+  /// Sends a message through the cluster's log.
+  ///
+  /// @param send delivers the message on this node once it has been applied
   private void log(
       Command.Append append,
       Lane.@Nullable Series series,
@@ -234,7 +246,9 @@ public final class ClusterPaths implements PublishPaths {
         series,
         send,
         outcome -> {
-          stored = remote.applied(); // on other nodes, later messages must not overtake this one
+          // Other nodes must apply the log up to here before they deliver this publisher's later
+          // direct messages.
+          stored = remote.applied();
           onOutcome.accept(outcome);
         },
         () -> {
@@ -253,7 +267,8 @@ public final class ClusterPaths implements PublishPaths {
     } else {
       resends = true;
       inLog[1]++;
-      log(append, series, unused -> {}, onOutcome); // already delivered on this node
+      // pass no delivery callback, because this node's subscribers already have the message
+      log(append, series, unused -> {}, onOutcome);
     }
     if (--unconfirmedForwards == 0) {
       resends = false;
@@ -281,7 +296,8 @@ public final class ClusterPaths implements PublishPaths {
     }
     followers[qos] = 0;
     if (qos == 1) {
-      // so that other nodes report the position that they have applied
+      // Direct forwarding can resume only when the other nodes have reported that they applied the
+      // earlier messages. Their responses to this request contain their log positions.
       remote.afterCatchingUp(loop, this::stopWaiting);
     } else {
       stopWaiting();

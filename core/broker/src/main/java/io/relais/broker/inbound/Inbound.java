@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// subscribers and to the store. If the acknowledgement must wait for the store, [StoreSubmitter]
 /// sends it.
 ///
-/// The message is always in the loop's [Delivery], even if it had to wait for the access rules.
+/// The steps read the message from the loop's reusable [Delivery] object. A message that has to
+/// wait, for example for a policy, is copied and later put back into that object.
 ///
 /// Owner: the session's loop. Limits: see [PublishedTopics] and [PublishAcks].
 public final class Inbound {
@@ -61,7 +62,8 @@ public final class Inbound {
   private @Nullable Route allowed;
   private int allowedQos;
   private boolean allowedRetain;
-  private boolean mayRetain; // whether a copier may retain its copy of the current message
+  // whether a feature that copies the current message (MessageCopier) may retain the copy
+  private boolean mayRetain;
 
   private @Nullable PublishObserver observer;
   private @Nullable StoreSubmitter submitter;
@@ -98,7 +100,7 @@ public final class Inbound {
 
   /// Called when the connection has ended.
   ///
-  /// @param onDone see [PublishPaths#end]
+  /// @param onDone runs once none of the publisher's messages can still need the store
   public void end(Runnable onDone) {
     topics.end();
     paths.end(onDone);
@@ -171,7 +173,9 @@ public final class Inbound {
         acks.repeat(packetId, requestedLevel);
         return;
       }
-      acks.forget(packetId); // the other broker has lost its session, so this is a new message
+      // A bridge reused the packet ID without the DUP flag. The remote broker has lost its session,
+      // so this is a new message.
+      acks.forget(packetId);
     }
     checkQos(qos);
     String notRewritten = topics.refusal();
@@ -190,8 +194,9 @@ public final class Inbound {
     delivery.end();
   }
 
-  /// Checks the memory for a huge packet again. The packet was admitted before its topic, and so
-  /// the number of stored copies, was known.
+  /// Checks again whether there is enough memory for a very large packet. The store may write
+  /// several copies of the payload, depending on the topic, and the first check ran before the
+  /// topic was known.
   private boolean admitHuge(PublishView view, Route route, int payloadBytes) {
     int copies = distributor.router().storedCopies(route, view.retain());
     return copies <= 1 || connection.admitHugePacket(payloadBytes, view.array().length, copies);
@@ -234,7 +239,8 @@ public final class Inbound {
   /// Returns the time at which the message expires, or 0 if it never expires.
   private long expiry(PublishView view) {
     long seconds = view.messageExpirySeconds();
-    // A message with expiry 0 is not stored, but connected subscribers still get it.
+    // Round an expiry interval of 0 up to 1 ms. Such a message is not stored, but connected
+    // subscribers must still get it.
     return seconds < 0 ? 0 : loop.nowMillis() + Math.max(1, seconds * 1000);
   }
 
@@ -292,9 +298,10 @@ public final class Inbound {
 
   // ---- access rules
 
-  /// Checks whether the client may publish the message. The last ALLOW verdict is cached.
+  /// Checks whether the client may publish the message. The last allowed combination of route, QoS
+  /// and retain flag is cached.
   ///
-  /// @return LATER if the policy will deliver its verdict to [#onVerdict]
+  /// @return the policy's decision, or `LATER` if the policy will pass its decision to [#onVerdict]
   private Policy.Verdict authorize(Delivery delivery, Route route, int packetId) {
     Policy policy = session.policy();
     int qos = delivery.qos();
@@ -321,7 +328,7 @@ public final class Inbound {
       rememberAllowed(delivery, route);
     }
     if (verdict == Policy.Verdict.LATER) {
-      // Copy the message: its bytes are valid only in this loop turn, and the verdict comes later.
+      // Copy the message: its bytes are valid only in this loop turn, and the policy decides later.
       copy[0] = delivery.message();
     }
     return verdict;
@@ -335,9 +342,10 @@ public final class Inbound {
     }
   }
 
-  /// Resumes a message that was waiting for the policy's verdict.
+  /// Resumes a message that was waiting for the policy's decision.
   ///
-  /// @param version the version of the access rules that produced the verdict
+  /// @param version the session's policy version when the check began. If the version has changed
+  ///   since, the message is checked again
   private void onVerdict(
       Policy.Verdict verdict,
       int version,
@@ -355,7 +363,7 @@ public final class Inbound {
     if (isCurrent && verdict == Policy.Verdict.ALLOW) {
       rememberAllowed(delivery, route);
     }
-    // Clients may have subscribed meanwhile.
+    // Refresh the route, because clients may have subscribed while the message was waiting.
     Route current =
         distributor.router().isValid(route) ? route : distributor.router().renewed(route);
     boolean waits = applyVerdict(currentVerdict, delivery, current, packetId);
@@ -423,9 +431,11 @@ public final class Inbound {
     connection.resume(PauseReason.POLICY);
   }
 
-  /// A `MessageCopier` retains its copy only if the publisher could have retained the original.
+  /// Publishes the message. If a feature stores a copy of it (`MessageCopier`), this first asks the
+  /// policy whether the client may retain messages on this topic, because only then may the copy be
+  /// retained.
   ///
-  /// @return whether the message waits for the verdict on retaining
+  /// @return whether the message waits for the policy's decision
   private boolean publishOrCheckRetain(Delivery delivery, Route route, int packetId) {
     mayRetain = true;
     if (route.copier() == null || delivery.retain() || session.policy().isOpen()) {
@@ -455,8 +465,9 @@ public final class Inbound {
     connection.resume(PauseReason.POLICY);
   }
 
-  /// A policy or interceptor has failed. Closes the connection only at QoS 1 and 2, because a
-  /// client would not resend a QoS 0 message after reconnecting.
+  /// Handles the failure of a policy or interceptor. At QoS 1 and 2, this closes the connection, so
+  /// that the client reconnects and resends the message. At QoS 0, the connection stays open,
+  /// because the client would not resend the message anyway.
   private void onUndecided(String topic, int qos, String detail) {
     loop.counters().increment(Counter.PUBLISH_REFUSED);
     observer().onRefused(topic, ReasonCode.SERVER_UNAVAILABLE, detail);
@@ -531,7 +542,8 @@ public final class Inbound {
     int qos = delivery.qos();
     ChosenMembers members = distributor.choose(route);
     boolean survives = delivery.retain() || route.isDurable(qos);
-    boolean mustStore = survives || qos == 2 && persistent; // the store remembers the packet ID
+    // at QoS 2, the store must remember a persistent publisher's packet ID to detect duplicates
+    boolean mustStore = survives || qos == 2 && persistent;
     boolean waits = paths.needsAnswer(qos, route, mustStore, isComplete);
     if (route.isEmpty()) {
       loop.counters().increment(Counter.PUBLISH_UNMATCHED);

@@ -23,14 +23,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the session's loop. Limits: the receive maximum. MQTT 3.x clients are not told this
 /// limit, and some MQTT 5 clients ignore it, so the broker stops reading if more acknowledgements
-/// than that are waiting for the store. Reading also stops if that many messages were acknowledged
-/// early and still await the store's response.
+/// than that are waiting for the store. At the `received` acknowledgement level, messages are
+/// acknowledged before the store responds, so reading also stops if that many responses are
+/// outstanding.
 final class PublishAcks {
   /// The pending acknowledgement for a message that was sent to the store.
   ///
-  /// @param ticket its position in the [AckRing], or [#NO_TICKET] if it does not wait for the store
-  /// @param requestedLevel the level that the client requested, or null
-  /// @param survives whether the message itself is stored
+  /// @param ticket the acknowledgement's position in the [AckRing], or [#NO_TICKET] if it does not
+  ///   wait for the store
+  /// @param requestedLevel the acknowledgement level that the client requested, or null if it
+  ///   requested none
+  /// @param survives whether the store keeps the message, rather than only its packet ID or its
+  ///   order
   /// @param sinceNanos when the client started to wait, or 0 if the wait is not measured
   /// @param trace the message's trace, or null if it is not traced
   record Owed(
@@ -63,7 +67,8 @@ final class PublishAcks {
   private final BitSet openIds = new BitSet();
   // if set, the reason for closing the connection after the pending acks are sent
   private @Nullable String undecided;
-  // the earliest refusal that is waiting for earlier acks to be sent
+  // the earliest refused message of a 3.x client; the connection closes once the acks before it are
+  // sent
   private @Nullable Refusal refusal;
   private int unreleased; // the number of this connection's QoS 2 messages that await PUBREL
   private int ahead; // messages acknowledged early that still await the store's response
@@ -78,10 +83,10 @@ final class PublishAcks {
     this.v5 = version.isV5();
   }
 
-  /// Restores the QoS 2 messages that an earlier connection has published and not released. If the
-  /// client resends such a message, it must get PUBREC, even if a new message would be refused now.
-  /// Otherwise the client would reuse the packet ID, and its next message would look like a
-  /// duplicate.
+  /// Restores the packet IDs of QoS 2 messages for which an earlier connection has not sent PUBREL
+  /// yet. If the client resends such a message, it must get a successful PUBREC, even if a new
+  /// message would be refused now. After a refusal, the client would reuse the packet ID while the
+  /// store still remembers it, so its next message would look like a duplicate.
   void open(Outcome.Claimed claimed) {
     openIds.or(claimed.receivedIds());
   }
@@ -150,15 +155,16 @@ final class PublishAcks {
       return;
     }
     if (qos == 2 && !v5) {
-      openIds.set(packetId); // the exchange continues as if the message had been accepted
+      // a 3.x client cannot see the refusal, so it will send PUBREL for this packet ID
+      openIds.set(packetId);
     }
     Properties properties =
         v5 ? Properties.builder().add(Property.REASON_STRING, detail).build() : Properties.NONE;
     send(ack(qos, packetId, reason, properties)); // [MQTT-4.3.3-9]
   }
 
-  /// Ends the connection after the earlier messages have been acknowledged, so that the client does
-  /// not resend them.
+  /// Ends the connection because a policy or interceptor failed to decide about a message. The
+  /// earlier messages are acknowledged first, so that the client does not resend them.
   void closeUndecided(String detail) {
     undecided = detail;
     connection.pause(PauseReason.ANSWER);
@@ -178,7 +184,10 @@ final class PublishAcks {
 
   // ---- acknowledgements that may wait for the store
 
-  /// @param required the acknowledgement must not be sent before this level is reached
+  /// Creates the pending acknowledgement for a message that goes to the store.
+  ///
+  /// @param required the acknowledgement level that the message must reach before it is
+  ///   acknowledged
   Owed owe(
       int qos,
       int packetId,
@@ -275,8 +284,8 @@ final class PublishAcks {
               new Command.PubrelReceived(session.clientId(), session.epoch(), packetId),
               outcome -> {
                 if (session.isOpen() && outcome instanceof Outcome.Found found) {
-                  // If the store refused the message after PUBREC, only this session knows the
-                  // packet ID.
+                  // Also check `openIds`: if PUBREC was sent early and the store then refused the
+                  // message, the store does not know the packet ID.
                   boolean known = found.found() || openIds.get(packetId);
                   closeId(packetId);
                   waiting.complete(ticket, pubcomp(packetId, known));

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Notifies the components that observe a client's messages without affecting them: traffic rates,
-/// traces, the device memory, and a [MessageCopier]. [Inbound] and [StoreSubmitter] report each
-/// step here.
+/// traces, the sample of messages in [DeviceMemory], and features that store copies of messages
+/// ([MessageCopier]). [Inbound] and [StoreSubmitter] report each step here.
 ///
 /// Owner: the session's loop. Created at the first PUBLISH.
 final class PublishObserver {
@@ -56,10 +56,11 @@ final class PublishObserver {
     traffic.onMessage(loop.nowMillis(), payloadBytes);
   }
 
-  /// Called when the access rules and interceptors have allowed the message. Its route may still
-  /// refuse it.
+  /// Called when the access rules and interceptors have allowed the message. It may still be
+  /// refused afterwards, if clients cannot publish to its topic (`Route.refusal`).
   ///
-  /// @param mayRetain see [MessageCopier#copy]
+  /// @param mayRetain whether the publisher would have been allowed to retain the message, and so
+  ///   whether a [MessageCopier] may retain its copy
   void onAllowed(Delivery message, Route route, int packetId, boolean mayRetain) {
     message.follow(tracing.begin(session, message, route, packetId));
     if (route.refusal() != null) {
@@ -83,7 +84,8 @@ final class PublishObserver {
   }
 
   /// Stores a copy of the message. For a tenant at its `stored-bytes` limit, the copy is neither
-  /// retained nor queued, but an empty message can still delete an earlier copy.
+  /// retained nor queued. As an exception, an empty message can still delete the retained copy of
+  /// an earlier message.
   private void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
     Tenant tenant = session.tenant();
     if (tenant != null && tenant.isFull()) {
@@ -105,7 +107,8 @@ final class PublishObserver {
   /// @param route null if the topic is unknown
   void onTooLarge(TracedPublish publish, @Nullable Route route, String detail) {
     tracing.tooLarge(session, publish, route, detail);
-    // this refusal ends the connection, so it matters more than an earlier one
+    // Record this refusal even if the client has used up its sample of one refusal per period,
+    // because this refusal ends the connection.
     traffic.allowRefusal();
     onRefused(publish.topic(), ReasonCode.PACKET_TOO_LARGE, detail);
   }
@@ -114,8 +117,8 @@ final class PublishObserver {
     show(topic, reason, () -> detail);
   }
 
-  /// Shows a refused message to operators: every refusal while an operator is watching, otherwise a
-  /// sample.
+  /// Records a refused message for operators. Every refusal is recorded while an operator is
+  /// tracing this client, and only a sample otherwise.
   private void show(String topic, ReasonCode reason, Supplier<String> detailSupplier) {
     boolean isSample = devices.wantsRefusedMessage() && traffic.takeRefusal();
     if (!isSample && !connection.trace().isWatched()) {

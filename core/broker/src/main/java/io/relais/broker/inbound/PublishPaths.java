@@ -26,9 +26,10 @@ public interface PublishPaths {
   /// @param onDone runs once none of the publisher's messages can still need the store
   void end(Runnable onDone);
 
-  /// Whether a message must wait for [#afterForwarding].
+  /// Whether the message could overtake earlier messages that are still on the direct links to
+  /// other nodes. If so, the caller must delay it with [#afterForwarding].
   ///
-  /// @param isComplete the result of [#isComplete]
+  /// @param isComplete whether the route is known to contain all subscribers, see [#isComplete]
   boolean wouldOvertake(Delivery message, Route route, boolean isComplete);
 
   /// Runs a task when other nodes have delivered the publisher's earlier messages of this QoS.
@@ -46,19 +47,21 @@ public interface PublishPaths {
   /// Sets the one observer that runs whenever [#hasWrites] may have become false.
   void observeWrites(Runnable observer);
 
-  /// Whether the route has all subscribers that a message of this QoS must reach.
+  /// Whether the route is known to contain all subscribers that a message of this QoS must reach.
+  /// In a cluster, this node may not know the latest subscriptions on other nodes.
   boolean isComplete(int qos, Route route);
 
-  /// Chooses the path of the loop's current message. Returns true if the message must wait for the
+  /// Chooses the path of the message being published. Returns true if the message must wait for the
   /// store or for other nodes, in which case the caller must call [#append] next.
   ///
   /// @param mustStore whether the store has to keep the message or its packet ID
-  /// @param isComplete the result of [#isComplete]
+  /// @param isComplete whether the route is known to contain all subscribers, see [#isComplete]
   boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete);
 
-  /// Submits the loop's current message, and ensures that connected subscribers get it.
+  /// Submits the message being published to the store or to other nodes, and ensures that connected
+  /// subscribers get it.
   ///
-  /// @param onOutcome receives the outcome
+  /// @param onOutcome receives the result once the store or the other nodes have responded
   void append(
       Command.Append append,
       Lane.@Nullable Series series,

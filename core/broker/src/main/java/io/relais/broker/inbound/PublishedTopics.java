@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// rules.
 ///
 /// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. Aliases for long
-/// topics count against the loop's [LongNames], up to [#LONG_ALIASES_BYTES_MAX] per client.
+/// topics count against the loop's memory budget for long names ([LongNames]), and may use up to
+/// [#LONG_ALIASES_BYTES_MAX] per client.
 public final class PublishedTopics {
   private static final long LONG_ALIASES_BYTES_MAX = 64 * 1024;
 

@@ -13,9 +13,10 @@ import io.relais.storage.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The paths of one publisher on a single node. Connected subscribers get a message immediately,
-/// even if it also goes to the store. Only a QoS 2 message waits for the store, which detects
-/// duplicates. Such a message is then delivered in the store's order, see [AppliedMessages].
+/// Decides whether a publisher's messages reach subscribers directly or through the store, on a
+/// node without a cluster. Connected subscribers get a message immediately, even if it also goes to
+/// the store. Only a QoS 2 message waits for the store, which detects duplicates. Such a message is
+/// then delivered in the store's order, see [AppliedMessages].
 ///
 /// Owner: the publisher's loop.
 public final class SingleNodePaths implements PublishPaths {
@@ -54,7 +55,9 @@ public final class SingleNodePaths implements PublishPaths {
     if (inTransit[2] > 0) {
       return message.qos() < 2 && route.hasListeners();
     }
-    // Only persistent sessions get QoS 1 from the store, and stored messages stay in order.
+    // Only persistent sessions get QoS 1 messages from the store, so only for them can a QoS 0
+    // message overtake. It cannot if it goes through the store too, because the store keeps the
+    // order.
     return inTransit[1] > 0
         && message.qos() == 0
         && route.hasPersistents()

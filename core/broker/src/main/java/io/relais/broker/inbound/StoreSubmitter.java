@@ -141,8 +141,9 @@ final class StoreSubmitter {
     }
   }
 
-  /// Whether the message deletes a retained message. A tenant at its storage quota can still delete
-  /// its retained messages, but cannot use deletions to fill its queues.
+  /// Whether the message deletes a retained message, and so is allowed even if the tenant has
+  /// reached its storage quota. If the deletion would also be queued for subscribers, it counts
+  /// only while the tenant is below twice its quota, so that deletions cannot fill the queues.
   private static boolean isDeletion(Message message, Route route, Tenant tenant) {
     return message.retain()
         && message.payload().length == 0
@@ -150,9 +151,11 @@ final class StoreSubmitter {
         && (!route.isDurable(message.qos()) || tenant.hasReserveLeft());
   }
 
-  /// Returns the series for an MQTT 3.x message whose acknowledgement waits for the store, and null
-  /// otherwise. A 3.x client learns of a refusal only by losing its connection, and then resends
-  /// the refused message and all later messages.
+  /// Returns the publisher's `Lane.Series` for an MQTT 3.x message whose acknowledgement waits for
+  /// the store, and null otherwise. If the store refuses one message of a series because the disk
+  /// is full, it refuses all later ones too. This keeps the order, because a 3.x client learns of a
+  /// refusal only by losing its connection, and then resends the refused message and all later
+  /// messages.
   private Lane.@Nullable Series series(Owed owed) {
     if (v5 || owed.qos() == 0 || owed.isAhead()) {
       return null;

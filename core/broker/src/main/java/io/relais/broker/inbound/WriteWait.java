@@ -12,19 +12,21 @@ import org.jspecify.annotations.Nullable;
 /// later packets stay in order too.
 ///
 /// MQTT does not require this order, so keeping it must be cheap. A message waits for at most
-/// [#WAIT_MILLIS_MAX]. A publisher that alternates between QoS levels at full speed would get only
-/// one message into each write, so waits that delay further writes may take only a small share of
-/// the publisher's time.
+/// [#WAIT_MILLIS_MAX]. If a publisher alternates between QoS levels at full speed, waiting every
+/// time would allow only one of its messages per disk write. So waits that hold up further stored
+/// messages may take only a small share of the publisher's time. Beyond that share, messages do not
+/// wait.
 ///
 /// Owner: the publisher's loop. Limits: one message.
 final class WriteWait {
   private static final long WAIT_MILLIS_MAX = 1_000;
 
-  /// Waits that delay further writes may take at most `1 / TIME_SHARE` of the publisher's time.
+  /// Limits how long a publisher is paused. Pauses that hold up messages for the store may take at
+  /// most `1 / TIME_SHARE` of the elapsed time.
   private static final long TIME_SHARE = 20;
 
-  /// The burst allowance: a publisher that has not used its share for a while may wait this long in
-  /// total before the share applies.
+  /// The burst allowance. A publisher that has not been paused for a while may be paused for this
+  /// long in total before [#TIME_SHARE] limits its pauses.
   private static final long BURST_MILLIS = 250;
 
   private record Held(Runnable publish, Future<?> timeout, long sinceMillis) {}
@@ -33,7 +35,8 @@ final class WriteWait {
   private final ConnectionControl connection;
   private final PublishPaths paths;
   private @Nullable Held held;
-  private boolean hasGivenUp; // stopped waiting for the writes that are still pending
+  // set after a timeout: no message waits again until all pending writes have finished
+  private boolean hasGivenUp;
   private long shareUsedUntilMillis;
 
   WriteWait(Loop loop, ConnectionControl connection, PublishPaths paths) {
@@ -67,7 +70,8 @@ final class WriteWait {
     loop.updateTime();
     long waitedMillis = Math.max(1, loop.nowMillis() - pending.sinceMillis);
     release();
-    if (paths.hasWrites()) { // more writes arrived during the wait
+    // the pause held up further messages for the store, so it counts against TIME_SHARE
+    if (paths.hasWrites()) {
       shareUsedUntilMillis =
           Math.max(shareUsedUntilMillis, loop.nowMillis()) + waitedMillis * TIME_SHARE;
     }

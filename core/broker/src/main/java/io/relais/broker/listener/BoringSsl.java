@@ -32,10 +32,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// The keys for TLS 1.3 session tickets are derived from the private key, the certificate and the
 /// current day, so all nodes with that private key can resume each other's sessions. TLS 1.2 uses a
-/// separate context with random keys: its tickets contain the connection's secret, so with derived
-/// keys a stolen private key would decrypt all recorded traffic.
+/// separate context with random ticket keys, because a TLS 1.2 ticket contains the connection's
+/// secret. With derived ticket keys, a stolen private key would decrypt all recorded TLS 1.2
+/// traffic.
 ///
-/// Owner: the thread of [TlsIdentity]. Any thread may use the engines.
+/// Owner: the thread of [TlsIdentity] that watches the certificate files. Any thread may use the
+/// engines.
 final class BoringSsl {
   private static final Logger LOG = LoggerFactory.getLogger(BoringSsl.class);
   private static final String TLS_13 = "TLSv1.3";
@@ -72,9 +74,11 @@ final class BoringSsl {
         sharedSessions = sessions;
         rotateTicketKeys(now);
       }
-      // If no TLS 1.2 cipher suite is configured, BoringSSL would offer its default suites.
+      // Skip TLS 1.2 if none of its cipher suites is configured, because BoringSSL would then offer
+      // its default suites.
       if (settings.versions().contains("TLSv1.2") && !TLS_13_SUITES.containsAll(known)) {
-        // Enable all configured versions, so that no client can be downgraded to TLS 1.2.
+        // Enable TLS 1.3 in this context too, if it is configured, so that a client that supports
+        // TLS 1.3 cannot be downgraded to TLS 1.2.
         SslContext tls12Context = context(known, settings.versions());
         engines.add(tls12Context::newHandler);
         ((OpenSslSessionContext) tls12Context.sessionContext()).setTicketKeys();
@@ -103,7 +107,8 @@ final class BoringSsl {
   private SslContext context(List<String> suites, List<String> versions) throws IOException {
     return SslContextBuilder.forServer(identity.key(), identity.chain())
         .sslProvider(SslProvider.OPENSSL)
-        .trustManager(Trust.factory(List.of())) // the default would load all of the system's CAs
+        // trust no CAs; by default, Netty would load all of the system's CAs
+        .trustManager(Trust.factory(List.of()))
         .option(OpenSslContextOption.USE_TASKS, false)
         .ciphers(suites)
         .protocols(versions)
@@ -120,14 +125,15 @@ final class BoringSsl {
     return tls;
   }
 
-  /// Returns the engines in the order in which to try them. The list is empty if BoringSSL cannot
-  /// serve this listener.
+  /// Returns the factories for TLS handlers, in the order in which to try them on a ClientHello.
+  /// The list is empty if BoringSSL cannot serve this listener.
   List<ServerHello.Engine> engines() {
     return engines;
   }
 
-  /// Installs the ticket keys for the current day. The first key encrypts new tickets. The other
-  /// keys are needed because tickets last two days and another node's clock may be ahead.
+  /// Installs the session ticket keys. Today's key encrypts new tickets. The keys of the two
+  /// previous days are still accepted because tickets last two days, and tomorrow's key because
+  /// another node's clock may be ahead.
   void rotateTicketKeys(Instant now) {
     long today = now.getEpochSecond() / DAY_SECONDS;
     if (sharedSessions != null && today != day) {

@@ -21,7 +21,8 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
   private final TlsContexts identity;
   private final TlsQueue queue;
   private final ByteBuf bytes = Unpooled.buffer(0, BYTES_MAX);
-  private @Nullable Runnable turn; // set when the record is complete
+  // the task that waits in the TlsQueue; null until the first record is complete
+  private @Nullable Runnable turn;
   private boolean hadTurn;
 
   ClientHello(Handshake handshake, TlsContexts identity, TlsQueue queue) {
@@ -62,8 +63,10 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// @param answer the precomputed response, or null to let the JDK's engine read the input from
-  ///   the start and report any error to the client
+  /// Adds the TLS handlers to the pipeline, and sends the ServerHello if there is one.
+  ///
+  /// @param answer the precomputed ServerHello, or null if none could be computed. The JDK's TLS
+  ///   engine then reads the input from the start and reports any error to the client
   private void onAnswer(ChannelHandlerContext ctx, @Nullable ServerHello answer) {
     if (!ctx.channel().isActive()) {
       if (answer != null) {
@@ -86,7 +89,7 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
     ctx.pipeline().remove(this);
   }
 
-  /// Also called when the channel closes.
+  /// Leaves the queue and frees the buffer. Netty also calls this when the channel closes.
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
     if (turn != null) {

@@ -5,12 +5,13 @@ import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 
-/// Ensures that every 64th file descriptor is not a connection.
+/// Reserves every 64th file descriptor by opening `/dev/null`, so that closing connections stays
+/// fast.
 ///
 /// Netty looks up a connection by its file descriptor in a hash table, where consecutive
 /// descriptors occupy adjacent slots. To remove an entry, Netty visits all following entries up to
-/// the next empty slot. With a single loop and no gaps, closing 100,000 connections at once takes
-/// 0.3 ms per connection.
+/// the next empty slot. The reserved descriptors leave such empty slots. With a single loop and no
+/// gaps, closing 100,000 connections at once takes 0.3 ms per connection.
 ///
 /// Limits: one descriptor per 63 connections, held until the process exits.
 final class DescriptorGap {
@@ -28,10 +29,11 @@ final class DescriptorGap {
     try {
       FileDescriptor lowestFree = FileDescriptor.from("/dev/null");
       if (lowestFree.intValue() != descriptor) {
-        lowestFree.close(); // the gap already exists, or the descriptor number is in use
+        // not the descriptor that should be reserved, which may already be reserved or in use
+        lowestFree.close();
       }
     } catch (IOException e) {
-      // No descriptor is free, and connections need them more than the gap does.
+      // No file descriptor is free. Do without the reserved one, which is only an optimization.
     }
   }
 }

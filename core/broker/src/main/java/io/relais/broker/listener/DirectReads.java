@@ -27,11 +27,12 @@ public final class DirectReads implements IoHandler {
   private static final int READS_MAX = 16;
   private static final int READ_BYTES_MAX = 64 * 1024;
 
-  /// The size of a connection's first read. Reads start small and grow with the client's input,
-  /// because a connection that pauses has to buffer the rest of its read.
+  /// The size of a connection's first read. Reads start small and grow while the client fills them,
+  /// because a connection that pauses in the middle of a read has to buffer the unhandled bytes.
   private static final int FIRST_READ_BYTES = 2 * 1024;
 
-  /// A channel handler that gets its input directly while it is the first one in its pipeline.
+  /// A channel handler that can receive its input directly from the socket, bypassing the pipeline.
+  /// This happens only while it is the first handler in its pipeline.
   public interface Reader {
     /// Whether the handler accepts input now. Must be false while the channel's `autoRead` is off.
     boolean isReading();
@@ -133,7 +134,8 @@ public final class DirectReads implements IoHandler {
         if (bytes > 0) {
           direct.onInput(buffer.setIndex(0, bytes));
         } else if (bytes < 0) {
-          // epoll reports the end of the input again, and the channel then handles it
+          // The input has ended. Stop reading directly, so that the Netty channel handles the end
+          // when epoll reports it again.
           reader = null;
         }
         if (bytes < readBytes) {

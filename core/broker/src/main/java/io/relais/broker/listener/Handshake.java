@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Prepares a connection up to the point where MQTT can begin. The steps are [#begin], [#proxied],
-/// [#secured] and [#upgraded]. Each step adds the handler for the next step, or skips that step if
-/// the listener does not need it. Finally, the connection handler is added.
+/// Prepares a connection up to the point where MQTT can begin. The steps are the PROXY header
+/// ([#begin]), TLS ([#proxied]) and the WebSocket upgrade ([#secured]). Each of these methods adds
+/// the handler for its step, or skips the step if the listener does not need it. Finally,
+/// [#upgraded] or [#secured] adds the connection handler.
 ///
 /// Owner: the channel's loop. Limits: the listener's connect timeout applies to all steps together.
-/// The handshake timeout replaces it once a client has had its turn in the [TlsQueue]. Memory is
-/// charged to the budget for clients that have not logged in.
+/// For a TLS client, the handshake timeout replaces it when the client leaves the [TlsQueue].
+/// Memory is charged to the budget for clients that have not logged in.
 final class Handshake implements HeldMemory.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
 
@@ -56,7 +57,8 @@ final class Handshake implements HeldMemory.Holder {
     this.memory = listener.strangers(channel.eventLoop());
     this.address = channel.remoteAddress();
     this.deadline = startDeadline(listener.settings().connectTimeout(), SLOW);
-    // Run as a separate task, because a decoder may close the channel before it reports the reason.
+    // Run onLeft as a separate task. A decoder may close the channel before it reports its error,
+    // which would otherwise be counted as a disconnect by the client.
     channel.closeFuture().addListener(unused -> channel.eventLoop().execute(this::onLeft));
   }
 
@@ -106,8 +108,8 @@ final class Handshake implements HeldMemory.Holder {
     }
   }
 
-  /// Starts the handshake for a client that the admin listener relays. The admin listener has
-  /// already handled TLS and checked the origin.
+  /// Starts the handshake for a browser whose connection is relayed through the dashboard's port.
+  /// The dashboard's HTTP server has already handled TLS and checked the origin.
   void beginRelayed(RelayedClient client) {
     relayed = true;
     forwarded = true;
@@ -136,7 +138,7 @@ final class Handshake implements HeldMemory.Holder {
         .addLast(new ClientHello(this, identity, listener.tlsQueue(channel.eventLoop())));
   }
 
-  /// Charges memory for this client.
+  /// Counts this client's memory against the budget for clients that have not logged in.
   ///
   /// @param bytes the total memory that the client needs now
   /// @return false if the client was refused
@@ -144,7 +146,8 @@ final class Handshake implements HeldMemory.Holder {
     return !ended && memory.hold(this, bytes);
   }
 
-  /// Cancels the deadline while a TLS client waits for its turn.
+  /// Cancels the deadline while a TLS client waits in the [TlsQueue], because the client is then
+  /// waiting for the broker.
   void awaitTls() {
     deadline.cancel(false);
   }
@@ -240,8 +243,9 @@ final class Handshake implements HeldMemory.Holder {
     }
   }
 
-  /// Called when the client has disconnected. A cause is logged only if the client was sent the
-  /// server certificate, because health checks disconnect before they send anything.
+  /// Called when the client has disconnected. The disconnect is logged for operators only if the
+  /// client was sent the server certificate. Earlier disconnects are usually health checks, which
+  /// send nothing.
   private void onLeft() {
     refuse(Refusal.ABANDONED, sentServerCertificate ? TlsCauses.LEFT : null);
   }

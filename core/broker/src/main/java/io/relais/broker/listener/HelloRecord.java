@@ -18,22 +18,25 @@ final class HelloRecord {
 
   private HelloRecord() {}
 
-  /// Returns how many bytes to wait for, judging by the bytes received so far.
+  /// Returns how many bytes to wait for: the length of the whole record, or only of its header if
+  /// the header is incomplete or does not begin a handshake record.
   static int length(ByteBuf first) {
     boolean isHandshake = first.readableBytes() >= HEADER_BYTES && first.getByte(0) == HANDSHAKE;
     return HEADER_BYTES + (isHandshake ? first.getUnsignedShort(3) : 0);
   }
 
-  /// Whether this is a complete ClientHello that BoringSSL would handle correctly. BoringSSL
-  /// ignores the `max_fragment_length` extension, and signs with SHA-1 even if the JDK's security
-  /// settings forbid it.
+  /// Whether this is a complete ClientHello that BoringSSL would handle correctly. It is not if the
+  /// client sends the `max_fragment_length` extension, which BoringSSL ignores. It is also not if
+  /// BoringSSL might sign with SHA-1, which it does even if the JDK's security settings forbid
+  /// that.
   static boolean suitsBoringSsl(byte[] hello) {
     int at = HEADER_BYTES + MESSAGE_HEADER_BYTES + VERSION_AND_RANDOM_BYTES;
     at += 1 + byteAt(hello, at); // session ID
     at += 2 + shortAt(hello, at); // cipher suites
     at += 1 + byteAt(hello, at); // compression
     int end = at + 2 + shortAt(hello, at);
-    boolean avoidsSha1 = false; // TLS 1.2 defaults to SHA-1
+    // without a signature_algorithms extension, TLS 1.2 defaults to SHA-1
+    boolean avoidsSha1 = false;
     for (at += 2; at < hello.length; at += 4 + shortAt(hello, at + 2)) {
       if (shortAt(hello, at) == MAX_FRAGMENT_LENGTH) {
         return false;
@@ -45,8 +48,8 @@ final class HelloRecord {
     return avoidsSha1 && end == hello.length;
   }
 
-  /// Whether every key type that the signature algorithm list offers with SHA-1 is also offered
-  /// with SHA-256.
+  /// Whether the server can avoid SHA-1 with any type of key. This is true if, for each signature
+  /// algorithm (such as RSA) that the client offers with SHA-1, it also offers SHA-256.
   private static boolean avoidsSha1(byte[] hello, int start, int end) {
     var weak = new BitSet();
     var strong = new BitSet();

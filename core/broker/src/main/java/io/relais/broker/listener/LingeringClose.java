@@ -15,8 +15,10 @@ import java.util.concurrent.TimeUnit;
 /// this class closes only the sending side. It then discards all input until the client closes its
 /// side, for at most [#LINGER_MILLIS].
 ///
-/// For a connection that is refused as soon as it is accepted, this is the only handler. Owner: the
-/// channel's loop.
+/// This class is also the only channel handler of a connection that is refused as soon as it is
+/// accepted.
+///
+/// Owner: the channel's loop.
 final class LingeringClose extends ChannelInboundHandlerAdapter {
   static final long LINGER_MILLIS = 1_000;
 

@@ -63,7 +63,8 @@ public final class Listener implements AutoCloseable {
 
   static final int WRITE_LOW_BYTES = 32 * 1024;
 
-  private volatile ListenerSettings settings; // read once for each connection
+  // volatile, because the settings can change while connections are being accepted
+  private volatile ListenerSettings settings;
   private volatile String node = "";
   private final ListenerCounters counters;
   private final RefusalLog refusals;
@@ -98,7 +99,10 @@ public final class Listener implements AutoCloseable {
         settings, acceptor, loops, connectionHandler, strangers, counters, refusals, () -> false);
   }
 
-  /// @param isHeld whether accepting connections is currently suspended, see [#onHoldChanged]
+  /// Opens a listener that can suspend accepting connections.
+  ///
+  /// @param isHeld returns true while accepting is suspended. Call [#onHoldChanged] whenever its
+  ///   result changes
   public static Listener bind(
       ListenerSettings settings,
       EventLoopGroup acceptor,
@@ -269,7 +273,9 @@ public final class Listener implements AutoCloseable {
     if (cause instanceof UnknownHostException) {
       reason = "the host name is unknown";
     } else if (message.contains("Address already in use")) {
-      return inUse(cause); // a Unix socket, or a port that has become free again
+      // The address was in use although `Ports.isInUse` did not find that: it is a Unix socket, or
+      // the port has become free since.
+      return inUse(cause);
     } else if (message.contains("Permission denied")) {
       reason =
           settings.transport() == Transport.UNIX
@@ -290,9 +296,10 @@ public final class Listener implements AutoCloseable {
     return "listener " + settings.name() + ": cannot bind " + settings.bind() + ": " + reason;
   }
 
-  /// Connects a socket to this WebSocket listener, for a browser that cannot reach the listener's
-  /// port. The socket then carries the HTTP request, without TLS. This method blocks, so it may be
-  /// called from any thread except an event loop.
+  /// Connects a socket to this WebSocket listener, so that the caller can relay a browser that
+  /// cannot reach the listener's port. The caller then sends the browser's HTTP request through the
+  /// socket, without TLS. This method blocks, so it may be called from any thread except an event
+  /// loop.
   ///
   /// @param socket a socket that is not bound yet
   /// @throws IOException with the reason, if the listener is closed or busy
@@ -326,7 +333,8 @@ public final class Listener implements AutoCloseable {
     }
   }
 
-  /// Identifies the only socket that a temporary relay port accepts.
+  /// A connection that [#connectRelay] is setting up through a temporary loopback port. That port
+  /// accepts only the connection that comes from the address `socket`.
   private record Relay(SocketAddress socket, RelayedClient client, CountDownLatch accepted) {}
 
   /// Starts the handshake of accepted connections.
@@ -447,7 +455,8 @@ public final class Listener implements AutoCloseable {
 
   private void computeTls(Runnable work) {
     if (!tlsThreads.execute("", work)) {
-      work.run(); // the listener has closed
+      // the TLS threads have stopped because the listener has closed, so use this thread
+      work.run();
     }
   }
 

@@ -22,15 +22,16 @@ import org.jspecify.annotations.Nullable;
 ///   complete, including all handshakes
 /// @param proxyProtocol whether all connections must begin with a PROXY header (version 1 or 2)
 /// @param trustedProxies the addresses of proxies whose PROXY header or X-Forwarded-For is used
-/// @param allowedOrigins websites that may open a WebSocket, in addition to the listener's own
-///   origin and loopback, such as `https://app.example.com`. `http://*:18083` allows this port on
-///   the host that the WebSocket connects to. `*` allows all websites
+/// @param allowedOrigins websites that may open a WebSocket, such as `https://app.example.com`. The
+///   listener's own origin and loopback are always allowed. `http://*:18083` allows pages from port
+///   18083 of the host that the WebSocket connects to. `*` allows all websites
 /// @param tls the TLS settings, or null for transports without TLS
 /// @param anyPath whether WebSocket is accepted on all paths
-/// @param handshakeTimeout replaces the connect timeout once the listener starts to respond to a
-///   ClientHello
+/// @param handshakeTimeout the time allowed from when the listener starts to respond to a TLS
+///   ClientHello until CONNECT is complete. It replaces `connectTimeout` from that point
 /// @param tlsRecordBytes the size up to which packets are combined in one TLS record
-/// @param hasOwnPayloadLimit whether `maximumPacketBytes` comes from a setting of this listener
+/// @param hasOwnPayloadLimit whether `maximumPacketBytes` comes from this listener's own
+///   `payload-bytes` setting rather than from the node-wide limit
 public record ListenerSettings(
     String name,
     Transport transport,

@@ -10,15 +10,15 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which websites may open a WebSocket. Browsers let any website open one, and only send
-/// the website's origin. Without this rule, every website that somebody in this network visits
-/// could connect to the broker.
+/// Decides which websites may open a WebSocket. Browsers do not restrict WebSockets to the same
+/// origin. They only report the website in the `Origin` header. Without this check, any website
+/// could connect to the broker through the browser of a visitor in the broker's network.
 ///
-/// The rule accepts requests without an origin (they do not come from a browser), the listener's
-/// own origin, loopback, and the configured origins. The listener's own origin is the host in the
-/// request. A website could point its own name at 127.0.0.1 (DNS rebinding) and would then have the
-/// same origin. So if both ends of the connection are on loopback, the host in the request must be
-/// loopback too.
+/// The check accepts requests without an origin (they do not come from a browser), the listener's
+/// own origin, loopback, and the configured origins. The listener's own origin is taken from the
+/// `Host` header. A website could point its own name at 127.0.0.1 (DNS rebinding), and its origin
+/// would then match the `Host` header. So if both ends of the connection are on loopback, the
+/// `Host` header must name loopback too.
 ///
 /// Owner: immutable.
 final class OriginRule {
@@ -28,7 +28,8 @@ final class OriginRule {
   private final boolean any;
   private final Set<Page> pages;
 
-  /// The allowed origins on other ports of the requested host. Only their scheme and port are set.
+  /// The allowed origins with a wildcard host, such as `http://*:18083`. The wildcard stands for
+  /// the host in the request's `Host` header, so only the scheme and port are set.
   private final Set<Page> portsOfSameHost;
 
   private OriginRule(boolean any, Set<Page> pages, Set<Page> portsOfSameHost) {

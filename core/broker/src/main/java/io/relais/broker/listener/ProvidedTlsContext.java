@@ -29,8 +29,9 @@ record ProvidedTlsContext(SslContext context) implements TlsContexts {
   public @Nullable X509Certificate trustedClient(SSLSession session) {
     try {
       return (X509Certificate) session.getPeerCertificates()[0];
-      // the client certificate is optional, or the handshake would have failed
     } catch (SSLPeerUnverifiedException e) {
+      // The client sent no certificate. That must be allowed here, or the handshake would have
+      // failed.
       return null;
     }
   }

@@ -44,7 +44,8 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (!(message instanceof HAProxyMessage header) || !ctx.channel().isOpen()) {
-      ReferenceCountUtil.release(message); // input that follows a refused header
+      // discard input that arrives after the PROXY header was refused
+      ReferenceCountUtil.release(message);
       return;
     }
     try {
@@ -114,7 +115,8 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
           "the proxy reports no TLS (proxy-tls)",
           "Turn on TLS in the client, and set send-proxy-v2-ssl-cn in HAProxy.");
     }
-    // A resumed TLS session has its certificate from an earlier connection.
+    // Accept a certificate from this connection or from its TLS session, because a client that
+    // resumes a session does not send its certificate again.
     boolean isVerified =
         tls.verify() == 0 && (tls.isPP2ClientCertConn() || tls.isPP2ClientCertSess());
     if (required != ProxyTls.REQUIRED && !isVerified) {
@@ -150,7 +152,8 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Chooses the decoder, or refuses a connection whose first byte cannot begin a PROXY header.
+  /// Chooses the decoder for version 1 or 2 from the first byte, or refuses a connection whose
+  /// first byte cannot begin a PROXY header.
   private static final class FirstByte extends ChannelInboundHandlerAdapter {
     private final Handshake handshake;
 

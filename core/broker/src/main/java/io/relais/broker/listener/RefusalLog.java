@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: any thread. The `relais-refusals` thread writes the lines, because a terminal can block.
 /// Limits: [#LINES_MAX] lines per minute for each kind of failure, so that a frequent kind does not
-/// hide the others. Each combination of address and reason gets one line per minute, and so does
-/// each client that sends an oversized packet. If the log is stuck, further lines are dropped.
+/// hide the others. Each combination of address and reason is logged at most once per minute. For
+/// oversized packets, that limit applies to each client ID instead. If writing the log blocks,
+/// further lines are dropped.
 public final class RefusalLog {
   static final int LINES_MAX = 20;
 
@@ -43,7 +44,8 @@ public final class RefusalLog {
   private final LongSupplier nanoTime;
   private final Consumer<String> lines;
   private final Map<String, Minute> minutes =
-      new ConcurrentHashMap<>(); // keyed by the advice string, of which there are only a few
+      // one rate limit per kind of failure, keyed by its advice string; there are only a few
+      new ConcurrentHashMap<>();
   private volatile BiConsumer<SocketAddress, Cause> handshakeListener = (unused, unused2) -> {};
   private final ThreadPoolExecutor writer =
       new ThreadPoolExecutor(
@@ -214,8 +216,9 @@ public final class RefusalLog {
     }
   }
 
-  /// Returns the number of this line within the current minute, or 0 if the line must not be
-  /// logged.
+  /// Applies the rate limit to a log line. Returns the number of lines of this kind in the current
+  /// minute, including this one. Returns 0 if the line must not be logged, because its key was
+  /// already logged or the limit was already exceeded.
   private int count(String kind, String key) {
     while (true) {
       long now = nanoTime.getAsLong();

@@ -5,9 +5,9 @@ import java.net.InetSocketAddress;
 
 /// A browser whose MQTT connection is relayed through the dashboard's port.
 ///
-/// @param address the browser's address. A loopback address is replaced with `0.0.0.0`, because
-///   tunnels and proxies connect from loopback, and rules for local clients must not apply to their
-///   clients
+/// @param address the browser's address. A loopback address is replaced with `0.0.0.0`, because a
+///   remote browser that uses a tunnel or proxy also appears to come from loopback, and must not
+///   get the permissions of a local client
 /// @param secure whether the browser uses TLS
 public record RelayedClient(InetSocketAddress address, boolean secure) {
   public RelayedClient {
@@ -16,8 +16,8 @@ public record RelayedClient(InetSocketAddress address, boolean secure) {
     }
   }
 
-  /// Whether a listener can apply its rules to a relayed client, which has neither a certificate
-  /// nor a PROXY header.
+  /// Whether a listener can serve relayed browsers. It must use WebSocket, and must require neither
+  /// a client certificate nor a PROXY header, because a relayed connection has neither.
   public static boolean fits(ListenerSettings listener) {
     TlsSettings tls = listener.tls();
     return listener.transport().isWebSocket()

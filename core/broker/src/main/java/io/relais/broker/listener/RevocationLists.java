@@ -51,7 +51,8 @@ final class RevocationLists {
     return new RevocationLists(all);
   }
 
-  /// Returns an instance without any CRLs, with which no certificate is trusted.
+  /// Returns an instance without any CRLs. It trusts no certificate, because each CA needs a valid
+  /// CRL.
   static RevocationLists none() {
     return new RevocationLists(List.of());
   }
@@ -97,8 +98,9 @@ final class RevocationLists {
     return all.stream().map(Listed::list).filter(list -> !hasExpired(list, now)).toList();
   }
 
-  /// Returns trust managers that trust certificates from these CAs, unless a CRL contains them.
-  /// Ignores CRLs that have expired at the given time.
+  /// Returns trust managers that trust certificates from these CAs, unless a CRL contains them. A
+  /// CRL that has expired at the given time is left out, so its CA's certificates are not trusted
+  /// unless the CA has another valid CRL.
   TrustManagerFactory trust(List<X509Certificate> authorities, Instant now) throws IOException {
     Set<TrustAnchor> anchors = new HashSet<>();
     authorities.forEach(ca -> anchors.add(new TrustAnchor(ca, null)));

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The first response to a TLS client. It includes the key exchange and the signature, so it is the
-/// expensive part of a handshake. Nothing has been sent while it is computed, so if one engine
-/// cannot serve the client, the next engine can try.
+/// expensive part of a handshake. Nothing has been sent while it is computed, so if one TLS
+/// implementation (BoringSSL) cannot serve the client, the next one (the JDK) can try.
 ///
 /// Owner: the thread of a [TlsQueue], then the channel's loop.
 ///
@@ -50,8 +50,8 @@ record ServerHello(SslHandler tls, ByteBuf records) {
     try {
       answer.compute(ByteBuffer.wrap(hello));
       return answer;
-      // the JDK throws both kinds of exception for bad input
     } catch (SSLException | RuntimeException e) {
+      // the JDK throws both kinds of exception for bad input
       LOG.trace("{} does not respond to a client: {}", tls.engine().getClass(), e.toString());
       answer.discard();
       return null;

@@ -109,16 +109,18 @@ public final class Sockets {
     return new NioServerSocketChannel(SelectorProvider.provider(), reach.family());
   }
 
-  /// Returns how long the peer has accepted none of the data that is waiting for it. TCP shows this
-  /// long before the broker's own buffers do.
+  /// Returns the time since the peer last accepted any of the data that is waiting for it. This
+  /// uses the kernel's TCP state, which shows a stalled peer long before the broker's own buffers
+  /// fill up.
   ///
   /// @return `Long.MAX_VALUE` if this channel cannot tell
   public static long stalledMillis(Channel channel) {
     if (!(channel instanceof EpollSocketChannel tcp) || !tcp.isActive()) {
       return Long.MAX_VALUE;
     }
-    // Both values are needed: TCP keeps retransmitting to a dead peer, and a peer that is not
-    // reading still acknowledges window probes.
+    // Use the longer of the two times. For a dead peer, the time since data was last sent stays
+    // short because TCP retransmits. For a peer that is not reading, the time since its last ACK
+    // stays short because it acknowledges window probes.
     EpollTcpInfo state = tcp.tcpInfo();
     return Math.max(state.lastDataSent(), state.lastAckRecv());
   }
@@ -147,12 +149,14 @@ public final class Sockets {
               .order(ByteOrder.nativeOrder())
               .asIntBuffer();
     } catch (ChannelException notSupported) {
-      return 0; // before Linux 4.12, and in some sandboxes
+      return 0; // SO_MEMINFO is unavailable before Linux 4.12, and in some sandboxes
     }
     int limit = info.get(3); // SK_MEMINFO_SNDBUF
-    // WMEM_ALLOC for Unix sockets, WMEM_QUEUED for TCP
+    // the send buffer's used bytes: SK_MEMINFO_WMEM_ALLOC for Unix sockets, SK_MEMINFO_WMEM_QUEUED
+    // for TCP
     int used = Math.max(info.get(2), info.get(5));
-    return Math.max(0, limit - used) / 8 * 7; // the kernel's overhead counts too
+    // allow 1/8 for the kernel's overhead, which also counts against the send buffer
+    return Math.max(0, limit - used) / 8 * 7;
   }
 
   static SocketAddress unixAddress(EventLoopGroup acceptor, String path) {

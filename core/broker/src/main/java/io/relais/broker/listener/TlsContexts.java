@@ -13,10 +13,13 @@ sealed interface TlsContexts extends AutoCloseable permits TlsIdentity, Provided
   /// The JDK's context for a new connection.
   SslContext context();
 
+  /// Returns the verified client certificate of a TLS session.
+  ///
   /// @return null if the client has no certificate
   @Nullable X509Certificate trustedClient(SSLSession session) throws CertificateException;
 
-  /// The engines to try before [#context()].
+  /// Returns the native TLS implementations (BoringSSL) to try before falling back to the JDK's
+  /// [#context()].
   default List<ServerHello.Engine> nativeEngines() {
     return List.of();
   }

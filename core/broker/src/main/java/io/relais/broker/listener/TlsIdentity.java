@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /// Certificate revocation lists (CRLs) are the exception: if they cannot be read, no client
 /// certificate is trusted.
 ///
-/// Owner: a virtual thread writes the volatile fields, and any thread reads them. Limits: see
-/// [TlsFile], and [#CRL_BYTES_MAX] for CRLs.
+/// Owner: a virtual thread writes the volatile fields, and any thread reads them. Limits:
+/// [#CRL_BYTES_MAX] for each CRL file, and the size limit of [TlsFile] for the other files.
 final class TlsIdentity implements TlsContexts {
   private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -105,7 +105,8 @@ final class TlsIdentity implements TlsContexts {
   private FileSnapshot crlSnapshot;
   private RevocationLists lists;
   private List<String> problems;
-  private @Nullable FileSnapshot failedCrlSnapshot; // CRL files that have failed to load once
+  // the CRL files after one failed attempt to load them, kept to detect a second failure
+  private @Nullable FileSnapshot failedCrlSnapshot;
   private @Nullable Thread watcher;
 
   /// @throws IOException with a message that names the file and the problem
@@ -157,8 +158,9 @@ final class TlsIdentity implements TlsContexts {
               .toArray(X509Certificate[]::new);
       now.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
       return chain[0];
-      // the client certificate is optional, or the handshake would have failed
     } catch (SSLPeerUnverifiedException e) {
+      // The client sent no certificate. That must be allowed here, or the handshake would have
+      // failed.
       return null;
     }
   }
@@ -190,8 +192,8 @@ final class TlsIdentity implements TlsContexts {
         logged = true;
         continue;
       }
-      // The certificate and the key are not replaced at the same moment, so an error counts only if
-      // it is still there at the next check.
+      // The certificate and key files are not replaced at the same moment, so they may briefly not
+      // match. An error is therefore logged only if the same files fail again at the next check.
       boolean again = now.sameAs(failed);
       if (again && logged) {
         continue;
@@ -222,8 +224,8 @@ final class TlsIdentity implements TlsContexts {
               listener,
               e.getMessage());
         }
-        // a security provider that fails on a file must not stop the watcher
       } catch (RuntimeException e) {
+        // a security provider that fails on a file must not stop the watcher
         failed = now;
         logged = true;
         LOG.warn("listener {}: the changed TLS files are not used", listener, e);
@@ -260,8 +262,8 @@ final class TlsIdentity implements TlsContexts {
       lists = next;
       problems = currentProblems;
       warn(currentProblems);
-      // a failing security provider must not stop the watcher
     } catch (IOException | RuntimeException e) {
+      // a failing security provider must not stop the watcher
       LOG.warn("listener {}: the changed certificate revocation lists are not used", listener, e);
     }
   }

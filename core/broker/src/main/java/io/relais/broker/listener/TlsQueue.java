@@ -11,11 +11,13 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the TLS clients of a loop take turns at the handshake. Each [ServerHello] is computed on
-/// another thread, so that connected clients do not have to wait for it.
+/// Queues the TLS clients of a loop for the expensive part of the handshake, the [ServerHello].
+/// Each ServerHello is computed on another thread, so that connected clients do not have to wait
+/// for it.
 ///
-/// Only clients that have sent a complete record wait here, and a turn ends when the response is
-/// computed, so silent or slow clients do not block others.
+/// A client joins the queue only after it has sent its complete first TLS record, and the next
+/// client starts as soon as a ServerHello is computed. So silent or slow clients do not block
+/// others.
 ///
 /// Owner: the event loop. Limits: [#COMPUTING_MAX] responses are computed at a time. If many
 /// clients are waiting, the [ConnectionAcceptor] stops accepting. The first bytes of waiting
@@ -23,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class TlsQueue {
   static final int COMPUTING_MAX = 8;
 
-  /// The pause between turns while the memory budget for clients that have not logged in is half
-  /// full. Admitting clients faster would evict those that already had their turn. Stopping
-  /// completely would let clients that never finish lock out all others.
+  /// The pause between starting two handshakes while the memory budget for clients that have not
+  /// logged in is half full. Starting them faster would fill the budget and evict clients that are
+  /// in the middle of their handshake. Stopping completely would let clients that never finish lock
+  /// out all others.
   static final long CROWDED_PAUSE_MILLIS = 10;
 
   private final EventLoop loop;
@@ -44,8 +47,11 @@ final class TlsQueue {
     this.waitingChanged = waitingChanged;
   }
 
-  /// @param turn a task that may call [#compute]. It never runs immediately, because the next read
-  ///   may show that the client has disconnected
+  /// Queues a client's handshake.
+  ///
+  /// @param turn runs when the client reaches the front of the queue, and may call [#compute]. It
+  ///   never runs before this method returns, so that the loop can first notice if the client has
+  ///   already disconnected
   void add(Runnable turn) {
     waiting.add(turn);
     waitingChanged.accept(1);

@@ -13,10 +13,12 @@ public final class TlsRecords {
   public static final int BYTES_MIN = 256;
   public static final int BYTES_MAX = 16_384;
 
-  /// The header, IV, MAC and padding of AES-CBC with SHA-384. Other cipher suites need less.
+  /// The most bytes that encryption adds to a TLS record: the header, IV, MAC and padding of
+  /// AES-CBC with SHA-384. Other cipher suites need less.
   private static final int RECORD_OVERHEAD_BYTES = 5 + 16 + 48 + 16;
 
-  private static final int WEBSOCKET_HEADER_BYTES = 4; // for a frame that fits into one record
+  // the header size of a WebSocket frame that is small enough to fit into one TLS record
+  private static final int WEBSOCKET_HEADER_BYTES = 4;
 
   private final int contentBytesMax;
   private final int framingBytes;
@@ -27,8 +29,9 @@ public final class TlsRecords {
     this.framingBytes = isWebSocket ? WEBSOCKET_HEADER_BYTES : 0;
   }
 
-  /// Returns an upper bound for the size of a write on the wire. The number of records is bounded,
-  /// because any two adjacent records together exceed the size limit.
+  /// Returns an upper bound for the encrypted size of this many bytes of packets. Two adjacent
+  /// records together normally exceed the size limit, or they would have been combined. So there
+  /// are at most two records per `contentBytesMax` bytes, plus a few at the end.
   int encryptedBytesMax(int bytes) {
     return bytes + (2 * (bytes / contentBytesMax) + 3) * RECORD_OVERHEAD_BYTES;
   }

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// @param usernameFrom the part of the client certificate that becomes the user name
 /// @param crl PEM or DER files with certificate revocation lists. If empty, revocation is not
 ///   checked
-/// @param caDirectory a directory with certificates that are used in addition to `ca`, see
-///   [TlsFile#readHashed]
+/// @param caDirectory a directory with certificates that are used in addition to `ca`. Only files
+///   named by `openssl rehash` are read
 /// @param keyPasswordFile the file with the private key's password, or null if the key has none
-/// @param ciphers the cipher suites, see [CipherSuites#chosen]
+/// @param ciphers the names of the cipher suites to enable. A TLS version for which none is named
+///   keeps all of its suites
 /// @param context a context from the embedding program, which replaces all the files, or null
 public record TlsSettings(
     Path certificate,

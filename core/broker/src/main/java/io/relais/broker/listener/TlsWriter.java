@@ -59,9 +59,11 @@ public final class TlsWriter {
     return new TlsWriter(channel, allocator, tls);
   }
 
-  /// Writes all records except the last one, which the caller must write to the channel.
+  /// Splits packets into TLS records, and writes all records except the last one, which the caller
+  /// must write to the channel.
   ///
-  /// @param packets a copy of `array`. Afterwards, only the last record is readable
+  /// @param packets a buffer with the same bytes as `array`. When this method returns, only the
+  ///   bytes of the last record are left to read in it
   /// @param isFlushed whether all earlier writes were flushed, so that the `SslHandler` has no
   ///   pending writes
   public void writeAllButLast(ByteBuf packets, byte[] array, boolean isFlushed) {

@@ -58,8 +58,8 @@ final class WebSocketFrames extends ChannelDuplexHandler {
   /// The payload of a PONG that waits for the end of the current outgoing packet.
   private byte @Nullable [] delayedPong;
 
-  /// Whether the channel uses TLS, where a frame header in a separate buffer would become a
-  /// separate TLS record.
+  /// Whether the channel uses TLS. If so, a frame's header and payload are copied into one buffer,
+  /// because a separate header buffer would become a separate TLS record.
   private final boolean isSecure;
 
   WebSocketFrames(boolean isSecure) {
@@ -192,13 +192,15 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     inPayload = false;
     switch (opcode) {
       case PING -> {
-        if (unwritten > 0) { // only the latest ping needs a response
+        // In the middle of an outgoing packet, delay the PONG. Only the latest PING needs a
+        // response.
+        if (unwritten > 0) {
           delayedPong = Arrays.copyOf(control, controlBytes);
         } else if (ctx.channel().isWritable()) { // a client that does not read gets no PONG
           var unused = ctx.writeAndFlush(frame(ctx, PONG, control, controlBytes));
         }
       }
-      case PONG -> {} // unsolicited
+      case PONG -> {} // ignore it, because the broker sends no PING
       default -> end(ctx, closeCode());
     }
   }
@@ -257,7 +259,8 @@ final class WebSocketFrames extends ChannelDuplexHandler {
       return;
     }
     int length = unwritten > 0 ? 0 : packetLength(packets, packets.readerIndex());
-    if (length >= packets.readableBytes() && !isSecure) { // one packet, or the beginning of one
+    // The buffer holds at most one packet, so write a header before it instead of copying it.
+    if (length >= packets.readableBytes() && !isSecure) {
       ByteBuf header = ctx.alloc().ioBuffer(HEADER_BYTES_MAX);
       writeHeader(header, length);
       unwritten = length - packets.readableBytes();

@@ -56,8 +56,9 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
   /// [MQTT-6.0.0-3]
   private static final List<String> SUBPROTOCOLS = List.of("mqtt", "mqttv3.1");
 
-  /// The dashboard offers only this subprotocol, followed by the node's ID, to find out whether an
-  /// address leads to its node. Through a tunnel, the address can belong to another broker.
+  /// The prefix of a special subprotocol, which ends with a node ID. The dashboard offers only that
+  /// subprotocol to test whether an address leads to its own node, because only that node accepts
+  /// it. If the dashboard was opened through a tunnel, the same address can lead to another broker.
   private static final String NODE_PROBE = "relais-node.";
 
   private record Answer(Refusal refusal, HttpResponseStatus status, String sentence) {
@@ -246,7 +247,8 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
             acceptance(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY)))
         .set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, subprotocol(headers)); // [MQTT-6.0.0-4]
     ChannelFuture sent = ctx.writeAndFlush(response);
-    // a node probe, which is counted like a health check
+    // The dashboard only tested whether this address leads to its node. Close the connection, and
+    // count it as abandoned, like a health check.
     if (!SUBPROTOCOLS.contains(subprotocol(headers))) {
       refused = true;
       var unused = handshake.count(Refusal.ABANDONED, null);

@@ -47,7 +47,8 @@ final class BacklogEviction {
           () -> {
             try {
               largest.accumulateAndGet(loop.cutBacklogsTo(bytesMax), Math::max);
-            } finally { // publishers must not stay paused
+            } finally {
+              // finish the round even after a failure, or publishers would stay paused forever
               if (left.decrementAndGet() == 0) {
                 afterRound(largest.get(), loop.isFull());
               }

@@ -29,7 +29,8 @@ public final class BufferPool {
   private final List<ArrayDeque<byte[]>> spare = new ArrayList<>();
   private final AtomicLong borrowedBytes = new AtomicLong(); // only the loop writes this
 
-  // per size class, the lowest number of spare arrays since the last trim
+  // Per size class, how many spare arrays have stayed unused since the last call of trim(). This is
+  // the lowest number of spare arrays during that time.
   private final int[] unneeded = new int[ARRAY_CLASSES];
   private final SharedBudget.Share spareBudget;
 
@@ -44,7 +45,8 @@ public final class BufferPool {
     return input;
   }
 
-  /// A buffer for writing to sockets. It is valid only during one call.
+  /// The loop's scratch buffer for writing to sockets. All connections share it, so a caller must
+  /// not rely on its contents after the write.
   ByteBuf output() {
     return output;
   }
@@ -73,8 +75,8 @@ public final class BufferPool {
     return lent(new byte[n]);
   }
 
-  /// Lends an array for long-term use. A large array has exactly the requested size, because its
-  /// full length counts against the client's memory limit.
+  /// Lends an array for long-term use. Unlike [#borrow], this does not round a large size up to a
+  /// power of two, because the array's full length counts against the client's memory limit.
   public byte[] borrowClosely(int n) {
     return n > EXACT_SIZE_THRESHOLD ? lent(new byte[n]) : borrow(n);
   }

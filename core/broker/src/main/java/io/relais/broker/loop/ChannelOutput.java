@@ -44,13 +44,14 @@ final class ChannelOutput {
     return pending == null ? 0 : pending.totalPendingWriteBytes();
   }
 
-  /// Returns the number of bytes that the client has accepted, counting writes through the channel
-  /// and writes by [#writePayload].
+  /// Returns the number of bytes that the client has accepted. This counts writes through the
+  /// channel and all writes by [#writePayload], but not other direct writes to the socket.
   long takenBytes() {
     return passedOnBytes - unsentBytes();
   }
 
-  /// Whether [#writeToSocket] can accept anything.
+  /// Whether this connection can write directly to its socket, bypassing the Netty channel. If not,
+  /// [#writeToSocket] always returns 0.
   boolean hasPlainSocket() {
     return socket() != null;
   }
@@ -77,7 +78,7 @@ final class ChannelOutput {
       }
       return sent;
     } catch (IOException e) {
-      channel.close(); // the channel does the same when a write fails
+      channel.close(); // close on a write error, as Netty would
       return length;
     }
   }
@@ -148,7 +149,9 @@ final class ChannelOutput {
   private @Nullable ByteBuf allocate(int bytes) {
     try {
       return channel.alloc().directBuffer(bytes);
-    } catch (OutOfMemoryError e) { // direct memory only: heap exhaustion exits the process
+    } catch (OutOfMemoryError e) {
+      // This can only be a lack of direct memory, because the process exits if the heap is
+      // exhausted.
       LOG.debug("{} is closed: {}", channel, e.getMessage());
       client.crowdOut();
       return null;
@@ -182,8 +185,9 @@ final class ChannelOutput {
     return channel.pipeline().first() == channel.pipeline().last();
   }
 
-  /// Whether the channel has waiting data or is closed. After it closes, its file descriptor may
-  /// already belong to another client.
+  /// Whether a direct write to the socket must be avoided. If the channel still has unsent data,
+  /// the write would overtake it. If the channel is closed, its file descriptor may already belong
+  /// to another client.
   private boolean hasPending() {
     ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
     return pending == null || pending.totalPendingWriteBytes() > 0;

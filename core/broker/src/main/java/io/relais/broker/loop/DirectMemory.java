@@ -8,20 +8,21 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /// Tracks the clients whose sockets have not accepted all of their output. The unsent output is
-/// held in direct memory.
+/// held in direct memory, which has a budget.
 ///
-/// When the unsent output fills a quarter of its budget, memory counts as *scarce*, and each
-/// [Outbox] passes on only a few KiB at a time. It then takes thousands of such clients to fill the
-/// rest. Above three quarters, clients that have stopped reading are disconnected. At the limit,
-/// the slowest of the other clients are disconnected too.
+/// When a quarter of the budget is used, memory counts as *scarce*, and each [Outbox] writes only a
+/// few KiB at a time to its channel. It then takes thousands of slow clients to fill the rest of
+/// the budget. Above three quarters, clients that have stopped reading are disconnected. When the
+/// budget is full, the slowest of the other clients are disconnected too.
 ///
 /// Owner: the loop whose clients it disconnects.
 final class DirectMemory {
   /// A client that accepts no bytes for this long counts as having stopped reading.
   static final long STOPPED_MILLIS = 2_000;
 
-  /// Like [#STOPPED_MILLIS], but for a client that only makes other clients wait for
-  /// [MessageMemory], which is less urgent.
+  /// A client that accepts no bytes of a large payload for this long is disconnected if other
+  /// clients are waiting for the [MessageMemory] that the payload occupies. This is less urgent
+  /// than running out of direct memory, so the time is longer than [#STOPPED_MILLIS].
   static final long STALLED_MILLIS = 10_000;
 
   /// A client with unsent output.
@@ -29,7 +30,8 @@ final class DirectMemory {
     /// Returns how long the client has accepted no bytes.
     long idleMillis(long nowMillis);
 
-    /// Whether a payload is being written in slices.
+    /// Whether a large payload is being written to this client piece by piece, and so is being kept
+    /// in memory.
     boolean holdsPayload();
 
     /// Ends the connection, and releases its memory.
@@ -87,7 +89,8 @@ final class DirectMemory {
             .toList();
     boolean wasFull = budget.isFull();
     for (Idle idle : longestFirst) {
-      // If this loop uses less than its share of the budget, the other loops must make room.
+      // When the budget is full, disconnect clients that are still reading only if this loop uses
+      // more than its share. Otherwise, the other loops must make room.
       boolean mustShrink = wasFull && loopBytes > budget.bytesMax() / 4 * 3 / messages.loops();
       boolean blocksOutput = isNearlyFull() && (mustShrink || idle.millis >= STOPPED_MILLIS);
       boolean blocksPayloads =

@@ -2,20 +2,23 @@ package io.relais.broker.loop;
 
 import java.util.function.LongSupplier;
 
-/// Decides whether the heap has room for a huge packet. The budgets leave room for the temporary
-/// copies of ordinary messages, but `limits.payload-bytes` may be larger than the whole heap.
+/// Decides whether the heap has room for a huge packet. The node's memory budgets leave enough heap
+/// for the temporary copies of ordinary messages. Huge packets need this extra check, because
+/// `limits.payload-bytes` may be larger than the whole heap.
 ///
 /// Owner: any thread.
 public final class HugePackets {
   /// Smaller packets are not checked.
   public static final int BYTES_MIN = 2 << 20;
 
-  /// The number of copies of a packet on a single node: the packet, its message, two copies for the
-  /// store's write, and a page that is being read.
+  /// How many copies of a payload can be on the heap at once on a single node: the received packet,
+  /// the decoded message, two copies while the store writes it, and one when it is read back from
+  /// the store.
   private static final int COPIES = 5;
 
-  /// The number of copies in a cluster, which adds the log entry, its decoded message, and the
-  /// entries of other nodes.
+  /// How many copies of a payload can be on the heap at once in a cluster. In addition to
+  /// [#COPIES], there are the log entry, the message decoded from that entry, and one copy's worth
+  /// for the log entries of other nodes.
   private static final int CLUSTER_COPIES = 8;
 
   private final long heapBytes;
@@ -39,7 +42,8 @@ public final class HugePackets {
   /// @param heldBytes the part of the used memory that belongs to this packet
   /// @param storedCopies how many times the store writes the payload, at least 1
   public long bytesMax(int heldBytes, int storedCopies) {
-    // Every node of a cluster handles the message, and another node's budget may be full.
+    // In a cluster, assume that the budget for waiting messages is full. Every node must handle
+    // this message, and another node may have less free memory than this one.
     long waiting = isClustered ? budgets.messages.bytesMax() : budgets.messages.usedBytes();
     long free = heapBytes / 8 * 7 - waiting - usedBytes.getAsLong() + heldBytes;
     int copies = (isClustered ? CLUSTER_COPIES : COPIES) + 2 * (storedCopies - 1);

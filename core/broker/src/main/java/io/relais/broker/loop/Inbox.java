@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The queue of tasks that bring messages to a loop. An event loop reads its sockets before it runs
-/// its tasks, so a new PUBLISH could overtake messages that were acknowledged before it was sent.
-/// To prevent this, the loop can check whether its inbox holds such messages.
+/// its tasks. So a PUBLISH that it has just read could overtake older messages that are still in
+/// this queue, even if they have already been acknowledged. To prevent this, the loop can check
+/// whether its inbox holds such messages.
 ///
 /// Owner: any thread adds tasks, and the loop runs them. Limits: the senders limit how much they
 /// add.
@@ -17,7 +18,8 @@ public final class Inbox {
 
   private final Executor loop;
   private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger size = new AtomicInteger(); // never less than the size of the queue
+  // incremented before a task is added, so it is never less than the number of queued tasks
+  private final AtomicInteger size = new AtomicInteger();
   private final Runnable run = this::run;
   private boolean isRunning;
 

@@ -22,7 +22,8 @@ final class LargePayloads {
     final byte[] payload;
     final long checksum;
     int holders;
-    int senders; // the number of holders that are writing the payload to a socket
+    // how many of the holders are writing the payload to a socket, rather than just keeping it
+    int senders;
 
     Entry(byte[] payload, long checksum) {
       this.payload = payload;
@@ -81,7 +82,8 @@ final class LargePayloads {
     }
   }
 
-  /// Notes that a subscriber is waiting until fewer payloads are being sent.
+  /// Records that a subscriber is waiting for memory to send a large payload, because too many
+  /// other payloads are being sent.
   void onRoomWanted(long nowMillis) {
     wantedAtMillis = nowMillis;
   }

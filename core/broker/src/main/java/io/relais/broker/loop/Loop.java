@@ -40,8 +40,9 @@ public final class Loop {
   public static final int TICK_MILLIS = 250;
   private static final int TIMED_ACKS_PER_TICK = 64;
 
-  /// The maximum number of paused connections that are resumed at a time, because each of them
-  /// reads at least once before it can be paused again.
+  /// The maximum number of paused connections that are resumed at a time after an overload. Each
+  /// reads at least once before it can be paused again, so resuming all of them could overload the
+  /// loop again.
   private static final int RESUMED_AT_ONCE_MAX = 256;
 
   /// Collects output of one client during a turn.
@@ -54,7 +55,9 @@ public final class Loop {
 
   /// Collects the messages for other loops and nodes during a turn.
   public interface HandOffs {
-    /// Called before the lane is flushed, so that retained messages can be sent at the same time.
+    /// Hands off the pending retained messages to the other loops. Called just before this turn's
+    /// commands are sent to the store, so that subscribers and the store get retained messages in
+    /// the same order.
     void sendRetained();
 
     /// Delivers the messages that this loop has sent through its own inbox.
@@ -151,7 +154,8 @@ public final class Loop {
     return lane;
   }
 
-  /// Sends this turn's commands to the store now. Use this method instead of [Lane#flush].
+  /// Sends this turn's commands to the store now. Use this method instead of [Lane#flush], because
+  /// it first hands off the pending retained messages to the other loops.
   public void flushLane() {
     requireNonNull(handOffs).sendRetained();
     lane.flush();
@@ -183,7 +187,9 @@ public final class Loop {
     }
   }
 
-  /// See [MessageCopier].
+  /// Submits a feature's copy of a message to the store, without waiting for the result.
+  ///
+  /// @param mayRetain whether the publisher would have been allowed to retain the original
   public void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
     Message copy = copier.copy(original, tenancy.get().splitTopic(original.topic()), mayRetain);
     if (copy == null) {
@@ -238,7 +244,8 @@ public final class Loop {
   }
 
   /// Returns the start time for measuring acknowledgement latency, or 0 to skip the measurement. To
-  /// save time, the loop samples only the first few acknowledgements per tick.
+  /// save time, the loop measures only the first few acknowledgements in each period of
+  /// [#TICK_MILLIS].
   public long ackSinceNanos() {
     if (acksToTime == 0) {
       return 0;
@@ -286,8 +293,8 @@ public final class Loop {
   /// Runs a task on this loop after the loop has read its sockets once more and has finished that
   /// turn. May be called from any thread.
   public void afterTurn(Runnable task) {
-    // A scheduled task runs after the next reads, so the turn that those reads trigger is queued
-    // before `task`.
+    // Netty runs a scheduled task after its next socket reads. Queuing `task` only then puts it
+    // behind the call of turn() that those reads have queued.
     var unused = eventLoop.schedule(() -> eventLoop.execute(task), 0, TimeUnit.NANOSECONDS);
   }
 
@@ -304,9 +311,10 @@ public final class Loop {
     }
   }
 
-  /// Must be called before the route of a retained message is checked for the last time. A loop
-  /// that adds a subscription concurrently then either invalidates that route, or waits in
-  /// [#afterRetainedSubmitted].
+  /// Announces that this loop is routing a retained message in this turn. Must be called before the
+  /// last check that the message's route is up to date. If another loop adds a subscription at the
+  /// same time, either that check sees the subscription, or the other loop waits in
+  /// [#afterRetainedSubmitted] and then finds the message in the store.
   public void onRetained() {
     if (!hasRetainedInTurn) {
       hasRetainedInTurn = true;
@@ -314,9 +322,10 @@ public final class Loop {
     }
   }
 
-  /// Runs a task on this loop after all loops have submitted to the store the retained messages
-  /// that they have routed so far. A retained message that was routed before a new subscription is
-  /// then found when the store is read. Loops without such messages are not woken.
+  /// Runs a task on this loop once the other loops have submitted to the store all retained
+  /// messages that they have routed so far. If a retained message was routed just before a new
+  /// subscription and so missed it, the task can then read the message from the store. Loops
+  /// without such messages are not woken.
   public void afterRetainedSubmitted(Runnable task) {
     List<Loop> routing = new ArrayList<>(0);
     for (Loop other : all) {
@@ -367,7 +376,8 @@ public final class Loop {
       LOG.error("Messages from one event loop iteration were lost because of an internal error", e);
       failed = true;
     }
-    armed = false; // a flush may create work that needs another turn
+    // reset before flushing the output, which may create work that needs another turn
+    armed = false;
     if (failed) {
       arm(); // run another turn for the work that was not flushed
     }
@@ -384,8 +394,8 @@ public final class Loop {
     }
   }
 
-  /// Whether the store, another loop or the eviction of messages cannot keep up. If so, connections
-  /// should stop reading from publishers.
+  /// Whether the store or another loop cannot keep up, or backlogs are being cut to free memory. If
+  /// so, connections should stop reading from publishers.
   public boolean isOverloaded() {
     return lane.isCongested() || isAhead() || budgets.messages().isEvicting();
   }

@@ -36,8 +36,9 @@ public final class LoopBackpressure {
     loop.inbox().wake();
   }
 
-  /// Releases the permits once the loop is no longer ahead. Messages still count against the limit
-  /// while they wait for another loop that cannot keep up.
+  /// Returns `size` permits to `room`, but waits while too many messages are in flight between
+  /// loops. This way, messages still count against the limit while they wait for another loop that
+  /// cannot keep up.
   private void release(Loop loop, int size) {
     if (loop.isAhead()) {
       var unused =

@@ -63,12 +63,14 @@ public final class LoopBudgets {
     return unfinished;
   }
 
-  /// Memory for long filters and topic aliases, see `LongNames`.
+  /// Memory for topic aliases and for the filters of transient sessions. Only unusually long topics
+  /// and filters are charged, see `LongNames`.
   public ByteBudget longNames() {
     return node.longNames;
   }
 
-  /// Memory for the messages that `RetainedOrder` keeps.
+  /// Memory for retained QoS 0 messages that have overtaken older waiting messages. `RetainedOrder`
+  /// keeps them so that it can send the newer value again.
   public ByteBudget newerRetained() {
     return node.newerRetained;
   }

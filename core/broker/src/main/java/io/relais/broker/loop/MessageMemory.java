@@ -41,7 +41,8 @@ public final class MessageMemory {
 
   /// A session that sends large payloads.
   public interface Sender {
-    /// Whether the socket would accept this many bytes at once, so that they hold no memory.
+    /// Whether the socket would accept this many bytes at once, in which case they would not have
+    /// to wait in the broker's memory.
     boolean socketTakes(int bytes);
 
     /// Called when there is memory for the payload that the session has been waiting to send.
@@ -53,11 +54,13 @@ public final class MessageMemory {
   private final BacklogEviction eviction;
   private final Executor loop;
   private final Set<Backlog> backlogs = new HashSet<>();
-  // the values are payload sizes
+  // the sessions that are waiting for memory, each with the size of the payload that it wants to
+  // send
   private final Map<Sender, Integer> waiters = new LinkedHashMap<>();
 
-  // The last large payload that was passed in, and the shared array that replaced it. The
-  // references are weak, because a released payload is not charged to any budget.
+  // The last large payload that was passed to `holdPayload`, and the shared array that replaced it.
+  // The references are weak, so that they do not keep a released payload in memory, where no budget
+  // would account for it.
   private WeakReference<byte[]> lastGiven = new WeakReference<>(new byte[0]);
   private WeakReference<byte[]> lastHeld = lastGiven; // same contents as `lastGiven`
 
@@ -71,8 +74,8 @@ public final class MessageMemory {
 
   // ---- waiting messages
 
-  /// Charges `entryBytes`, the size of the caller's own entry, and also charges the message unless
-  /// it is already held.
+  /// Charges a waiting message to the budget, unless it is already held and therefore charged.
+  /// Always charges `entryBytes`, the size of the caller's own backlog entry.
   ///
   /// @return the message that the caller must keep in place of the original, and later pass to
   ///   [#release]
@@ -92,8 +95,9 @@ public final class MessageMemory {
     }
   }
 
-  /// Returns the shared array for a payload. When several subscribers get the same payload in a
-  /// row, its contents are compared only once.
+  /// Charges a large payload, and returns the array that all holders of an equal payload share. The
+  /// last result is cached, so if several subscribers get the same payload in a row, its contents
+  /// are compared only once.
   private byte[] holdPayload(byte[] payload, boolean isSender) {
     byte[] known = lastGiven.refersTo(payload) ? lastHeld.get() : null;
     byte[] held = payloads.hold(known == null ? payload : known, isSender, budget);
@@ -168,7 +172,8 @@ public final class MessageMemory {
   /// @return the size of the largest backlog afterwards
   long cutBacklogsTo(long bytesMax) {
     long largest = 0;
-    for (Backlog backlog : List.copyOf(backlogs)) { // copied, because a drop can publish an event
+    // iterate over a copy, because a drop can publish an event, which can register another backlog
+    for (Backlog backlog : List.copyOf(backlogs)) {
       if (backlog.bytes() > bytesMax) {
         backlog.cutTo(bytesMax);
       }
@@ -209,7 +214,9 @@ public final class MessageMemory {
   /// later.
   public boolean requestToSend(byte[] payload, Sender sender) {
     if (fits(payload.length, payloads.sendingBytes(), sender) || payloads.isBeingSent(payload)) {
-      waiters.replace(sender, payload.length, 0); // a waiting sender resumes on the next tick
+      // If this sender is on the waiting list for this size, set the size to 0, so that the next
+      // tick resumes it.
+      waiters.replace(sender, payload.length, 0);
       return true;
     }
     waiters.merge(sender, payload.length, Math::min);
@@ -221,8 +228,9 @@ public final class MessageMemory {
     waiters.remove(sender);
   }
 
-  /// Signals that memory is needed for sending, for a caller that retries by itself. Stalled
-  /// clients lose their payloads only while another sender needs the memory.
+  /// Signals that the caller needs memory to send a large payload. The caller gets no callback and
+  /// must retry by itself. The signal matters because stalled clients are disconnected to free
+  /// their payloads only while another sender needs the memory.
   public void onRoomWanted(long nowMillis) {
     payloads.onRoomWanted(nowMillis);
   }

@@ -7,7 +7,7 @@ import io.relais.broker.view.BudgetUsage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// How much memory all clients of a node may use together, whatever the number of loops. Each loop
-/// uses these budgets through its [LoopBudgets]. docs/limits.md has the same table.
+/// uses these budgets through its [LoopBudgets]. The budgets are also listed in docs/limits.md.
 ///
 /// Owner: any thread.
 public final class NodeBudgets {
@@ -16,7 +16,8 @@ public final class NodeBudgets {
   private static final long UNFINISHED_BYTES_MIN = 4 << 20;
   private static final long LONG_NAMES_BYTES_MIN = 1 << 20;
 
-  /// A higher limit would only add latency.
+  /// The upper bound of [#transitBytesMax]. Letting more bytes wait between threads would only add
+  /// latency.
   private static final long TRANSIT_BYTES_MAX = 32 << 20;
 
   private static final long TRANSIT_BYTES_MIN = 1 << 20;
@@ -55,8 +56,8 @@ public final class NodeBudgets {
     transitBytesMax = Math.clamp(heapBytes / 16, TRANSIT_BYTES_MIN, TRANSIT_BYTES_MAX);
   }
 
-  /// Returns the maximum number of bytes that may be in transit on each path between the threads of
-  /// a node.
+  /// Returns the maximum size of the messages that may be in transit between threads. The limit
+  /// applies separately to each path, such as from the applier to the loops, or between the loops.
   public long transitBytesMax() {
     return transitBytesMax;
   }

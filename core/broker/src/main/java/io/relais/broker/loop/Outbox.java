@@ -53,19 +53,25 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private byte[] array = NONE;
   private int end;
   private int usualSize; // size of the last write, and initial size of the next array
-  private int responseBytes; // response bytes since the outbox was last unblocked
+  // bytes of non-PUBLISH packets, such as acks, written since the outbox was last unblocked
+  private int responseBytes;
   private boolean isMarkedDirty;
   private boolean closed;
   private boolean holding;
-  private boolean heldBack; // isBlocked() returned true although the channel was writable
-  private boolean sendsAtOnce; // the array was allocated while the budget was full
-  private @Nullable SlicedOutput sliced; // sent before the array; null if none
+  // `isBlocked()` returned true although the channel was writable, so the outbox itself must fire
+  // the next writability event
+  private boolean heldBack;
+  // the array was allocated while the budget was full, so each PUBLISH is sent immediately
+  private boolean sendsAtOnce;
+  // large payloads that must be sent before the packets in `array`; null if there are none
+  private @Nullable SlicedOutput sliced;
 
   /// The length of the packets that [#finish] will send after the slices, or 0 if [#finish] has not
   /// been called.
   private int lastBytes;
 
-  private long chargedBytes; // the charge for the channel's unsent output
+  // bytes of the channel's unsent output that are charged to the direct memory budget
+  private long chargedBytes;
   private boolean isWaiting; // waiting for the channel to drain, or for the next turn
   private long waitingSinceMillis;
   private @Nullable Probe probe; // set while the connection is traced
@@ -164,7 +170,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     loop.counters().add(Counter.BYTES_SENT, after - at);
   }
 
-  /// The number of bytes that the client has accepted through the channel.
+  /// The number of bytes that the client has accepted, counting large payloads and writes through
+  /// the Netty channel. Packets that were written directly to the socket are not counted.
   public long takenBytes() {
     return wire.takenBytes();
   }
@@ -259,7 +266,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     int bytesLeft = SLICES_BYTES_MAX;
     while (!isWaiting && !closed && !output.isEmpty() && bytesLeft > 0) {
       int written = writeSlice(output);
-      if (!closed) { // closing has discarded the output
+      if (!closed) { // if the write closed the connection, `output` has already been discarded
         output.advance(written);
         bytesLeft -= written;
         flushChannel();
@@ -279,8 +286,9 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
       wire.writePackets(output.array(), 0, output.remaining());
       return output.remaining();
     }
-    // For a plain socket, use a small slice: it is queued only if the socket is full, and only so
-    // that the channel reports when there is room again.
+    // A plain socket is written to directly. A slice goes through the channel only when the socket
+    // is full, to make the channel report when there is room again. A small slice is enough for
+    // that.
     boolean isSmall = wire.hasPlainSocket() || budgets.directMemory().isScarce();
     return wire.writePayload(
         output.array(),
@@ -412,7 +420,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
         return;
       }
       if (lastBytes > 0 && !closed) {
-        end = lastBytes; // no packet may follow DISCONNECT
+        // discard packets that were added after `finish()`, because no packet may follow DISCONNECT
+        end = lastBytes;
         finish();
       }
     }
@@ -423,8 +432,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     flushChannel();
     if (heldBack) {
       heldBack = false;
-      // The channel's writability events cover only its own buffer, so fire the event here, after
-      // the current reads.
+      // Tell the connection that it can send again. Netty does not fire this event, because the
+      // channel stayed writable while the outbox was blocked. Fire it after the current reads.
       channel.eventLoop().execute(() -> channel.pipeline().fireChannelWritabilityChanged());
     }
   }

@@ -22,8 +22,8 @@ public final class SharedBudget {
     this.blockBytes = Math.min(BLOCK_BYTES_MAX, bytesMax / BLOCKS_MIN);
   }
 
-  /// Returns the number of borrowed bytes, which includes up to two unused blocks for each busy
-  /// loop.
+  /// Returns the number of bytes that all loops have borrowed from this budget. Loops borrow whole
+  /// blocks in advance, so this includes up to two unused blocks for each busy loop.
   public long usedBytes() {
     return Math.max(0, borrowed.get());
   }
@@ -40,7 +40,8 @@ public final class SharedBudget {
   ///
   /// Owner: the loop.
   public final class Share {
-    private long unused; // borrowed, but not charged
+    // bytes that this loop has borrowed from the shared budget, but not charged yet
+    private long unused;
 
     /// @param bytes the number of bytes to charge, or a negative number to release bytes
     public void charge(long bytes) {

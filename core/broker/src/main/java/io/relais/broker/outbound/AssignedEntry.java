@@ -29,9 +29,9 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     return member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE;
   }
 
-  /// Handles an entry that cannot be sent to the member although the member's session continues.
-  /// The entry is returned to a named queue, but deleted from the queue of a shared group. Called
-  /// on the member's loop.
+  /// Handles an entry that cannot be sent to the member although the member's session continues. An
+  /// entry of a named queue is returned to that queue. An entry of an ordinary shared subscription
+  /// is deleted. Called on the member's loop.
   void onNotSent() {
     if (isNamed()) {
       GroupMember.of(member).returnLater(this);
@@ -40,8 +40,9 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     }
   }
 
-  /// Returns entries to their common queue in one step, so that they keep their order. Called on
-  /// the loop of the entries' member, whose session continues.
+  /// Returns entries in one step, so that they keep their order. All entries must come from the
+  /// same shared queue and be assigned to the same member. Called on the loop of that member, whose
+  /// session continues.
   static void returnTogether(List<AssignedEntry> entries) {
     AssignedEntry first = entries.getFirst();
     if (first.moved == NOT_MOVED) {
@@ -49,13 +50,14 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
           entries.stream().mapToLong(assigned -> assigned.entry.sequence()).toArray());
       return;
     }
-    // Put the messages back before acknowledging the entries, so that a crash in between does not
-    // lose them.
+    // The entries were moved into the session's queue. Put the messages back into the shared queue
+    // before acknowledging them in the session's queue, so that a crash in between does not lose
+    // them.
     List<Message> messages = entries.stream().map(assigned -> assigned.entry.message()).toList();
     var putBack = new Command.PutBack(first.member.stored.filter(), messages);
     Consumer<Outcome> onStored =
         outcome -> {
-          // the shared queue is gone
+          // the shared queue no longer exists, so give the messages directly to other members
           if (!first.isNamed() && !outcome.equals(new Outcome.Found(true))) {
             messages.forEach(
                 message ->
@@ -102,7 +104,8 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
         dispatcher.onReturned(sequence);
         return;
       }
-      // The store requeues the entry when the session ends, if the shared queue still exists.
+      // The store requeues the entry when the session ends, but only if the shared queue still
+      // exists. Otherwise, give the message directly to another member.
       SubscriptionFilter filter = member.stored.filter();
       Message heldMessage = message;
       if (heldMessage != null) {

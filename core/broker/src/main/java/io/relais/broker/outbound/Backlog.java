@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class Backlog implements MessageMemory.Backlog {
   private static final long ENTRY_BYTES = 48;
 
-  /// A shared empty map. Most sessions are not in a shared group, and need no map of their own.
+  /// The initial value of `unacknowledged`. Most sessions are not in a shared group, so they all
+  /// use this empty map instead of allocating their own.
   private static final Map<Long, Waiting> NONE_KEPT = Collections.emptyMap();
 
   /// A waiting message.
@@ -140,9 +141,10 @@ final class Backlog implements MessageMemory.Backlog {
     return bytes;
   }
 
-  /// Drops the copies kept for redelivery first, then QoS 0 messages, then QoS 1 and 2 messages. An
-  /// entry of a shared queue is returned to the store instead of being dropped, together with the
-  /// entries that follow it, so that they keep their order.
+  /// Frees memory until at most `bytesMax` bytes remain. Drops the copies kept for redelivery
+  /// first, then QoS 0 messages, then QoS 1 and 2 messages. An entry of a shared queue is not
+  /// dropped but returned to that queue. The shared queue entries directly behind it are returned
+  /// too, so that they keep their order.
   @Override
   public void cutTo(long bytesMax) {
     for (Iterator<Waiting> copies = unacknowledged.values().iterator();
@@ -180,7 +182,8 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   private void countDrop(Waiting waiting, DropReason reason) {
-    if (waiting.given == null || !waiting.given.isNamed()) { // a named queue gets its entry back
+    // an entry of a named queue returns to that queue, so it does not count as a drop
+    if (waiting.given == null || !waiting.given.isNamed()) {
       loop.dropped(reason, clientId, waiting.message, waiting.qos);
     }
   }

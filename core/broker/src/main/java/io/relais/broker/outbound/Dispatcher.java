@@ -47,23 +47,24 @@ import org.jspecify.annotations.Nullable;
 /// members like QoS 1 entries, and keeps entries that no connected member accepts.
 ///
 /// In a cluster, each node has a dispatcher for its own members, and the store decides which node
-/// gets an entry. For that reason, a command also moves QoS 1 entries for transient members. The
-/// nodes take turns claiming new entries. If an entry is still queued after a delay, every node
-/// tries to claim it.
+/// gets an entry. For that reason, a command also moves a QoS 1 entry into the session of a
+/// transient member. The nodes take turns claiming new entries. If an entry is still queued after a
+/// delay, every node tries to claim it.
 ///
-/// When a member leaves, its entries return one by one, from its loop and from the store. The
-/// dispatcher distributes nothing until all of them are back, so they keep their order and stay
-/// ahead of later entries.
+/// When a member leaves, its loop and the store return its entries one by one. The dispatcher
+/// distributes nothing until all of them are back, so they keep their order and stay ahead of later
+/// entries.
 ///
-/// The dispatcher caches some entries in memory. Every entry below `next` is cached, assigned to a
-/// member, or finished. While `behind` is set, the store has more entries, starting at `next`. The
-/// dispatcher can therefore evict the last cached entries at any time, and read them again later.
+/// The dispatcher caches some entries in memory. Every entry with a sequence below `next` is
+/// cached, assigned to a member, or finished. While `behind` is set, the store has more entries,
+/// starting at `next`. The dispatcher can therefore evict the last cached entries at any time, and
+/// read them again later.
 ///
 /// Owner: the dispatcher's loop. The methods in the section *any thread* may be called from any
-/// thread. Limits: each member's [GroupMember#credit()]. The cache holds at most
-/// [#CACHE_ENTRIES_MAX] entries and [#CACHE_BYTES_MAX] bytes, and nothing if no member is connected
-/// or the node's read-ahead budget is full. The wait for a leaving member's entries lasts at most
-/// [#RETURN_MILLIS_MAX].
+/// thread. Limits: a member gets only as many entries as its [GroupMember#credit()] allows. The
+/// cache holds at most [#CACHE_ENTRIES_MAX] entries and [#CACHE_BYTES_MAX] bytes, and nothing if no
+/// member is connected or the node's read-ahead budget is full. The wait for a leaving member's
+/// entries lasts at most [#RETURN_MILLIS_MAX].
 final class Dispatcher {
   private static final long NONE = Long.MAX_VALUE;
   private static final int NOT_EVICTED = -1;
@@ -102,14 +103,17 @@ final class Dispatcher {
 
   private final TreeMap<Long, QueueEntry> cache = new TreeMap<>(); // keyed by sequence
   private long cachedBytes;
-  private long chargedBytes; // `cachedBytes` after the last run
+  // bytes of the cache that are currently charged to the read-ahead budget
+  private long chargedBytes;
 
-  /// The payload size of the first entry that was evicted because the budget was full. Reading
-  /// resumes when a member can take that entry.
+  /// The payload size of the earliest entry that was evicted from the cache because the read-ahead
+  /// budget was full. The dispatcher reads no more entries from the store until a member can take a
+  /// payload of this size.
   private int evictedPayloadBytes = NOT_EVICTED;
 
   private final Set<Long> outstanding =
-      new HashSet<>(); // assigned to a member, or about to be removed
+      // sequences of entries that are assigned to a member, or about to be removed from the queue
+      new HashSet<>();
   private long next;
   private boolean behind = true;
   private boolean reading;
@@ -117,10 +121,15 @@ final class Dispatcher {
   private long othersFrom = NONE; // the first entry that was left to other nodes
   private long deniedFrom = NONE; // the first entry that no member accepts
   private long freshFrom; // other nodes have had time to claim the entries below this sequence
-  private long nextAtLastRecheck; // `next` at the last recheck
-  private long earliest; // lowest sequence offered but not cached since the last page request
+  // the value of `next` when the recheck timer last fired; becomes `freshFrom` the next time
+  private long nextAtLastRecheck;
+  // lowest sequence that `onOffered` has announced, but that was not cached, since the last page
+  // read began
+  private long earliest;
   private long latest;
-  private long orphanedBelow; // delete entries below this when `orphanedGroup` ends; 0 if none
+  // The queue has lost its last persistent member. Entries below this sequence are deleted once the
+  // members of `orphanedGroup` have left too. 0 if there is nothing to delete.
+  private long orphanedBelow;
   private @Nullable SharedGroup orphanedGroup;
   private boolean ending;
   private boolean ended;
@@ -133,7 +142,7 @@ final class Dispatcher {
   /// been returned.
   private final Map<GroupMember, Departure> leaving = new HashMap<>();
 
-  // Collected during one run.
+  // The entries that one call of `run` has given to members, which `submit` then handles together.
   private final List<AssignedEntry> assigning = new ArrayList<>();
   private final List<AssignedEntry> removing = new ArrayList<>();
   private final List<AssignedEntry> sending = new ArrayList<>();
@@ -238,8 +247,8 @@ final class Dispatcher {
         });
   }
 
-  /// Called when a leaving member has no credit left and is about to return its entries. Call
-  /// [#onReleased] next.
+  /// Called when a leaving member has stopped accepting entries and is about to return the entries
+  /// that it holds. Distribution pauses until they are back. Call [#onReleased] next.
   void onLeaving(GroupMember member) {
     post(() -> awaitEntriesOf(member));
   }
@@ -306,7 +315,7 @@ final class Dispatcher {
     if (isNew && behind) {
       earliest = Math.min(earliest, entry.sequence());
       latest = Math.max(latest, entry.sequence());
-      return; // a later page will contain the entry
+      return; // the cache is behind the store, so this entry will be read later as part of a page
     }
     if (isNew) {
       takeNext(entry);
@@ -318,7 +327,8 @@ final class Dispatcher {
     }
   }
 
-  /// Caches the next entry, or leaves it to another node for now.
+  /// Advances `next` past an entry and caches the entry. In a cluster, a new entry that is meant
+  /// for a member on another node is skipped for now.
   private void takeNext(QueueEntry entry) {
     next = entry.sequence() + 1;
     if (clustered && entry.sequence() >= freshFrom && isForOthers(entry)) {
@@ -328,8 +338,8 @@ final class Dispatcher {
     }
   }
 
-  /// Whether the entry is meant for a member on another node. All nodes number the members in the
-  /// same order.
+  /// Whether the group's policy assigns the entry to a member on another node. All nodes number the
+  /// members in the same order, so they agree on which member that is.
   private boolean isForOthers(QueueEntry entry) {
     SharedGroup group = tree.group(filter);
     int localMembers = group == null ? 0 : group.size();
@@ -426,7 +436,9 @@ final class Dispatcher {
           deniedFrom = Math.min(deniedFrom, entry.sequence()); // the entry stays in the store
         } else if (scarceBytes > 0) {
           loop.budgets().messages().onRoomWanted(loop.nowMillis());
-          break; // smaller messages must not overtake this entry
+          // there is no memory to send this large entry, and later, smaller entries must not
+          // overtake it
+          break;
         } else if (group.choosesByMessage() || eligible != all) {
           continue; // later entries may go to other members, which may have room
         } else {
@@ -531,7 +543,9 @@ final class Dispatcher {
     GroupMember receiver = GroupMember.of(member);
     if (member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE
         && (!member.isAnswered || receiver.isBusy())) {
-      return false; // another member can start on the entry sooner
+      // a named queue skips a member that is busy or has no SUBACK yet, because another member may
+      // handle the entry sooner
+      return false;
     }
     return member.inTransit < receiver.credit();
   }
@@ -553,7 +567,8 @@ final class Dispatcher {
   }
 
   private void markDone(long sequence) {
-    // stays there until the store has removed it, because a page may still contain it
+    // The sequence stays in `outstanding` until the store has removed the entry, so that the entry
+    // is skipped if a page still contains it.
     outstanding.add(sequence);
     if (doneCount == done.length) {
       done = Arrays.copyOf(done, doneCount * 2);
@@ -659,7 +674,7 @@ final class Dispatcher {
         receiver.offerAssigned(assignedEntry);
       }
     }
-    // From now on, the load of the members includes these entries.
+    // The members now count these entries in their own load, so stop counting them as in transit.
     post(() -> entries.forEach(transferred -> transferred.member().inTransit--));
   }
 
@@ -686,7 +701,8 @@ final class Dispatcher {
       }
     }
     sendToMembers(moved, false);
-    // The members' load includes these entries only after their loops have handled this batch.
+    // A member counts these entries in its load only after its loop has handled the store's batch.
+    // So wait for a task on that loop before decrementing `inTransit`.
     taken.forEach(
         (to, members) ->
             to.eventLoop()
@@ -733,9 +749,11 @@ final class Dispatcher {
       }
       bytes += entry.bytes();
     }
-    // Entries that were added after the page was read may already have been offered.
+    // The store has more entries if the page is full, or if `onOffered` has already announced an
+    // entry that was added after the page was read.
     behind = page.size() == PAGE_ENTRIES || bytes >= PAGE_BYTES || latest >= next;
-    if (earliest < next) { // an entry was inserted before the start of this page
+    // an entry below `next` was added while the page was being read, so read again from there
+    if (earliest < next) {
       evictFrom(earliest);
     }
   }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the applier adds and removes dispatchers, and any loop may look them up.
 public final class Dispatchers implements RemoteNodes.GroupObserver {
   private final Map<SubscriptionFilter, Dispatcher> byFilter = new ConcurrentHashMap<>();
-  private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>(); // in the current batch
+  // the new entries that the applier's current batch has added, per dispatcher
+  private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>();
   private final List<Loop> loops;
   private final SubscriptionTree tree;
   private final boolean clustered;
@@ -90,7 +91,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// See [Dispatcher#onLeaving]. May be called from any loop.
+  /// Tells the dispatcher of a group that a member is leaving and is about to return its entries,
+  /// see [Dispatcher#onLeaving]. May be called from any loop.
   void onLeaving(SubscriptionFilter filter, GroupMember member) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {
@@ -98,7 +100,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// See [Dispatcher#onReleased]. May be called from any loop.
+  /// Tells the dispatcher of a group that the entries of a leaving member have been returned, see
+  /// [Dispatcher#onReleased]. May be called from any loop.
   void onReleased(SubscriptionFilter filter, GroupMember member) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {

@@ -11,12 +11,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether another QoS 1 or 2 message may be sent to a client, based on the client's
-/// [Window] and [InFlightPacer]. Also detects messages that are stuck in flight.
+/// [Window] and [InFlightPacer]. Also detects *stuck* messages, which the client seems to ignore
+/// instead of acknowledging them.
 ///
 /// Owner: the session's loop.
 public final class FlowControl {
-  /// A message counts as stuck after `STUCK_MILLIS`, or when the client is known to have read
-  /// `STUCK_MESSAGES` later messages.
+  /// A message counts as stuck (ignored by the client) if it is still unacknowledged after
+  /// `STUCK_MILLIS`, or after the client is known to have read `STUCK_MESSAGES` later messages.
   private static final long STUCK_MILLIS = 30_000;
 
   private static final int STUCK_MESSAGES = 100;
@@ -47,8 +48,8 @@ public final class FlowControl {
     this.isPaced = isPaced;
   }
 
-  /// Whether a QoS 1 or 2 message may be sent. If only pacing prevents sending, this schedules
-  /// [Outbound#drain].
+  /// Whether a QoS 1 or 2 message may be sent. If the window has room but the [InFlightPacer]
+  /// allows no more messages, this schedules a retry through [Outbound#drain].
   boolean hasRoom() {
     if (window.inFlight() >= windowMax || !window.hasFreeId()) {
       return false;
@@ -83,7 +84,8 @@ public final class FlowControl {
     return isPaced ? Math.min(room, pacer.room()) : room;
   }
 
-  /// The number of free window slots that are unusable only because of pacing.
+  /// The number of free window slots that cannot be used because the [InFlightPacer] allows no more
+  /// messages.
   int slotsWithheldByPace() {
     return pacer.hasMeasuredRoom() ? 0 : windowMax - window.inFlight();
   }
@@ -110,7 +112,7 @@ public final class FlowControl {
     return window.unacknowledged().stream().limit(maxMessages).map(this::describe).toList();
   }
 
-  /// Whether stuck messages fill the window.
+  /// Whether the window is full of messages that the client seems to ignore, see [#STUCK_MILLIS].
   public boolean isStalled() {
     return window.inFlight() >= windowMax && describe(window.unacknowledged().getLast()).stuck();
   }

@@ -44,7 +44,8 @@ public final class GroupMember {
   private volatile int load;
   private volatile int credit;
   private volatile boolean isBusy;
-  private List<SubscriptionFilter> groups = List.of(); // including groups that the session has left
+  // the shared groups that the session has joined, including those that it has since left
+  private List<SubscriptionFilter> groups = List.of();
   private boolean hasEnded;
 
   // Messages and entries that this member cannot take, collected until a task returns them
@@ -53,7 +54,8 @@ public final class GroupMember {
   private @Nullable Map<SubscriptionFilter, List<Message>> passing;
   private @Nullable Map<Dispatcher, List<AssignedEntry>> returning;
 
-  /// The tickets of the entries in flight, keyed by sequence.
+  /// The shared queue entries that were sent to this member and are not acknowledged yet, keyed by
+  /// their sequence in the window.
   private @Nullable Map<Long, AssignedEntry.Ticket> tickets;
 
   GroupMember(
@@ -90,12 +92,14 @@ public final class GroupMember {
 
   /// Sends a message to this session as the chosen member of a shared group. If the session has
   /// ended, another member is chosen. If the session is persistent and would receive the message at
-  /// QoS 1 or 2, the group must have a queue by now, and the message goes into that queue.
+  /// QoS 1 or 2, the message goes into the group's queue instead. That queue exists by now, because
+  /// every group with a persistent member has one.
   DeliveryOutcome offer(Delivery delivery, Subscription member) {
     assert loop.inEventLoop();
     boolean persistent = outbound.session().isPersistent();
     if (!outbound.session().isOpen() || persistent && member.qos > 0 && delivery.qos() > 0) {
-      // later, because the delivery is in use
+      // Pass the message on in a later task, because that needs the loop's `Delivery`, which is in
+      // use now.
       passOnLater(delivery.message(), member.stored.filter());
       return DeliveryOutcome.QUEUED;
     }
@@ -137,7 +141,8 @@ public final class GroupMember {
     if (mustReturn(assigned)
         || outbound.sendOrWait(delivery, qos, retain, member.ids, member, assigned)
             == DeliveryOutcome.DROPPED) {
-      // before returning the entry, so that it is not immediately reassigned to this member
+      // Update the load before returning the entry, so that the entry is not immediately reassigned
+      // to this member.
       updateLoad();
       assigned.onNotSent();
     }
@@ -191,7 +196,8 @@ public final class GroupMember {
   /// dispatchers then wait for [#onReleased].
   void end() {
     hasEnded = true;
-    // set first, because a dispatcher on another loop still finds this member in its group
+    // Set `credit` to 0 first, because a dispatcher on another loop can still find this member in
+    // the group, and must not assign it more entries.
     credit = 0;
     groups.forEach(filter -> dispatchers.onLeaving(filter, this));
     if (returning != null) {

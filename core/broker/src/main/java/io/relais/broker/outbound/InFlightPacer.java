@@ -14,7 +14,8 @@ package io.relais.broker.outbound;
 ///
 /// Owner: the session's loop.
 final class InFlightPacer {
-  /// The minimum limit, equal to Mosquitto's in-flight limit.
+  /// The lowest in-flight limit that pacing sets, in messages. It equals Mosquitto's in-flight
+  /// limit.
   static final int LIMIT_MIN = 20;
 
   static final long SILENCE_MILLIS = 1_000;
@@ -22,8 +23,9 @@ final class InFlightPacer {
   private static final long INTERVAL_MILLIS_MIN = 250;
   private static final long HEADER_BYTES = 32; // header size of a typical PUBLISH
 
-  /// The number of round trips between latency probes. Probes must be rare, because each probe
-  /// pauses sending for one round trip.
+  /// The number of round trips between latency probes. A probe measures the client's latency by
+  /// sending a message with no others ahead of it. That pauses sending for one round trip, so
+  /// probes must be rare.
   private static final int ROUND_TRIPS_PER_PROBE = 10;
 
   private int sent; // `sent` and `acked` may overflow, because only their difference matters
@@ -31,7 +33,8 @@ final class InFlightPacer {
   private long sentBytes;
   private long ackedBytes;
   private int limit = LIMIT_MIN;
-  private long limitBytes; // applies only beyond `LIMIT_MIN` messages
+  // limit on the bytes in flight, which applies only once `LIMIT_MIN` messages are in flight
+  private long limitBytes;
   private int granted; // raised limit for a client that sends no acks
   private long silentSinceMillis;
 
@@ -49,7 +52,8 @@ final class InFlightPacer {
     return Math.max(0, Math.max(measuredLimit(), granted) - (sent - acked));
   }
 
-  /// Whether the measured limit allows another message, ignoring any increase by [#onWaited].
+  /// Whether the in-flight limit that was derived from the client's acks allows another message.
+  /// Ignores the increase that [#onWaited] grants to a client that sends no acks.
   boolean hasMeasuredRoom() {
     return sent - acked < measuredLimit();
   }
@@ -74,7 +78,8 @@ final class InFlightPacer {
   /// Called when the client has finished with a message. At QoS 2, that is on PUBCOMP, because many
   /// client libraries pass the message to the application only on PUBREL.
   void onAck(Window.Sent message, long nowMillis) {
-    if (nowMillis != lastAckMillis) { // a fast client sends hundreds of acks at once
+    // measure at most once per millisecond, because a fast client sends hundreds of acks at once
+    if (nowMillis != lastAckMillis) {
       measure(message, nowMillis);
     }
     if (message.bytesSoFar > ackedBytes) {
@@ -86,13 +91,15 @@ final class InFlightPacer {
   }
 
   private void measure(Window.Sent message, long nowMillis) {
-    // The latency is at least the time during which this ack was the next expected ack, and at most
-    // the round-trip time. Both times are equal for a message that had no other messages ahead of
-    // it.
+    // Update the latency estimate. The lower bound is `dueMillis`, the time since the message was
+    // sent or since the previous ack, whichever is later. The upper bound is the round-trip time.
+    // Both are equal for a message that had no other messages ahead of it.
     long roundTripMillis = nowMillis - message.millis;
     long dueMillis = nowMillis - Math.max(message.millis, lastAckMillis);
     latencyMillis = Math.max(latencyMillis, dueMillis);
-    if (message.number == acked + 1) { // an ack that overtakes others is unusually fast
+    // only an in-order ack may lower the estimate, because an ack that overtakes others is
+    // unusually fast
+    if (message.number == acked + 1) {
       latencyMillis = Math.min(latencyMillis, roundTripMillis);
     }
     long intervalMillis = Math.max(INTERVAL_MILLIS_MIN, latencyMillis);
@@ -100,8 +107,9 @@ final class InFlightPacer {
     silentSinceMillis = nowMillis;
     granted = 0;
 
-    // A much longer round trip means that messages are queuing up, or that the latency estimate is
-    // outdated. A probe distinguishes the two cases.
+    // A round trip that is much longer than the latency estimate means that messages are queuing
+    // up, or that the estimate is outdated. To find out which, send the next message with no others
+    // ahead of it.
     if (2 * roundTripMillis > 3 * intervalMillis && nowMillis >= nextProbeMillis && room() == 0) {
       isProbing = true;
       nextProbeMillis = nowMillis + ROUND_TRIPS_PER_PROBE * roundTripMillis;
@@ -115,9 +123,9 @@ final class InFlightPacer {
     }
   }
 
-  /// Called when messages are waiting and the socket has accepted all output. The client may
-  /// collect a batch before it acknowledges anything, so the limit keeps doubling until its next
-  /// ack.
+  /// Called when messages are waiting and the socket has accepted all output. The client may be
+  /// collecting a batch before it acknowledges anything. So the in-flight limit doubles after each
+  /// [#SILENCE_MILLIS] without an ack, until the next ack arrives.
   void onWaited(long nowMillis) {
     if (room() == 0 && nowMillis - silentSinceMillis >= SILENCE_MILLIS) {
       silentSinceMillis = nowMillis;

@@ -69,12 +69,15 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   private final GroupMember groupMember;
   private @Nullable Runnable wakeReplays; // null if the session has no replays
 
-  private boolean waitsForMemory; // memory for sending a large payload
+  private boolean waitsForMemory; // waiting for memory to send a large payload
 
-  // Subscriptions that match the current message, see [#merge].
+  // `merge` collects the subscriptions that match one message in `merged`. `stamp` identifies that
+  // message.
   private long stamp;
   private final Overlap merged = new Overlap();
-  private final Map<Integer, Overlap> mergedById; // only for separate copies
+  // like `merged`, but per subscription identifier; used only if the client gets one copy per
+  // identifier
+  private final Map<Integer, Overlap> mergedById;
 
   /// @param connect the properties of the client's CONNECT
   public Outbound(
@@ -96,8 +99,9 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     this.persistent = session.isPersistent();
     int receiveMaximum = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
     boolean isBridge = clientId.startsWith(ConnectionControl.BRIDGE_PREFIX);
-    // A bridge enforces the in-flight limit itself, and exceeds it only to read past refused
-    // messages.
+    // A bridge gets its full Receive Maximum, because it limits its in-flight messages itself. It
+    // needs the larger window only to read later messages while it holds messages that the remote
+    // broker has refused.
     int windowMax =
         isBridge ? receiveMaximum : Math.min(receiveMaximum, settings.limits().maxInflight());
     boolean isPaced =
@@ -155,7 +159,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return clientId;
   }
 
-  /// Returns the sequence below which all queue entries have been sent before.
+  /// Returns the queue sequence below which every entry has already been sent to the client, on
+  /// this connection or an earlier one.
   public long sentBelow() {
     return queue.sentBelow();
   }
@@ -339,7 +344,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return false;
   }
 
-  /// Like the overload for a message, but copies the delivery's payload only if memory is short.
+  /// Like [#hasMemoryFor(Message)], but avoids copying the delivery into a `Message` unless memory
+  /// is short.
   private boolean hasMemoryFor(Delivery delivery) {
     return !out.needsSlicing(delivery.payloadBytes())
         || budgets.messages().hasRoomToSend(delivery.payloadBytes())
@@ -500,7 +506,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return false;
   }
 
-  /// Whether the access rules forbid the client to receive this topic.
+  /// Whether the client may not receive messages on this topic, for example because of the access
+  /// rules.
   public boolean holdsBack(String topic) {
     return rights.holdsBack(topic);
   }
@@ -531,7 +538,9 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
       timer.onSent(sequence, sinceMillis, delivery.topic());
       if (from != null) {
         groupMember.onSent(sequence, from);
-      } else if (member != null && qos == 1) { // never QoS 2 [MQTT-4.8.2-5]
+      } else if (member != null && qos == 1) {
+        // keep a copy for another member, except at QoS 2, where redelivery to another member is
+        // forbidden [MQTT-4.8.2-5]
         backlog.keep(
             sequence, new Waiting(delivery.message(), qos, retain, ids, member, null, sinceMillis));
       }
@@ -560,7 +569,9 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   // ---- waiting messages
 
-  /// The position of the first waiting QoS 1 or 2 message, see [RetainedOrder].
+  /// The position of the first waiting QoS 1 or 2 message: its sequence in the queue of a
+  /// persistent session, or its position in the backlog of a transient session. [RetainedOrder]
+  /// uses these positions.
   long firstWaiting() {
     return persistent ? queue.next() : backlog.firstPosition();
   }

@@ -4,7 +4,8 @@ import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Subscription;
 import io.relais.storage.QueueEntry;
 
-/// Merges a session's overlapping subscriptions that share one copy of the current message.
+/// Merges the options of several subscriptions of one session that all match the current message,
+/// so that the session gets a single copy of the message.
 ///
 /// Owner: the session's loop.
 final class Overlap {
@@ -28,8 +29,8 @@ final class Overlap {
     }
   }
 
-  /// Merges only the QoS and the Retain As Published option. Used for a subscription whose
-  /// identifier the copy already carries.
+  /// Merges only the QoS and the Retain As Published option of `other`. Used if this overlap
+  /// already contains the subscription identifier of `other`.
   void addOptions(Subscription other) {
     qos = Math.max(qos, other.qos);
     retainAsPublished |= other.retainAsPublished;

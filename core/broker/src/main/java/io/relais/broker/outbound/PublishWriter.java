@@ -109,7 +109,8 @@ final class PublishWriter {
           seen.writeCustomized(
               out, qos, retain, dup, packetId, ids, Math.abs(alias), alias > 0, packetBytesMax);
       if (written < 0 && alias < 0 && aliases != null) {
-        aliases.remove(delivery.topic()); // the client never received the alias
+        // the PUBLISH was too large to send, so the client has not learned the new alias
+        aliases.remove(delivery.topic());
       }
     } else {
       written = seen.write(out, v5, qos, retain, dup, packetId, packetBytesMax);
@@ -125,10 +126,11 @@ final class PublishWriter {
     return DeliveryOutcome.SENT;
   }
 
-  /// Sends an extra copy of a message for each subscription identifier after the first. A queue
-  /// entry has several identifiers if it was queued before the store knew that the client wants
-  /// separate copies. The entry has only one packet ID, so the extra copies use QoS 0. They are
-  /// sent first, and are repeated whenever the entry is redelivered.
+  /// For a client that wants one copy of a message per subscription identifier, sends the copies
+  /// for all identifiers except the first. This is needed for a queue entry that has several
+  /// identifiers, because it was queued before the store knew that the client wants separate
+  /// copies. The entry has only one packet ID, so the extra copies use QoS 0. They are sent before
+  /// the main copy, and are repeated whenever the entry is redelivered.
   ///
   /// @return false if the client gets all identifiers in one copy
   private boolean sendToFurtherIds(Delivery delivery, boolean retain, int[] ids) {

@@ -29,7 +29,8 @@ import java.util.List;
 /// bytes, held only during a turn.
 final class QueueSender implements Loop.Buffered {
   private static final int PAGE_ENTRIES = 128;
-  private static final long PAGE_BYTES = Outbox.ARRAY_MAX / 2; // see Outbox.isBlocked
+  // a larger page could make `Outbox.isBlocked` return true before the whole page is sent
+  private static final long PAGE_BYTES = Outbox.ARRAY_MAX / 2;
   private static final long AHEAD_BYTES_PACED = 4 << 20;
 
   private final SessionStatus session;
@@ -42,13 +43,17 @@ final class QueueSender implements Loop.Buffered {
   private long next; // sequence of the entry that is sent next
   private long knownEnd; // one past the newest known entry
   private long sentBelow; // an earlier connection sent the entries below this sequence
-  private long wokenEpoch; // from wake-ups that arrived before the claim's outcome
+  // `wokenEpoch` and `wokenSequence` record entries that the store announced before it responded to
+  // the session claim
+  private long wokenEpoch;
   private long wokenSequence;
-  private boolean busy; // waiting for a page, a new packet ID or a policy verdict
+  private boolean busy; // waiting for a page, a new packet ID or an authorization decision
   private int awaitedId; // the next entry needs this packet ID to be free; 0 if none
   private long inheritedBelow; // entries below this sequence were queued before this connection
   private long aheadBytes; // size of the entries in flight
-  private List<Sent> finished = List.of(); // the entries of `done` that have packet IDs
+  // the window entries of the messages in `done`, whose packet IDs are freed once the store
+  // confirms
+  private List<Sent> finished = List.of();
   private long[] done = {};
   private int doneCount;
 
@@ -86,7 +91,8 @@ final class QueueSender implements Loop.Buffered {
     flush();
   }
 
-  /// Returns the sequence below which all entries have been sent before.
+  /// Returns the queue sequence below which every entry has already been sent to the client, on
+  /// this connection or an earlier one.
   long sentBelow() {
     return Math.max(sentBelow, next);
   }
@@ -107,8 +113,8 @@ final class QueueSender implements Loop.Buffered {
     return Math.max(0, knownEnd - next);
   }
 
-  /// Whether so many bytes are in flight that replays must wait. Each replay makes its own copies
-  /// in the store, and must leave room in the queue for other messages.
+  /// Whether so many bytes are in flight that `$replay` subscriptions must pause. A replay copies
+  /// stream messages into the session's queue, and must leave room there for other messages.
   boolean isFarAhead() {
     return aheadBytes >= aheadBytesMax;
   }
@@ -166,7 +172,8 @@ final class QueueSender implements Loop.Buffered {
       return;
     }
     for (QueueEntry entry : page) {
-      next = entry.sequence(); // any skipped entries were dropped
+      // this skips any gap in the sequences, which belongs to entries that the store has dropped
+      next = entry.sequence();
       if (!canSend() || !send(entry)) {
         break;
       }
@@ -255,11 +262,12 @@ final class QueueSender implements Loop.Buffered {
 
   /// Assigns a new packet ID to an entry whose ID is held by an earlier message, which may never be
   /// acknowledged. The new ID is stored before the client sees it, so that it survives a reconnect.
-  /// A cluster whose upgrade is not finalized refuses the command, and the entry then keeps
-  /// waiting.
+  /// While the upgrade of a cluster is not finalized, the store refuses `Command.Renumber`, and the
+  /// entry keeps waiting for its usual ID.
   private void renumber(long sequence) {
     busy = true;
-    // an ID that is not needed soon
+    // Choose an ID that is half the ID range ahead, so that the following entries will not need it
+    // soon.
     int packetId = Window.usualId(window.firstFree(sequence + Window.IDS / 2));
     loop.lane()
         .submit(

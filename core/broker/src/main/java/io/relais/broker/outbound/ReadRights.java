@@ -26,28 +26,32 @@ import org.slf4j.LoggerFactory;
 /// subscriptions of a resumed session may have been created by another user, and because
 /// permissions change.
 ///
-/// Access rules are synchronous, so they are checked for each message. Other policies may be
-/// asynchronous, so [#review] queries them per subscription. A refused subscription is kept, but
-/// receives nothing until a `SessionRecheck` allows it.
+/// Access rules are synchronous, so they are checked for each message. Other authorization policies
+/// may be asynchronous, so [#review] queries them once per subscription instead. A subscription
+/// that they refuse is kept, but receives nothing until a `SessionRecheck` finds that it is allowed
+/// again.
 ///
 /// Owner: the session's loop. Any thread may call [#holdsBack].
 public final class ReadRights {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRights.class);
 
-  /// Which subscriptions a review checks, and why.
+  /// Which subscriptions [ReadRights#review] checks against the authorization policies, and when.
   public enum Scope {
     /// All subscriptions, while the client waits for its session to resume.
     RESUME,
     /// All subscriptions, in the background.
     RECHECK,
-    /// Only the refused subscriptions, in the background. If a policy fails, they stay refused.
+    /// Only the subscriptions that a policy has refused earlier, in the background. If a policy
+    /// cannot decide about a subscription, it stays refused.
     REFUSED
   }
 
   private final SessionStatus session;
   private final ConnectionControl connection;
-  private volatile @Nullable Predicate<String> readable; // tests a topic; null allows all topics
-  // subscription count per filter; null if unused
+  // tests whether the client may receive a topic; null allows all topics
+  private volatile @Nullable Predicate<String> readable;
+  // The filters that the authorization policies allow, each with its number of subscriptions. Null
+  // if `review` has not run, or if its result is not needed.
   private volatile @Nullable TopicTree<Integer> allowed;
   private volatile boolean isLimitedToAllowed;
   private volatile boolean hasFailed;
@@ -65,7 +69,8 @@ public final class ReadRights {
     review = null;
   }
 
-  /// Called when the policies may have changed. Restarts a running review.
+  /// Called when the authorization policies may have changed. If [#review] is still checking
+  /// subscriptions, it starts again.
   public void onPolicy() {
     queriedTopic = null;
     if (review != null) {
@@ -88,7 +93,8 @@ public final class ReadRights {
       return session.isForeign(topic)
           || isLimitedToAllowed && !isCovered(topic)
           || check != null && !check.test(topic);
-    } catch (RuntimeException e) { // must not hold up other subscribers
+    } catch (RuntimeException e) {
+      // an error in the policy must not stop the delivery to other subscribers
       if (!hasFailed) {
         LOG.warn("The application's policy failed", e);
         fail();
@@ -107,10 +113,11 @@ public final class ReadRights {
     return found[0];
   }
 
-  /// Authorizes an entry of the session's queue. The entry's subscription may no longer exist.
+  /// Decides whether the client may receive an entry of its session's queue. The subscription for
+  /// which the entry was queued may no longer exist, so the topic itself is checked.
   ///
   /// @param isInherited whether the entry was queued before this connection
-  /// @return the verdict. For `LATER`, call [#queryPolicies] and then try again
+  /// @return the decision. For `LATER`, call [#queryPolicies] and then try again
   public Verdict authorizeQueued(String topic, boolean isInherited) {
     if (holdsBack(topic)
         || isInherited && !session.rulesAlone().mayReceive(session.client(), topic)) {
@@ -121,11 +128,11 @@ public final class ReadRights {
         : topic.equals(queriedTopic) ? queriedVerdict : Verdict.LATER;
   }
 
-  /// Checks whether the policies other than the access rules would let the client subscribe to a
-  /// topic.
+  /// Checks whether the authorization policies other than the access rules would let the client
+  /// subscribe to a topic.
   ///
-  /// @param onDecided the callback to run once the verdict is known. It does not run if a policy
-  ///   fails
+  /// @param onDecided the callback to run once the decision is known. It does not run if a policy
+  ///   cannot decide
   void queryPolicies(String topic, int qos, Runnable onDecided) {
     int version = session.policyVersion();
     queryOtherPolicies(
@@ -175,7 +182,7 @@ public final class ReadRights {
     return !refused.isEmpty();
   }
 
-  /// Whether the result of a review is in use.
+  /// Whether this object holds a list of allowed filters from an earlier [#review].
   public boolean isReviewed() {
     return allowed != null;
   }
@@ -209,11 +216,12 @@ public final class ReadRights {
     }
   }
 
-  /// Checks subscriptions against the policies other than the access rules. If a policy fails, the
-  /// connection is closed, except with [Scope#REFUSED]. Only one review may run at a time.
+  /// Checks subscriptions against the authorization policies other than the access rules. If a
+  /// policy cannot decide, the connection is closed, except with [Scope#REFUSED]. Only one review
+  /// may run at a time.
   ///
-  /// @param done receives true once the verdicts apply, or false if a policy has failed or the
-  ///   session has ended
+  /// @param done receives true once the decisions have taken effect, or false if a policy could not
+  ///   decide or the session has ended
   public void review(
       Supplier<List<StoredSubscription>> subscriptions, Scope scope, Consumer<Boolean> done) {
     assert review == null;
@@ -289,7 +297,7 @@ public final class ReadRights {
     private void finish() {
       var filters = new TopicTree<Integer>();
       Set<SubscriptionFilter> stillRefused = new HashSet<>();
-      // some subscriptions may have ended meanwhile
+      // Get the subscriptions again, because some may have ended during the review.
       for (StoredSubscription stored : subscriptions.get()) {
         if (denied.contains(stored.filter())) {
           stillRefused.add(stored.filter());

@@ -28,16 +28,17 @@ import java.util.List;
 /// A persistent session gets QoS 1 and 2 messages through its queue. A single command adds the
 /// messages to the queue and stores the replay's position.
 ///
-/// Owner: the session's loop. Limits: a step scans at most [#STEP_ENTRIES] messages and sends about
-/// one page. No messages are kept between steps.
+/// Owner: the session's loop. Limits: each call of [#step] scans at most [#STEP_ENTRIES] messages
+/// and sends about [Replays#PAGE_BYTES] bytes. No messages are kept between steps.
 public final class Replay {
   private static final int STEP_ENTRIES = 256;
 
-  /// The position is stored after at most this many scanned messages, even if none of them matches.
+  /// A persistent session stores the replay's position at the latest after this many stream
+  /// messages have been scanned, even if none of them matches the replay's filter.
   private static final int UNSTORED_MAX = 10_000;
 
-  /// How far arrival times may be out of order. They come from several loops and nodes, so they are
-  /// only roughly sorted.
+  /// How far the arrival times of the messages in a stream may be out of order. Several loops and
+  /// nodes set these times, so they are only roughly sorted.
   private static final long DISORDER_MILLIS = 1_000;
 
   private static final ReplayPosition NO_POSITION = new ReplayPosition(0, 0, 0);
@@ -50,12 +51,14 @@ public final class Replay {
   private final SubscriptionFilter filter;
   private Subscription subscriber;
   private ReplayPosition position = NO_POSITION;
-  private String covering = ""; // a stream filter known to cover the replay's filter
+  // the stream's filter, as of the last time it was found to cover all topics of the replay
+  private String covering = "";
   private long storedOffset;
   private boolean storing;
-  private boolean waitsForRoom; // the store was full
+  private boolean waitsForRoom; // the store was full, so the replay pauses until the next tick
 
-  // The offset range that remains in the search for the start time.
+  // The range of offsets that is still to be searched for the first message at or after the
+  // replay's start time.
   private long low;
   private long high = Long.MAX_VALUE;
 
@@ -159,7 +162,9 @@ public final class Replay {
     }
   }
 
-  /// One step of the search for the start time: a binary search, then a linear scan.
+  /// Performs one step of the search for the first message that arrived at or after the replay's
+  /// start time. A binary search narrows the range of offsets, and a linear scan then finds the
+  /// message.
   private void search(StreamState stream) {
     low = Math.max(low, stream.first());
     high = Math.min(high, position.offset());
@@ -255,8 +260,8 @@ public final class Replay {
 
   /// Moves the replay to `offset`.
   ///
-  /// @param mustStore whether the position must be stored, because the next connection must not
-  ///   repeat this step
+  /// @param mustStore whether a persistent session must store the new position now, so that the
+  ///   replay does not repeat this step after a reconnect
   private void advance(List<Command.Replayed> forQueue, long offset, boolean mustStore) {
     if (session.isPersistent() && (mustStore || offset - storedOffset >= UNSTORED_MAX)) {
       store(forQueue, position.at(offset), () -> {});

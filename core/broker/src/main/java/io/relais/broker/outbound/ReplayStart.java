@@ -15,7 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where `$replay/<from>/<filter>` begins.
+/// Finds the stream and the position at which a `$replay/<from>/<filter>` subscription starts
+/// reading.
 public final class ReplayStart {
   private static final Pattern OFFSET = Pattern.compile("[0-9]{1,18}");
   private static final Pattern AGE = Pattern.compile("([0-9]{1,9})([smhd])");

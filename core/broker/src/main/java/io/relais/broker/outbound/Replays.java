@@ -20,14 +20,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The replays of a loop. They take turns and share a page cache, so the applier's work and the
-/// memory use do not grow with the number of replays.
+/// Schedules the replays of a loop. They take turns and share a cache of pages read from the
+/// streams, so the applier's work and the memory use do not grow with the number of replays.
 ///
 /// Owner: the loop. Any thread may call [#onStreamsChanged]. Limits: one read at a time. The cache
-/// holds at most [#PAGES_MAX] pages with a total of [#BYTES_MAX] bytes, and pending queue writes
-/// have the same byte limit. After [#STEPS_MAX] steps, the replays yield to other work on the loop.
-/// A payload larger than [#BYTES_MAX] is charged to [MessageMemory], and is cached only while a
-/// replay is sending it.
+/// holds at most [#PAGES_MAX] pages with a total of [#BYTES_MAX] bytes. The same byte limit applies
+/// to replayed messages that are waiting to be written to session queues. After [#STEPS_MAX] calls
+/// of [Replay#step], the replays yield to other work on the loop. A payload larger than
+/// [#BYTES_MAX] is charged to [MessageMemory], and is cached only while a replay is sending it.
 public final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
   static final int PAGE_BYTES = 128 << 10;
@@ -35,7 +35,10 @@ public final class Replays {
   private static final long BYTES_MAX = 4 << 20;
   private static final int STEPS_MAX = 16;
 
-  /// @param endsWithHuge whether the last payload is held in [MessageMemory]
+  /// Consecutive messages of one stream, as cached after a read.
+  ///
+  /// @param endsWithHuge whether the last payload is larger than [#BYTES_MAX], and is therefore
+  ///   charged to [MessageMemory]
   private record Page(
       long stream, List<StreamBlock.Entry> entries, long bytes, boolean endsWithHuge) {}
 
@@ -173,7 +176,8 @@ public final class Replays {
     if (entries.isEmpty()) {
       return false;
     }
-    // a huge message is always last in its block and page
+    // Only the last message can be larger than `BYTES_MAX`, because such a message always ends its
+    // stream block and its page.
     StreamBlock.Entry last = entries.getLast();
     boolean endsWithHuge = last.message().payload().length > BYTES_MAX;
     if (endsWithHuge) {
@@ -221,7 +225,9 @@ public final class Replays {
               storingBytes -= bytes;
               schedule();
               done.accept(outcome);
-              releaseHugeIfIdle(); // if the store is full, queues need the memory to drain
+              // Evict an oversized payload now. If the store is full, sessions need its memory to
+              // send their queued messages.
+              releaseHugeIfIdle();
             });
   }
 }

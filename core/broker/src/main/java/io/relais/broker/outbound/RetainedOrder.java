@@ -24,7 +24,9 @@ final class RetainedOrder {
   private static final int SNAPSHOT_RANGES_MAX = 1_024;
   private static final int ENTRY_BYTES = 96;
 
-  /// @param end one past the last position that the message has overtaken
+  /// A retained QoS 0 message that has overtaken waiting QoS 1 or 2 messages.
+  ///
+  /// @param end one past the position of the last waiting message that it has overtaken
   private record Newer(Message message, long end) {
     long bytes() {
       return (long) ENTRY_BYTES + message.bytes();
@@ -40,7 +42,7 @@ final class RetainedOrder {
   }
 
   /// Marks the waiting messages from position `first` (inclusive) to `end` (exclusive) as
-  /// snapshots.
+  /// snapshots: retained messages that are sent because of a new subscription.
   void onSnapshots(long first, long end) {
     Map.Entry<Long, Long> last = snapshotEndByFirst.lastEntry();
     snapshotEndByFirst.put(last != null && last.getValue() == first ? last.getKey() : first, end);
@@ -81,7 +83,8 @@ final class RetainedOrder {
     return range != null && position < range.getValue();
   }
 
-  /// Discards the records for positions before `position`, where no messages are waiting any more.
+  /// Discards what is remembered about positions before `position`, because the messages at these
+  /// positions are no longer waiting.
   void forgetBefore(long position) {
     while (!newerByTopic.isEmpty() && newerByTopic.firstEntry().getValue().end <= position) {
       forgetOldest();

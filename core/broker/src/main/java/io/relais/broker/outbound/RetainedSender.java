@@ -31,11 +31,13 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the session's loop. Limits: one page of [Command#RETAINED_PAGE] messages, and one entry
 /// for each waiting subscription.
 public final class RetainedSender {
-  private static final int FILTERS_MAX = 1_000; // per page
+  // the maximum number of subscription filters in one read of retained messages
+  private static final int FILTERS_MAX = 1_000;
 
-  /// Which messages a scan sends. For a persistent session, the store queues the QoS 1 and 2
-  /// messages. If the client cannot take the QoS 0 messages at the same time, these get a separate
-  /// scan.
+  /// Which of a subscription's retained messages a [Scan] sends. For a persistent session, the
+  /// store puts the QoS 1 and 2 messages into the session's queue, while QoS 0 messages are sent
+  /// directly. If the client is not ready for the QoS 0 messages, the `ALL` scan splits into a
+  /// `QUEUED` scan and a `QOS_0` scan.
   private enum Part {
     ALL,
     QUEUED,
@@ -71,10 +73,12 @@ public final class RetainedSender {
   private final ByteBudget newerBudget;
   private final ArrayDeque<Scan> scans = new ArrayDeque<>(0);
   private boolean reading;
-  // reduced for a client that accepts only a few at a time
+  // The number of retained messages per read. Reduced for a client that accepts only a few at a
+  // time.
   private int pageMessages = Command.RETAINED_PAGE;
   private int awaitedQos = -1; // QoS of the message that the client was not ready for; -1 if none
-  private @Nullable Runnable suback; // sends the SUBACK, deferred until the first page
+  // the callback that sends the SUBACK, which waits for the first page of retained messages
+  private @Nullable Runnable suback;
 
   // Topics with a newer retained message that arrived while a page was being read. The set stays
   // small, because publishers have to wait if the store is slow.
@@ -113,9 +117,9 @@ public final class RetainedSender {
 
   /// Sends the retained messages for new subscriptions.
   ///
-  /// @param sendSuback sends the SUBACK. It runs before the first page is sent, but only once newly
-  ///   published messages can no longer become part of that page, because the client would get them
-  ///   twice
+  /// @param sendSuback sends the SUBACK. It runs before the first page of retained messages is
+  ///   sent, but only once the contents of that page are fixed. Otherwise, a message published
+  ///   after the SUBACK could reach the client twice: live, and in the page
   public void begin(
       List<StoredSubscription> subscriptions,
       Predicate<SubscriptionFilter> isSubscribed,
@@ -131,8 +135,9 @@ public final class RetainedSender {
     }
   }
 
-  /// Sends the pending SUBACK, if any. Also needed when a queue entry arrives, because the store
-  /// delivers a page's entries before the outcome of the command.
+  /// Sends the pending SUBACK, if any. Must also be called when a retained queue entry arrives,
+  /// because the store announces such entries before it responds to `Command.QueueRetained`, and
+  /// the SUBACK must be sent first.
   void sendPendingSuback() {
     Runnable waiting = suback;
     suback = null;
@@ -167,7 +172,8 @@ public final class RetainedSender {
   private void readPage() {
     reading = true;
     awaitedQos = -1;
-    overtaken = Set.of(); // the store already has the newer messages of these topics
+    // clear the set, because this read will already return the newer messages of these topics
+    overtaken = Set.of();
     boolean isQueued = isQueued(scans.element());
     List<Scan> batch = new ArrayList<>();
     while (batch.size() < Math.min(FILTERS_MAX, pageMessages)
@@ -189,7 +195,9 @@ public final class RetainedSender {
             pages -> {
               if (!session.isOpen()) {
                 sendPendingSuback();
-              } else if (isQueued) { // the read only determines how many filters fit in one page
+              } else if (isQueued) {
+                // these messages go through the session's queue, so the read only determines how
+                // many filters fit in one page
                 putBack(batch.subList(pages.size(), batch.size()));
                 queue(batch.subList(0, pages.size()).stream().filter(Scan::isWanted).toList());
               } else {
@@ -199,7 +207,7 @@ public final class RetainedSender {
             });
   }
 
-  /// Whether the messages of a scan go through the session's queue.
+  /// Whether the retained messages for this subscription go through the session's queue.
   private boolean isQueued(Scan scan) {
     return session.isPersistent() && scan.subscription.qos() > 0 && scan.part != Part.QOS_0;
   }
@@ -208,8 +216,10 @@ public final class RetainedSender {
     unfinished.reversed().stream().filter(Scan::isWanted).forEachOrdered(scans::addFirst);
   }
 
-  /// @param pages one page for each of the first scans in `batch`. Only the last page can be
-  ///   incomplete
+  /// Sends the retained messages that were read for the subscriptions in `batch`.
+  ///
+  /// @param pages the results in the order of `batch`. There may be fewer results than
+  ///   subscriptions, and only the last result can be incomplete
   private void onPages(List<Scan> batch, List<RetainedPage> pages) {
     if (!session.isOpen()) { // the client may have sent DISCONNECT after SUBSCRIBE
       return;
@@ -253,7 +263,10 @@ public final class RetainedSender {
               });
     }
     if (!remote.isCluster()) {
-      sendPendingSuback(); // a loop turn submits its store commands before it writes to sockets
+      // On a single node, the SUBACK need not wait for the store's response. The loop submits its
+      // commands before it writes to sockets, so a message published after the SUBACK is stored
+      // after these commands.
+      sendPendingSuback();
     }
   }
 
@@ -277,9 +290,10 @@ public final class RetainedSender {
     outbound.drain(); // other subscriptions may wait for their retained messages
   }
 
-  /// Sends the retained messages of one scan, as far as the client and the memory budget allow.
+  /// Sends a page of retained messages for one subscription, as far as the client and the memory
+  /// budget allow.
   ///
-  /// @return the scan for the messages that must be read again, or null if there are none
+  /// @return a [Scan] that resumes at the first unsent message, or null if no messages remain
   private @Nullable Scan sendAll(Scan scan, List<Message> messages) {
     if (!scan.isWanted()) {
       return null;
@@ -335,8 +349,8 @@ public final class RetainedSender {
     return order;
   }
 
-  /// Whether a waiting message is a snapshot that must be skipped, because the client already has a
-  /// newer value.
+  /// Whether a waiting message must be skipped, because it is a retained message for a new
+  /// subscription and the client has since received a newer value for its topic.
   boolean isOutdatedSnapshot(Message waited, long position) {
     return order != null && order.isSnapshot(position) && order.newerThan(waited, position) != null;
   }
@@ -350,8 +364,8 @@ public final class RetainedSender {
     }
   }
 
-  /// Called after waiting messages may have been sent, to discard ordering records that are no
-  /// longer needed.
+  /// Called after waiting messages may have been sent. Discards what [RetainedOrder] remembers
+  /// about messages that are no longer waiting.
   void onDrained() {
     forgetBefore(outbound.firstWaiting());
   }

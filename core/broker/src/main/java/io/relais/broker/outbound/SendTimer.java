@@ -15,9 +15,11 @@ final class SendTimer {
   private final SlowSubscribers slow;
   private long sequence = NONE;
   private long sinceMillis;
-  private long nextReportMillis; // the elapsed time at which the next report is due
+  // how long the measured message must have been waiting before it is reported next
+  private long nextReportMillis;
   private String topic = "";
-  private boolean lags; // messages are waiting, and `slow` has been notified
+  // messages are waiting for the client, and `SlowSubscribers` has been notified
+  private boolean lags;
 
   SendTimer(Loop loop, Outbound outbound, SlowSubscribers slow) {
     this.outbound = outbound;
@@ -39,7 +41,8 @@ final class SendTimer {
       return;
     }
     long took = loop.nowMillis() - sinceMillis;
-    if (took >= nextReportMillis) { // report now, because the ack may take much longer
+    // report the measured message as slow now, because its ack may take much longer
+    if (took >= nextReportMillis) {
       nextReportMillis = 2 * took;
       slow.onLatency(outbound, took, topic, loop.nowMillis());
     }

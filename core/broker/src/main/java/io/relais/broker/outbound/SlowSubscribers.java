@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// nothing. Only times above the threshold are reported to this class. The number of waiting
 /// messages is checked periodically, and only for sessions that have waiting messages.
 ///
-/// Time is divided into periods of half the configured window. Measurements from the current period
-/// and the previous period count.
+/// Time is divided into periods, each half as long as [SlowLimits#window()]. Only measurements from
+/// the current period and the previous period count.
 ///
 /// Owner: the loop. Limits: tracks at most twice [SlowLimits#count()] subscribers with slow
-/// messages, and checks at most [#CHECK_BATCH_SIZE] lagging sessions per second.
+/// messages, and checks at most [#CHECK_BATCH_SIZE] sessions with waiting messages per second.
 public final class SlowSubscribers {
   private static final int CHECK_BATCH_SIZE = 2_000;
   private static final long CHECK_INTERVAL_MILLIS = 1_000;
@@ -67,7 +67,8 @@ public final class SlowSubscribers {
   private long periodMillis = 1;
   private final Map<String, Slow> slow = new HashMap<>();
   private final ArrayDeque<Lag> lagging = new ArrayDeque<>();
-  private long floorMillis; // while `slow` is full, new clients with a lower latency are ignored
+  // while `slow` is full, a client with a latency below this value is not added
+  private long floorMillis;
   private long lastCheckMillis;
 
   public void limit(SlowLimits limits) {
@@ -136,7 +137,9 @@ public final class SlowSubscribers {
     return nowMillis / periodMillis > entry.period + 1;
   }
 
-  /// Removes expired entries, or else the fastest entry if its latency is below `tookMillis`.
+  /// Makes room in `slow` for a new subscriber, and returns whether that worked. Removes expired
+  /// entries. If that is not enough, removes the fastest subscriber, provided that its latency is
+  /// below `tookMillis`.
   private boolean makeRoom(long tookMillis, long nowMillis) {
     slow.values().removeIf(entry -> isExpired(entry, nowMillis));
     if (slow.size() < 2 * count) {
@@ -174,7 +177,8 @@ public final class SlowSubscribers {
       return;
     }
     lastCheckMillis = nowMillis;
-    floorMillis = 0; // reset, because old entries may have expired
+    // accept any latency again, because expired entries may have left room in `slow`
+    floorMillis = 0;
     for (int n = Math.min(lagging.size(), CHECK_BATCH_SIZE); n > 0; n--) {
       Lag lag = lagging.remove();
       if (checkLag(lag, nowMillis)) {

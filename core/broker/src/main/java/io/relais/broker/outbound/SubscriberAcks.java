@@ -47,8 +47,9 @@ public final class SubscriberAcks {
     Sent sent = unacknowledged(packetId);
     ProtocolVersion version = session.client().version();
     if (sent == null) {
-      // An error code ends the exchange [MQTT-4.3.3-4]. Do not respond during redelivery either:
-      // some clients repeat PUBREC after a reconnect, and if they got PUBREL before the redelivered
+      // The packet ID is unknown. Respond with PUBREL, except in two cases. First, a PUBREC with an
+      // error code ends the exchange [MQTT-4.3.3-4]. Second, messages are being redelivered: some
+      // clients repeat PUBREC after a reconnect, and if they got PUBREL before the redelivered
       // PUBLISH, they would treat that PUBLISH as a new message.
       if (reasonCode < 0x80 && !queue.isRedelivering()) {
         int code = version.isV5() ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND.code() : 0;

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// messages themselves are in the session's queue in the store. For transient sessions, the
 /// messages are not kept.
 ///
-/// A busy window keeps the [Sent] object of a finished message in its slot for reuse, so sending
-/// allocates nothing, and in-order acknowledgements read neighboring memory. Reusing an object
-/// usually avoids writing references too, and each such write would cost a memory fence with the G1
-/// collector.
+/// Once the hash table has grown to [#BUSY_SLOTS] slots, the [Sent] object of a finished message
+/// stays in its slot for reuse. Sending then allocates nothing, and in-order acknowledgements read
+/// neighboring memory. Reusing an object usually avoids writing references too, and each such write
+/// would cost a memory fence with the G1 collector.
 ///
 /// Owner: the session's loop. Limits: [#IDS] messages. Their memory is charged to [LoopBudgets].
 final class Window {
@@ -26,7 +26,8 @@ final class Window {
   enum State {
     SENT_QOS_1,
     SENT_QOS_2,
-    /// The client has sent PUBREC. PUBREL is waiting for the store or was sent.
+    /// The client has sent PUBREC. The broker has sent PUBREL, or will send it once the store has
+    /// recorded the PUBREC.
     RELEASED,
     /// The client has acknowledged the message, but the store has not recorded the ack yet.
     DONE
@@ -38,9 +39,11 @@ final class Window {
     int packetId; // 0 marks a spare object that is kept for reuse
     long millis;
     int payloadBytes;
-    @Nullable String topic; // null if the topic is not kept
-    int storedBytes; // used by QueueSender
-    int number; // `number` and `bytesSoFar` are used by InFlightPacer
+    @Nullable String topic; // null for a queue entry, or if memory for windows was short
+    int storedBytes; // the size of the message in the session's queue; set by `QueueSender`
+    // for `InFlightPacer`: the messages (`number`) and bytes (`bytesSoFar`) sent up to and
+    // including this message
+    int number;
     long bytesSoFar;
     private byte state; // ordinal of a `State`
     private @Nullable Sent next; // collision chain. A spare object is always alone in its slot
@@ -70,7 +73,8 @@ final class Window {
     this.budgets = budgets;
   }
 
-  /// Derives the packet ID from the sequence, so the ID survives a reconnect. [MQTT-4.4.0-1]
+  /// Derives a packet ID from a message's sequence in the session's queue, so that a redelivery
+  /// after a reconnect uses the same ID. [MQTT-4.4.0-1]
   static int usualId(long sequence) {
     return 1 + (int) (sequence % IDS);
   }

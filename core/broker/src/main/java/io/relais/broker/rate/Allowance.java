@@ -41,7 +41,9 @@ final class Allowance {
             perSecond, loops, report == null ? null : nanos -> report.accept(kind, nanos));
   }
 
-  /// Charges usage that another node has reported.
+  /// Removes tokens from one bucket, because another node has reported that it consumed them.
+  ///
+  /// @param nanos the amount of tokens, expressed as the time needed to refill them
   void chargeRemote(Kind kind, long nanos, long nowMillis) {
     AtomicTokenBucket rate =
         switch (kind) {

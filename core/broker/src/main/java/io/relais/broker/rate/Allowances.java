@@ -7,18 +7,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The token buckets of all clients, users, addresses or listeners, keyed by name. An entry is
-/// evicted when no connection uses it and its buckets have refilled completely.
+/// The token buckets for one kind of rate limit (per client, user, address or listener), keyed by
+/// client ID, user name, address or listener name. An entry is evicted when no connection uses it
+/// and its buckets have refilled completely.
 ///
 /// Owner: any loop, when clients connect or disconnect. Publishing a message needs no lookup here.
-/// Limits: at most `namesMax` names. All further names share one allowance. Usage that is waiting
-/// to be sent to the other nodes is capped at [#USED_BYTES_MAX], and any more is discarded.
+/// Limits: at most `namesMax` names. All further names share one [Allowance]. Reports of consumed
+/// tokens that are waiting to be sent to the other nodes are capped at [#USED_BYTES_MAX], and
+/// further reports are discarded.
 final class Allowances {
   private static final int EVICTION_CHECKS_MAX = 4; // eviction candidates checked per lookup
 
   private static final int USED_BYTES_MAX = 4 << 20;
 
-  /// Usage that has not been reported to the other nodes yet.
+  /// Tokens that were consumed on this node and have not been reported to the other nodes yet.
   private record Use(String name, Allowance.Kind kind, long nanos) {
     int bytes() {
       return 64 + name.length();
@@ -146,7 +148,8 @@ final class Allowances {
     return !used.isEmpty();
   }
 
-  /// Writes the usage that has not been reported yet, see [Rates#writeUse].
+  /// Writes the token consumption that has not been reported to the other nodes yet, see
+  /// [Rates#writeUse].
   boolean writeUse(ByteWriter to) {
     int count = used.size();
     to.variable(count);

@@ -47,8 +47,8 @@ final class AtomicTokenBucket {
 
   /// @param perSecond the refill rate in tokens per second, at least 1
   /// @param loops the number of loops that prefetch tokens, or 0 to disable prefetching
-  /// @param report periodically receives the cost of the consumed tokens (see [#debit]), or null if
-  ///   usage is not reported
+  /// @param report periodically receives the consumed tokens, expressed as the nanoseconds needed
+  ///   to refill them (see [#debit]), or null if usage is not reported
   AtomicTokenBucket(long perSecond, int loops, @Nullable LongConsumer report) {
     this.report = report;
     this.perSecond = perSecond;

@@ -66,7 +66,8 @@ public final class Flapping {
             });
   }
 
-  /// Returns how many client IDs were evicted early because the history was full.
+  /// Returns how many client IDs were forgotten early, because the limit on the number of tracked
+  /// IDs was reached.
   public long forgotten() {
     return watching.watches.stream().mapToLong(loopWatch -> loopWatch.forgotten.get()).sum();
   }

@@ -18,7 +18,10 @@ final class FlappingWatch {
     private int next;
     private int count;
 
-    /// @return the oldest time, which was replaced, or -1 if there was room
+    /// Adds a connection time.
+    ///
+    /// @return the oldest time, which the new time has overwritten, or -1 if the buffer was not
+    ///   full
     long add(long nowMillis, int maxCount) {
       if (count == millis.length && count < maxCount) {
         grow(maxCount);
@@ -44,8 +47,8 @@ final class FlappingWatch {
     }
   }
 
-  /// The number of client IDs that were evicted early because the history was full. May be read
-  /// from any thread.
+  /// The number of client IDs that were forgotten early, because `idsMax` IDs were already tracked.
+  /// May be read from any thread.
   final AtomicLong forgotten = new AtomicLong();
 
   private final int attempts;

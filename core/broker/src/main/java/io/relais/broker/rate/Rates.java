@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any loop. Limits: see [Allowances].
 public final class Rates {
-  private static final int OFFLINE_NAMES_MAX = 100_000; // room for names without a connection
+  // how many client IDs, user names or addresses can be tracked in addition to one per connection
+  private static final int OFFLINE_NAMES_MAX = 100_000;
 
-  /// The scope that is reported when a tenant's limit is exceeded. All other scopes are names under
-  /// `limits.rates`.
+  /// The name that is reported when a tenant's rate limit is exceeded. Other limits are reported by
+  /// the name of their setting under `limits.rates`, such as `client`.
   public static final String TENANT = "tenant";
 
   private final int loops;
@@ -117,10 +118,10 @@ public final class Rates {
     return throttle.isEmpty() ? null : throttle;
   }
 
-  /// Writes the usage since the last call, to be sent to the other nodes. Only one thread may call
-  /// this method.
+  /// Writes how many tokens this node has consumed since the last call, to be sent to the other
+  /// nodes. Only one thread may call this method.
   ///
-  /// @return whether there was any usage
+  /// @return whether any tokens were consumed
   public boolean writeUse(ByteWriter to) {
     boolean byUsers = users.writeUse(to);
     boolean isUsed = addresses.writeUse(to) || byUsers;
@@ -147,7 +148,10 @@ public final class Rates {
     }
   }
 
-  /// @return null if the address does not belong to a network
+  /// Returns the key for per-address limits: the client's IPv4 address, or the first 64 bits of its
+  /// IPv6 address.
+  ///
+  /// @return null if the client has no IP address
   private static @Nullable String network(Client client) {
     String network = client.network();
     return network.isEmpty() ? null : network;

@@ -66,7 +66,7 @@ public final class Throttle {
     return nanos == 0 ? 0 : pauseMillis(nanos);
   }
 
-  /// Checks after a pause whether any bucket is still in debt.
+  /// Checks after a pause whether any token bucket still has a negative balance.
   ///
   /// @return how much longer to pause, in milliseconds, or 0 to resume reading
   public long remainingPauseMillis(long nowMillis) {

@@ -20,7 +20,8 @@ public final class Regexes {
   private static final int FIRST_UNFOLDABLE = 0x1C80;
   private static final int LAST_UNFOLDABLE = 0x1C88;
 
-  // RE2/J skips case folding for a range that includes both of these characters.
+  // RE2/J skips case folding for a character range that includes both `FIRST_FOLDED` and
+  // `LAST_FOLDED`, so such a range cannot make it hang.
   private static final int FIRST_FOLDED = 'A';
   private static final int LAST_FOLDED = 0x1044F;
 
@@ -30,7 +31,8 @@ public final class Regexes {
   /// The highest count in `{}` that RE2/J accepts. RE2/J itself rejects higher counts.
   private static final int REPETITIONS_MAX = 1_000;
 
-  /// The state at the start of a group.
+  /// The scanner's state at the opening parenthesis of a group, which is needed again when the
+  /// group ends.
   private record OpenGroup(boolean ignoresCase, long expanded) {}
 
   private final String source;
@@ -106,7 +108,8 @@ public final class Regexes {
     OpenGroup group = groups.poll();
     if (group != null) {
       ignoresCase = group.ignoresCase;
-      expanded = Math.max(expanded, group.expanded + 1); // an empty group is compiled too
+      // count at least 1, because RE2/J also compiles an empty group
+      expanded = Math.max(expanded, group.expanded + 1);
       lastExpanded = expanded - group.expanded;
     }
   }
@@ -142,7 +145,8 @@ public final class Regexes {
 
   private void readClass() {
     skip("^");
-    int first = at; // at this position, `]` is an ordinary character
+    // a `]` at the start of a character class is a literal, and does not end the class
+    int first = at;
     while (at < source.length() && (at == first || !skip("]"))) {
       int start = at;
       if (!skipNamedClass()) {
@@ -206,7 +210,9 @@ public final class Regexes {
     countOne();
   }
 
-  /// @param start where the range begins in the source
+  /// Rejects a case-insensitive character range that would make RE2/J hang.
+  ///
+  /// @param start the index in `source` at which the range begins
   private void checkFolding(int start, int low, int high) {
     boolean isFolded = ignoresCase && (low > FIRST_FOLDED || high < LAST_FOLDED);
     if (isFolded && low <= LAST_UNFOLDABLE && high >= FIRST_UNFOLDABLE) {

@@ -25,7 +25,7 @@ public record RewriteRule(Action action, String source, String regex, String des
     ALL
   }
 
-  /// A part of a destination.
+  /// A part of a rule's destination template: literal text or a placeholder.
   sealed interface Part {
     record Text(String text) implements Part {}
 
@@ -46,12 +46,13 @@ public record RewriteRule(Action action, String source, String regex, String des
     }
   }
 
-  /// Returns what is wrong with `source`, worded as the end of a sentence, or null if it is valid.
+  /// Returns an error message that says what is wrong with `source`, or null if it is valid.
   public static @Nullable String problemWithSource(String source) {
     return Topics.problemWithFilter(source);
   }
 
-  /// Returns what is wrong with `regex`, worded as the end of a sentence, or null if it is valid.
+  /// Returns what is wrong with `regex`, or null if it is valid. The result is a sentence without
+  /// its subject, such as "is not a valid regular expression".
   public static @Nullable String problemWithRegex(String regex) {
     if (regex.isEmpty() || regex.length() > REGEX_LENGTH_MAX) {
       return "has %d characters, but must have 1 to %d".formatted(regex.length(), REGEX_LENGTH_MAX);
@@ -68,8 +69,8 @@ public record RewriteRule(Action action, String source, String regex, String des
     }
   }
 
-  /// Returns what is wrong with `destination`, worded as the end of a sentence, or null if it is
-  /// valid.
+  /// Returns what is wrong with `destination`, or null if it is valid. The result is a sentence
+  /// without its subject, such as "begins with $, which is reserved".
   ///
   /// @param regex the expression that defines the groups. If it is invalid, group numbers are not
   ///   checked

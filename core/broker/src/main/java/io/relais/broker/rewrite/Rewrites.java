@@ -30,7 +30,8 @@ public final class Rewrites {
 
     /// The topic was rewritten.
     ///
-    /// @param rule the number of the rule, starting at 1, or 0 if only the mount point was added
+    /// @param rule the number of the rewrite rule, starting at 1, or 0 if no rule matched and only
+    ///   the tenant's mount point (topic prefix) was added
     record Other(String topic, int rule) implements Outcome {}
 
     record Refused(String why, int rule) implements Outcome {}
@@ -64,7 +65,8 @@ public final class Rewrites {
     return rules.isEmpty();
   }
 
-  /// Rewrites the topic of a message. For a delayed message, the rules apply to the inner topic.
+  /// Rewrites the topic of a message. For a delayed message, the rules apply to the topic that
+  /// follows `$delayed/` and the delay.
   public Outcome ofTopic(String topic, Client client) {
     String inner = DelayedTopic.inner(topic);
     if (client.mount() != null && inner.equals(topic) && topic.startsWith(DelayedTopic.PREFIX)) {
@@ -84,7 +86,7 @@ public final class Rewrites {
   }
 
   /// Rewrites the filter of a subscription. For a shared or exclusive subscription, the rules apply
-  /// to the inner filter.
+  /// to the filter that follows the prefix, such as `a/#` in `$share/group/a/#`.
   public Outcome ofFilter(SubscriptionFilter filter, Client client) {
     Outcome outcome = mounted(filter.filter(), client, RewriteRule.Action.SUBSCRIBE);
     if (!(outcome instanceof Outcome.Other(String other, int rule))) {
@@ -97,14 +99,14 @@ public final class Rewrites {
             "%s produces an invalid filter: %s".formatted(cause(rule), problem), rule);
   }
 
-  /// Returns a copy of a subscription filter, such as a shared or exclusive filter, with its inner
-  /// filter replaced.
+  /// Returns a copy of a subscription filter in which `inner` replaces the topic filter. A prefix
+  /// such as `$share/group/` or `$exclusive/` is kept.
   public static SubscriptionFilter with(SubscriptionFilter filter, String inner) {
     return new SubscriptionFilter(filter.kind(), filter.group(), inner);
   }
 
-  /// Applies the rules, and then adds the client's mount point. The rules see the topic as the
-  /// client wrote it, so no rule can escape the mount point.
+  /// Applies the rewrite rules, and then adds the mount point (topic prefix) of the client's
+  /// tenant. Because the prefix is added last, no rule can produce a topic outside the tenant.
   private Outcome mounted(String clientTopic, Client client, RewriteRule.Action action) {
     Mount mount = client.mount();
     Outcome outcome = of(clientTopic, client, action);
@@ -119,8 +121,10 @@ public final class Rewrites {
     };
   }
 
-  /// @param rule the rule number from an [Outcome], where 0 means that only the mount point was
-  ///   applied
+  /// Names the cause of a rewrite, for an error message.
+  ///
+  /// @param rule the rule number from an [Outcome], where 0 means that only the tenant's topic
+  ///   prefix was added
   private static String cause(int rule) {
     return rule == 0 ? "the mount point" : "rule " + rule;
   }

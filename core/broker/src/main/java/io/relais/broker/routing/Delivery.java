@@ -32,8 +32,10 @@ public final class Delivery {
 
   private final Counters counters;
   private final int loop;
-  private @Nullable RouteCache metered; // used to look up topic meters; null if there are none
-  private TopicMeter @Nullable [] meters; // the current message's meters
+  // used to look up a topic's message counters (`TopicMeter`); null if no topics are counted
+  private @Nullable RouteCache metered;
+  // the counters whose filters match the current message's topic
+  private TopicMeter @Nullable [] meters;
 
   // The parts of the message.
   private byte[] topicArray = NONE;
@@ -50,13 +52,16 @@ public final class Delivery {
   private boolean retain;
   private long expiresAtMillis;
   private @Nullable String publisher;
-  private @Nullable Route route; // the source of `topic` and `meters`
+  // the route from which `topic` and `meters` were taken; null if the message began as a `Message`
+  private @Nullable Route route;
   private @Nullable PublishView frame; // the last received packet
-  private boolean forwardsFrame; // `frame` is the current message, and needs no changes
+  // `frame` holds the current message, and can be forwarded as it was received
+  private boolean forwardsFrame;
   private @Nullable Message message;
   private @Nullable MessageTrace trace; // null unless the message is traced
   private long nowMillis;
-  private @Nullable Delivery unmounted; // also reused for all messages
+  // the current message without its tenant's topic prefix; this object is reused for all messages
+  private @Nullable Delivery unmounted;
   private @Nullable Mount unmountedFrom;
 
   // The encoded packets, one per form: for both MQTT versions, with and without a packet ID.
@@ -73,8 +78,8 @@ public final class Delivery {
     this.loop = loop;
   }
 
-  /// @param routes the cache in which to look up the meters of a topic, or null if no topics are
-  ///   metered
+  /// @param routes the cache in which to look up the message counters ([TopicMeter]) of a topic, or
+  ///   null if no topics are counted
   public void meterBy(@Nullable RouteCache routes) {
     metered = routes;
   }
@@ -95,7 +100,7 @@ public final class Delivery {
     }
   }
 
-  /// Makes a PUBLISH that is still in its input array the current message.
+  /// Sets the current message from a received PUBLISH, without copying it out of its input array.
   ///
   /// @param namesTopic whether the packet contains the topic of the route. If not, the topic was
   ///   rewritten or is given by an alias
@@ -187,8 +192,8 @@ public final class Delivery {
     return this;
   }
 
-  /// Returns the message as its tenant's clients receive it, without the mount point. The result is
-  /// valid as long as this delivery is.
+  /// Returns the message as a tenant's clients receive it, without the tenant's mount point (topic
+  /// prefix). The result is valid until this delivery moves on to the next message.
   public Delivery unmounted(Mount mount) {
     if (unmounted == null) {
       unmounted = new Delivery(counters, loop);
@@ -314,7 +319,8 @@ public final class Delivery {
     boolean copies = !out.needsSlicing(payloadLength);
     int at = out.room(copies ? length : head);
     byte[] to = out.array();
-    boolean isOnePiece = copies && frames[form] == payloadArray; // the frame is the received packet
+    // the received packet is reused, so its header and payload are adjacent and need only one copy
+    boolean isOnePiece = copies && frames[form] == payloadArray;
     System.arraycopy(frames[form], frameStart[form], to, at, isOnePiece ? length : head);
     if (copies && !isOnePiece) {
       System.arraycopy(payloadArray, payloadStart, to, at + head, payloadLength);

@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// Sends the loop's current message to connected subscribers: directly if they are on the same
 /// loop, otherwise through a [HandOff].
 ///
-/// All loops post the batches of a turn under one shared lock, so all loops receive batches in the
-/// same order. A turn with retained messages also flushes its lane under that lock, and the loop's
-/// own subscribers get these messages through the loop's inbox. Every subscriber therefore sees
+/// At the end of a turn, each loop puts its batches of messages into the inboxes of the target
+/// loops. It holds a lock that all loops share, so all loops receive batches in the same order. If
+/// the turn had retained messages, the loop also submits its store commands under that lock, and
+/// its own subscribers get these messages through its inbox. Every subscriber therefore sees
 /// retained messages in the order in which the store applies them, without waiting for the store.
 /// [EarlyRetained] handles races with messages that do wait for the store.
 ///
@@ -50,10 +51,12 @@ public final class Distributor implements Loop.HandOffs {
   private final EarlyRetained earlyRetained = new EarlyRetained();
   private final ArrayList<Message> unpostedRetained = new ArrayList<>();
   private HandOff[] handOffs = {};
-  private Distributor first = this; // its lock and its EarlyRetained are shared by all loops
+  // the first loop's distributor, whose `postingLock` and `earlyRetained` all loops share
+  private Distributor first = this;
   private long unpostedBytes;
   private long logPosition;
-  private long stamp; // identifies the message that is being merged
+  // a new number for each message, so that `Subscriber.merge` can tell when the next message begins
+  private long stamp;
 
   public Distributor(Loop loop, Router router, PublishTracing tracing) {
     this.loop = loop;
@@ -91,8 +94,8 @@ public final class Distributor implements Loop.HandOffs {
     afterFlush = action;
   }
 
-  /// Returns the tracker of early retained messages, which all loops share. May be called from any
-  /// thread.
+  /// Returns the object that tracks retained messages that were delivered before the store applied
+  /// them. All loops share it. May be called from any thread.
   public EarlyRetained earlyRetained() {
     return first.earlyRetained;
   }
@@ -135,7 +138,8 @@ public final class Distributor implements Loop.HandOffs {
       if (!unpostedRetained.isEmpty()) {
         unpostedRetained.forEach(first.earlyRetained::onPosted);
         unpostedRetained.clear();
-        // before posting, so that a subscriber cannot read an older value afterwards
+        // Submit the retained messages to the store before the hand-off. Otherwise, a client could
+        // receive the new value, subscribe again, and read the older value from the store.
         loop.lane().flush();
       }
       for (HandOff handOff : handOffs) {
@@ -156,13 +160,15 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Resends the newer retained values of topics for which this loop has just sent late messages,
-  /// see [EarlyRetained].
+  /// Called after this loop has sent retained messages that had to wait for the store. If a newer
+  /// value for one of their topics was delivered in the meantime, sends that value again, so that
+  /// subscribers end up with it. See [EarlyRetained].
   ///
   /// @param batch the retained messages, in the order in which the store applied them
   public void repeatNewerRetained(List<EarlyRetained.Applied> batch) {
     assert loop.inEventLoop();
-    // so that no loop posts an even newer value before the repeat
+    // Hold the lock, so that no other loop can send an even newer value just before the repeated
+    // value.
     synchronized (first.postingLock) {
       post();
       for (Message newer : first.earlyRetained.toRepeatAfter(batch)) {
@@ -219,7 +225,10 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// @param once whether this node performs the actions that must happen only once per cluster
+  /// Sends the current message to the subscribers on this node.
+  ///
+  /// @param once whether this node performs the actions that must happen only once per cluster,
+  ///   such as counting the message as received
   private void distributeHere(Route route, ChosenMembers chosen, boolean stored, boolean once) {
     tap(route, once);
     TopicMeter[] meters = route.meters();
@@ -331,9 +340,10 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Whether the current message may be delivered to this loop's subscribers immediately. If not,
-  /// it queues behind the earlier messages in the loop's inbox. Emptying the inbox first would cost
-  /// more, because the acknowledgements of this turn have not freed the subscribers' windows yet.
+  /// Whether the current message may be delivered to this loop's subscribers immediately. That is
+  /// not allowed while earlier messages are waiting in the loop's inbox, so the message then queues
+  /// behind them. Delivering the inbox first would cost more, because the acknowledgements of this
+  /// turn have not freed the subscribers' windows yet.
   private boolean mayDeliverDirectly() {
     return !handOffs[loop.index()].hasMessages() && !loop.inbox().hasEarlierMessages();
   }
@@ -345,8 +355,8 @@ public final class Distributor implements Loop.HandOffs {
     if (route.groups().length == 0 && route.remoteGroups().length == 0) {
       return ChosenMembers.NOBODY;
     }
-    // Only the route may decide which groups have a queue. A second lookup could give a different
-    // result, and a group would then get the message twice or not at all.
+    // Take the groups with a queue from the route, and do not look them up again. A queue may have
+    // been created or removed since, and its group would then get the message twice or not at all.
     return choose(route, route.queued());
   }
 
@@ -426,7 +436,8 @@ public final class Distributor implements Loop.HandOffs {
   /// Publishes a will or a delayed message. In a cluster, every node calls this method.
   ///
   /// @param queued the shared groups that already have the message in their queue
-  /// @param once whether this node performs the actions that must happen only once per cluster
+  /// @param once whether this node performs the actions that must happen only once per cluster,
+  ///   such as choosing the members of shared groups
   public void publishFromState(Message message, List<SubscriptionFilter> queued, boolean once) {
     Route route = begin(message, true, once);
     ChosenMembers chosen = once ? choose(route, queued) : ChosenMembers.NOBODY;
@@ -458,8 +469,9 @@ public final class Distributor implements Loop.HandOffs {
     chosen.forEach(group -> chooseAgain(stored, group));
   }
 
-  /// Whether this node's name sorts first among the nodes with members of a group. This tie-break
-  /// prevents duplicate delivery of a QoS 2 message for which no node was chosen.
+  /// Whether this node's name sorts first among the nodes with members of a group. If the
+  /// publishing node chose no node for the group, only this first node delivers a QoS 2 message, so
+  /// that the group does not get duplicates.
   private boolean isFirst(SharedGroup group, Route route) {
     return Arrays.stream(route.remoteGroups())
         .filter(remote -> remote.filter().equals(group.filter))
@@ -469,7 +481,8 @@ public final class Distributor implements Loop.HandOffs {
 
   /// Makes a message the loop's current message, and returns its route.
   ///
-  /// @param once whether this node performs the actions that must happen only once per cluster
+  /// @param once true if this node starts the message's trace, which happens only once per cluster;
+  ///   false to continue another node's trace
   private Route begin(Message message, boolean stored, boolean once) {
     assert loop.inEventLoop();
     loop.updateTime();
@@ -504,8 +517,9 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Sends a stored message directly to the groups whose queue was removed before the store
-  /// received the message.
+  /// Handles shared groups that were meant to get a message through their queue, but whose queue
+  /// was removed before the store received the message. Sends the message directly to a member of
+  /// each such group.
   public void chooseWhereQueueEnded(
       Message message, ChosenMembers chosen, Outcome.Appended stored) {
     for (int i = 0; i < chosen.queued().size(); i++) {
@@ -569,12 +583,14 @@ public final class Distributor implements Loop.HandOffs {
       for (int i = 0; i < touched.size(); i++) {
         touched.get(i).offerMerged(delivery);
       }
-    } finally { // these subscribers must not get the next message
+    } finally {
+      // clear the list even after an error, or these subscribers would also get the next message
       touched.clear();
     }
   }
 
-  /// Like [#deliverMerged], but also traces the outcome for the first sessions.
+  /// Like [#deliverMerged], but also records the outcomes in the message's trace. Only the first
+  /// [MessageTrace#TOLD_MAX] sessions are described individually.
   private void deliverTraced(SubscriptionList[] lists, MessageTrace trace) {
     stamp++;
     Map<Subscriber, String> filters = new HashMap<>();

@@ -22,18 +22,23 @@ public final class EarlyRetained {
 
   private final Map<String, Message> latestByTopic = new ConcurrentHashMap<>();
 
-  /// Records an early message. Called under the posting lock, before the store gets the message.
+  /// Records a retained message that subscribers get before the store applies it. Called under the
+  /// `postingLock` of [Distributor], before the store gets the message.
   void onPosted(Message early) {
     latestByTopic.put(early.topic(), early);
   }
 
-  /// Removes the record of an early message. Call this after all late messages that were stored
-  /// before `early` have been posted.
+  /// Stops tracking a retained message that was delivered before the store applied it. Call this
+  /// once all messages that were stored before `early` have been handed to their subscribers'
+  /// loops, so that none of them can arrive after it any more.
   public void forget(Message early) {
     latestByTopic.remove(early.topic(), early);
   }
 
-  /// Called under the posting lock, after the late messages of a batch have been posted.
+  /// Finds the *early* messages (delivered before being stored) that a subscriber may have received
+  /// before an older *late* message (delivered after being stored) on the same topic. Called under
+  /// the `postingLock` of [Distributor], after the late messages of the batch have been handed to
+  /// the subscribers' loops.
   ///
   /// @param batch the retained messages, in the order in which the store applied them
   /// @return the early messages that must be sent again

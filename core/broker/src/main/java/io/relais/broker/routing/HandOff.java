@@ -21,11 +21,12 @@ final class HandOff {
   private static final Logger LOG = LoggerFactory.getLogger(HandOff.class);
   private static final int COPIED_MAX = 4096;
 
-  /// The largest packet that is copied if several loops get the message. The limit is lower because
-  /// each loop would keep its own copy.
+  /// The largest packet that is copied into a batch if several loops get the message. This is lower
+  /// than [#COPIED_MAX], because each loop would keep its own copy.
   private static final int COPIED_FOR_SEVERAL_MAX = 512;
 
-  private static final int SLOT_BYTES = 32; // per message, in the arrays of a batch
+  // the memory that one message takes up in the parallel arrays of a `Batch`
+  private static final int SLOT_BYTES = 32;
 
   /// A message that is being traced.
   private record TracedMessage(Message message, MessageTrace trace) {}
@@ -127,7 +128,8 @@ final class HandOff {
     }
   }
 
-  private static final byte STORED = 1; // persistent sessions get the message from their queues
+  // flag: the message is stored, so persistent sessions get it from their queues and are skipped
+  private static final byte STORED = 1;
   private static final byte V5 = 2;
 
   private final Loop from;
@@ -136,7 +138,8 @@ final class HandOff {
   private @Nullable Batch currentBatch;
   private int lastCount; // sizes of the last batch, used to size a new batch
   private int lastBytes;
-  private int undelivered; // number of batches; counted only if source and target are the same loop
+  // batches that have not been delivered yet; counted only if source and target are the same loop
+  private int undelivered;
 
   HandOff(Loop from, Distributor to) {
     this.from = from;

@@ -69,7 +69,7 @@ public final class PublishTracing {
   }
 
   /// Starts a trace for a message that the broker has generated. `$SYS` values and events are
-  /// traced only if somebody watches their topics.
+  /// traced only if an operator has requested a trace of their topics (a [Watch]).
   ///
   /// @param stored whether the message is already in the sessions' queues
   /// @return null if this message is not traced
@@ -88,7 +88,7 @@ public final class PublishTracing {
 
   /// Continues the trace of a message that came from another node.
   ///
-  /// @return null if nobody watches the message's topic
+  /// @return null if no operator has requested a trace of the message's topic
   @Nullable MessageTrace resume(Delivery message, Route route) {
     return route.watches().length == 0 ? null : traces.resume(publish(message, 0), route.watches());
   }
@@ -225,8 +225,8 @@ public final class PublishTracing {
     trace.add("deliver", outcome.name().toLowerCase(Locale.ROOT), detail);
   }
 
-  /// Records which queues the message goes to. The store has just received the message, so this
-  /// method queries the current queues.
+  /// Records in the trace which session queues the message goes to. The message has just been
+  /// submitted to the store, so a query for the matching sessions finds the same queues.
   public void queues(Route route, @Nullable MessageTrace trace) {
     if (trace != null && route.durableQosMax() >= 0) {
       loop.lane()
@@ -254,7 +254,9 @@ public final class PublishTracing {
       int maxQos = subscriptions.stream().mapToInt(StoredSubscription::qos).max().orElse(0);
       int qos = Math.min(maxQos, trace.qos());
       if (qos == 0 && connected) {
-        trace.queued(); // the store delivers the message after those already queued
+        // a QoS 0 message also counts as queued, because the store delivers it after the session's
+        // queued messages
+        trace.queued();
       }
       if (qos == 0 || ++queuedCount > MessageTrace.TOLD_MAX) {
         continue;

@@ -12,8 +12,8 @@ public interface RemoteSubscriber {
 
   /// Adds the loop's current message to the loop's batch for this node.
   ///
-  /// @param logPosition the log position that the node must deliver first, see
-  ///   [Distributor#sendBehind]
+  /// @param logPosition the other node must deliver the messages of the cluster log up to this
+  ///   position before this message, see [Distributor#sendBehind]
   /// @param group the shared group in which one member gets the message, or null for all
   ///   subscribers
   /// @return whether the message starts a new batch, which must be flushed at the end of the turn
@@ -21,13 +21,15 @@ public interface RemoteSubscriber {
 
   void flush(Loop loop, long logPosition);
 
-  /// Sends a frame without a delivery guarantee. May be called from any thread.
+  /// Sends an encoded frame over the direct link to the other node, without a delivery guarantee.
+  /// May be called from any thread.
   void send(byte[] frame);
 
   /// Whether the link is open and the node runs a version that confirms QoS 1 messages on direct
   /// links.
   boolean confirms();
 
-  /// Whether the node's first loop is known to have received the log's messages up to `position`.
+  /// Whether the other node has reported that it has applied the cluster log up to `position`, and
+  /// that the messages in that part of the log have reached its first event loop.
   boolean hasApplied(long position);
 }

@@ -14,17 +14,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The subscribers of a topic. A route is valid until one of the two subscription trees changes.
-/// Immutable.
+/// The subscribers of a topic. A route is valid until the connected subscriptions or the durable
+/// subscriptions change. Immutable.
 ///
 /// @param topicBytes the topic in UTF-8, for comparison with the next PUBLISH
-/// @param byLoop the matching subscriptions, indexed by loop. A loop without any has null
+/// @param byLoop the matching subscriptions, indexed by loop. The element is null if a loop has
+///   none
 /// @param transientByLoop like `byLoop`, but without persistent sessions
 /// @param groups the matching shared groups with connected members
 /// @param queued the matching groups, with members on any node, that have a queue for QoS 1 and 2
 /// @param taps the parts of the broker that listen to this topic
 /// @param meters the counters for this topic, or null if there are none
-/// @param watches the watches that trace messages on this topic
+/// @param watches the operators' requests to trace messages on this topic
 /// @param nodes the other cluster nodes that have subscribers
 /// @param remoteGroups the matching shared groups with members on other nodes
 /// @param durableQosMax the highest QoS of the matching durable subscriptions, or -1 if there are
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @param copier the feature that copies the topic's messages, or null if there is none
 /// @param delayed the parsed topic if it starts with `$delayed/`, otherwise null
 /// @param refusal why clients may not publish to this topic, or null if they may
-/// @param ackLevel the acknowledgement level that a rule sets for this topic, or null if the
+/// @param ackLevel the acknowledgement level that an `AckRule` sets for this topic, or null if the
 ///   listener's level applies
 /// @param isPortable whether the topic has no control characters
 public record Route(
@@ -65,11 +66,11 @@ public record Route(
     return Arrays.equals(topicBytes, 0, topicBytes.length, array, start, end);
   }
 
-  /// Returns the subscriptions that must get a message, indexed by loop. A loop without any has
-  /// null.
+  /// Returns the subscriptions that must get a message, indexed by loop. The element is null if a
+  /// loop has none.
   ///
   /// @param stored whether persistent sessions get the message from their queues, in which case
-  ///   they are omitted
+  ///   their subscriptions are omitted
   SubscriptionList[] @Nullable [] receivers(boolean stored) {
     return stored ? transientByLoop : byLoop;
   }

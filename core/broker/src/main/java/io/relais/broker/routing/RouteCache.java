@@ -3,11 +3,11 @@ package io.relais.broker.routing;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the routes of recently used topics. For a cached topic, the broker need not validate its
-/// UTF-8, create a string or search the trees.
+/// UTF-8, create a string or search the subscription trees.
 ///
-/// A topic is cached only when it is used a second time, and no other topic has mapped to its slot
-/// in between. With 100,000 random topics, almost nothing is cached, so the heap does not fill with
-/// routes that are never needed again.
+/// A topic is cached only on its second cache miss, and only if no other topic has missed in the
+/// same slot since the first. So if clients publish to 100,000 random topics, almost nothing is
+/// cached, and the heap does not fill with routes that are never needed again.
 ///
 /// Owner: the loop. Limits: [#SLOTS] topics of up to [#TOPIC_BYTES_MAX] bytes. A new topic replaces
 /// the topic that was cached in the same slot.
@@ -17,7 +17,9 @@ public final class RouteCache {
 
   private final Router router;
   private final @Nullable Route[] slots = new Route[SLOTS];
-  private final int[] hashes = new int[SLOTS]; // so that a miss need not load a route from memory
+  // the hash of the topic in each slot, so that a miss is detected without reading the `Route`
+  // object
+  private final int[] hashes = new int[SLOTS];
   private final int[] seen = new int[SLOTS]; // per slot, the hash of the last topic that missed
 
   RouteCache(Router router) {

@@ -24,7 +24,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the subscribers of a topic, by reading both subscription trees without a lock.
+/// Finds the subscribers of a topic, by reading the [SubscriptionTree] and the
+/// [DurableSubscriptions] without a lock.
 ///
 /// Owner: none, immutable. May be called from any loop.
 public final class Router {
@@ -104,8 +105,9 @@ public final class Router {
     List<SharedGroup> groups = groups(leaves);
     RemoteGroup[] remoteGroups = remoteGroups(leaves);
     List<SubscriptionFilter> queued = queued(groups, remoteGroups);
-    // A message for a queue goes to the store even if the queue has just been removed. The store
-    // then reports the missing queue, and a member gets the message directly.
+    // If a matching shared group has a queue, send the message to the store, even if that queue has
+    // just been removed. The store then reports that the queue is missing, and a member of the
+    // group gets the message directly.
     int durableQosMax = queued.isEmpty() ? durable.qosMax(topic) : 2;
     return new Route(
         topic,

@@ -22,7 +22,9 @@ public final class SharedGroup {
   private final SharedPolicy policy;
   private final AtomicInteger turn = new AtomicInteger();
   private final List<Subscription> joined = new ArrayList<>(); // guarded by this
-  private volatile Subscription @Nullable [] members = NONE; // null after `joined` has changed
+  // a cached copy of `joined`; null after `joined` has changed, until the next reader copies it
+  // again
+  private volatile Subscription @Nullable [] members = NONE;
   private volatile int size;
   private volatile @Nullable Subscription stickyMember;
 
@@ -84,7 +86,8 @@ public final class SharedGroup {
     }
   }
 
-  /// Whether the message determines the member, so that related messages stay in order.
+  /// Whether the policy chooses the member by a hash of the publisher or topic, so that related
+  /// messages go to the same member and stay in order.
   public boolean choosesByMessage() {
     return policy == SharedPolicy.HASH_CLIENT || policy == SharedPolicy.HASH_TOPIC;
   }
@@ -95,8 +98,8 @@ public final class SharedGroup {
     return candidates.length == 0 ? null : choose(candidates, publisher, topic);
   }
 
-  /// Chooses a member that has room for a message. If the message determines the member, only that
-  /// member is considered.
+  /// Chooses a member that has room for a message. If the policy chooses by a hash of the publisher
+  /// or topic, only the member with that hash is considered.
   ///
   /// @param candidates the members to choose from, which may be a subset of the group
   /// @return the chosen member, or null if no candidate has room
@@ -141,7 +144,8 @@ public final class SharedGroup {
           candidates[spread(publisher == null ? 0 : publisher.hashCode(), candidates.length)];
       case HASH_TOPIC -> candidates[spread(topic.hashCode(), candidates.length)];
       case LEAST_IN_FLIGHT -> {
-        int first = Math.floorMod(turn.getAndIncrement(), candidates.length); // rotates among ties
+        // start at a different member each time, so that equally loaded members take turns
+        int first = Math.floorMod(turn.getAndIncrement(), candidates.length);
         Subscription leastLoaded = candidates[first];
         for (int i = 1; i < candidates.length; i++) {
           Subscription other = candidates[(first + i) % candidates.length];
@@ -154,7 +158,8 @@ public final class SharedGroup {
     };
   }
 
-  /// Returns a member's load, including entries that a dispatcher has just sent to it.
+  /// Returns the number of messages that are waiting or unacknowledged for a member, including
+  /// entries that a dispatcher has just sent to it.
   private static int load(Subscription member) {
     return member.subscriber.load() + member.inTransit;
   }

@@ -26,8 +26,9 @@ public final class Subscription {
   /// list or group.
   int index;
 
-  /// The number of entries in flight from a `Dispatcher`, not yet counted in the session's load.
-  /// Only the dispatcher's loop writes this field. Other threads read an estimate.
+  /// The number of shared queue entries that a `Dispatcher` has assigned to this subscription, but
+  /// that [Subscriber#load] does not include yet. Only the dispatcher's loop writes this field.
+  /// Other threads read an estimate.
   public int inTransit;
 
   public Subscription(Subscriber subscriber, StoredSubscription stored) {

@@ -13,11 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The subscriptions of all connected sessions. For each filter, the tree holds one list for each
-/// loop that has subscribers, plus the shared groups, the taps, and the other nodes that have
-/// subscribers. Each loop changes its own lists without changing the tree. So 10,000 subscribers of
-/// a filter need only one tree entry per loop, and routes stay valid when subscribers come and go.
-/// Persistent sessions have separate lists, because messages that go into their queues need not be
-/// sent to their loops.
+/// loop that has subscribers. It also holds the filter's shared groups, its [Tap]s (internal
+/// listeners without a session), and the other nodes that have subscribers.
+///
+/// Each loop changes its own lists without changing the tree. So 10,000 subscribers of a filter
+/// need only one tree entry per loop, and routes stay valid when subscribers come and go.
+/// Persistent sessions have separate lists, so that a message that goes into their queues need not
+/// also be handed to their loops.
 ///
 /// Owner: changes require the lock of this object. Any thread may read the tree without a lock.
 public final class SubscriptionTree {
@@ -39,8 +41,8 @@ public final class SubscriptionTree {
 
   /// Everything that is registered for one filter. Immutable: a change replaces the leaf.
   ///
-  /// @param transients the subscribers with transient sessions, indexed by loop. A loop without any
-  ///   has null
+  /// @param transients the subscribers with transient sessions, indexed by loop. The element is
+  ///   null if a loop has none
   /// @param persistents like `transients`, but for persistent sessions
   public record Leaf(
       @Nullable SubscriptionList[] transients,
@@ -97,7 +99,8 @@ public final class SubscriptionTree {
       return false;
     }
 
-    /// Whether a subscriber or tap on this node needs all matching messages from other nodes.
+    /// Whether other nodes must forward all matching messages to this node, because it has a
+    /// subscriber, or a [Tap] that is not limited to one node of the cluster.
     private boolean wantsMessages() {
       for (Tap tap : taps) {
         if (!tap.isOncePerCluster()) {
@@ -165,7 +168,8 @@ public final class SubscriptionTree {
     }
   }
 
-  /// Adds a meter. This method and [#remove(TopicMeter)] may be called from any thread.
+  /// Adds a counter for the messages that match a filter. This method and [#remove(TopicMeter)] may
+  /// be called from any thread.
   public synchronized void add(TopicMeter meter) {
     Leaf existing = tree.get(meter.filter());
     Leaf leaf = existing == null ? empty : existing;
@@ -287,7 +291,8 @@ public final class SubscriptionTree {
 
   // ---- other nodes
 
-  /// Reports all filters with subscribers to the follower, and then each change.
+  /// Reports all filters that currently have subscribers to a [Follower], and from then on reports
+  /// each change to it.
   public synchronized void follow(Follower follower) {
     List<String> subscribedFilters = new ArrayList<>();
     List<SharedGroup> groups = new ArrayList<>();
@@ -369,7 +374,10 @@ public final class SubscriptionTree {
     members.forEach(this::set);
   }
 
-  /// Counts a drop in the meters of the topic.
+  /// Counts a dropped message in each [TopicMeter] whose filter matches the topic.
+  ///
+  /// @param row the calling thread's row of counters: the index of its loop, or the last row for
+  ///   the applier
   public void meterDrop(String topic, int row) {
     if (meterCount > 0) {
       match(

@@ -248,7 +248,8 @@ final class ActiveSubscriptions {
   }
 
   /// Checks an existing subscription against the current access rules. A subscription that is no
-  /// longer allowed is kept, but its messages are not delivered.
+  /// longer allowed is kept, but each message is then checked, and is delivered only if the client
+  /// may read its topic.
   void checkExisting(SubscriptionFilter filter) {
     if (needsChecks(filter)) {
       outbound.rights().checkDelivery(true);

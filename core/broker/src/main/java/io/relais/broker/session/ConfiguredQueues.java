@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The queues in the configuration, by name.
+/// The named queues (`$queue` filters) that the configuration defines, by name.
 ///
 /// Owner: any thread. A change replaces the whole map.
 public final class ConfiguredQueues {

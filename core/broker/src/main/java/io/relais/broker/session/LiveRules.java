@@ -11,7 +11,8 @@ import io.relais.broker.tenant.Tenancy;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The rules that apply to clients and that operators can change while the broker runs.
+/// The settings that govern clients and that operators can change while the broker runs: the
+/// authorization policy, bans, rewrite rules, interceptors and tenants.
 ///
 /// Owner: any thread.
 public record LiveRules(

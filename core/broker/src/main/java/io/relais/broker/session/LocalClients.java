@@ -5,8 +5,9 @@ import io.relais.broker.loop.Loop;
 import io.relais.cluster.Store;
 import java.util.function.BooleanSupplier;
 
-/// Completes the pending operations of this node's clients before a client on another node
-/// continues. See [Barrier].
+/// Handles the [Barrier] requests of other nodes for this node's clients. Before another node
+/// responds to one of its clients, it can ask this node to finish storing what was already
+/// published here, or to release a session that is being taken over.
 ///
 /// Owner: none, immutable. May be called from any thread.
 ///
@@ -23,8 +24,12 @@ public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSu
         () -> {
           if (sessionRegistry.size() == 0 && isDrained.getAsBoolean()) {
             onFlushed
-                .run(); // there is nothing to flush, so a slow disk need not delay the other nodes
-          } else { // the store responds to a query after it has applied all earlier commands
+                // this node has no clients or waiting messages, so respond without waiting for the
+                // store, whose disk may be slow
+                .run();
+          } else {
+            // wait for all earlier commands with an empty query, which the store handles only after
+            // applying them
             loop.lane().look(unused -> true, unused -> onFlushed.run());
           }
         });

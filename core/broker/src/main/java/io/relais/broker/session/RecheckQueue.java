@@ -21,8 +21,8 @@ final class RecheckQueue {
   private static final long RECOVERY_MILLIS = 1_000;
 
   interface Recheck {
-    /// @param done the callback that must be called exactly once, on the loop. Pass false if a
-    ///   policy has failed
+    /// @param done the callback that must be called exactly once, on the loop. Pass false if an
+    ///   authorization policy could not decide
     void run(Consumer<Boolean> done);
   }
 
@@ -77,7 +77,9 @@ final class RecheckQueue {
       lastFailureMillis = millis.getAsLong();
       slots = Math.min(slotsMax, slots + SLOTS_PER_FAILURE);
     } else if (millis.getAsLong() - lastFailureMillis > RECOVERY_MILLIS) {
-      slots = usualSlots; // not sooner, because some rechecks succeed without the service
+      // Reduce the slots only after `RECOVERY_MILLIS` without a failure, because some rechecks
+      // succeed even while the authorization service is down.
+      slots = usualSlots;
     }
     startNext();
   }

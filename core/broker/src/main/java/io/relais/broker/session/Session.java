@@ -231,13 +231,14 @@ public final class Session {
     assert loop().inEventLoop();
     status.onPolicy();
     inbound.onPolicy();
-    inbound.onRewrites(); // rewrite rules may depend on the client's name
+    // rewrite rules can insert the user name, which a re-authentication may have changed
+    inbound.onRewrites();
 
     subscriptions.onPolicy();
   }
 
-  /// Requests a recheck, because policies other than the access rules may have changed. Call
-  /// [#onPolicy] first.
+  /// Requests a background recheck of the client's will and subscriptions, because authorization
+  /// policies other than the access rules may have changed. Call [#onPolicy] first.
   ///
   /// @param isUrgent whether the change concerns this particular user rather than all clients
   public void requestRecheck(boolean isUrgent) {
@@ -298,7 +299,8 @@ public final class Session {
         reason);
   }
 
-  /// Records in the device memory why the client left, unless its client ID will never be used
+  /// Records in the [DeviceMemory] why the client left. No reason is recorded if the broker
+  /// generated the client ID and the session is transient, because that ID will never be used
   /// again.
   public void onLeft(DeviceMemory devices, long nowMillis, String reason) {
     if (unnamed && !status.isPersistent()) {
@@ -313,7 +315,8 @@ public final class Session {
   /// Checks the stored subscriptions against the policies, see [ReadRights#review]. Call this
   /// before [#open].
   public void review(Outcome.Claimed claimed, Runnable onReviewed) {
-    status.onClaimed(claimed.epoch()); // so that a takeover during the review is detected
+    // set the epoch now, so that a takeover is detected while the subscriptions are being checked
+    status.onClaimed(claimed.epoch());
     outbound
         .rights()
         .review(
@@ -364,8 +367,8 @@ public final class Session {
     }
     Map<SubscriptionFilter, List<Message>> unsent = outbound.end();
     subscriptions.end();
-    // Pass the messages on only after the subscriptions have ended, so that the group cannot choose
-    // this session again.
+    // Give the undelivered messages of shared groups to other members. Do this only after the
+    // subscriptions have ended, so that a group cannot choose this session again.
     unsent.forEach((filter, messages) -> distributor.passOn(messages, filter));
     Command.Parting effectiveParting = withoutWill ? Command.Parting.GOODBYE : parting;
     Runnable released =
@@ -378,7 +381,8 @@ public final class Session {
 
   private void release(
       boolean claimed, Command.Parting parting, long newExpirySeconds, Runnable ended) {
-    // The store applies these commands after everything else that the session submitted.
+    // The store applies the following commands after everything else that the session has
+    // submitted, so `ended` runs only once all of its commands are applied.
     boolean holdsExclusives = subscriptions.dropExclusives(claimed ? () -> {} : ended);
     if (claimed) {
       status

@@ -37,14 +37,17 @@ public final class SessionRecheck implements RecheckQueue.Recheck {
   private final Supplier<List<StoredSubscription>> subscriptions;
   private final Runnable onReviewed;
   private final Queues queues;
-  private boolean isRequested; // if false, only denials are retried
+  // true if everything must be rechecked; false if only a denied will or denied subscriptions are
+  // retried
+  private boolean isRequested;
   private boolean isRunning;
   private boolean isWillAllowed = true;
-  private @Nullable RecheckQueue next; // the queue for a request that arrived during a recheck
+  // if a recheck was requested while another was running, the queue to join afterwards
+  private @Nullable RecheckQueue next;
   private @Nullable Future<?> retry;
 
-  /// @param onReviewed the callback to run once the verdicts for the subscriptions have taken
-  ///   effect
+  /// @param onReviewed the callback to run once the policies' decisions about the subscriptions
+  ///   have taken effect
   SessionRecheck(
       SessionStatus session,
       ReadRights rights,
@@ -89,7 +92,9 @@ public final class SessionRecheck implements RecheckQueue.Recheck {
   }
 
   private void review(boolean isComplete, Consumer<Boolean> done) {
-    if (!session.isOpen()) { // the session has ended, or is being reviewed before it opens
+    // the session has ended, or it is not open yet and `Session.review` is checking its
+    // subscriptions
+    if (!session.isOpen()) {
       finish(done, true);
       return;
     }

@@ -49,8 +49,10 @@ public final class SessionSubscriptions {
   private final SessionStatus session;
   private final Loop loop;
   private final ActiveSubscriptions active;
-  private final LongNames longFilters; // transient sessions only
-  private Set<String> exclusives = Set.of(); // held or requested by a transient session
+  // accounts for the memory of unusually long filters; used only for transient sessions
+  private final LongNames longFilters;
+  // the `$exclusive` filters that a transient session holds or has requested
+  private Set<String> exclusives = Set.of();
 
   SessionSubscriptions(
       Outbound outbound,
@@ -134,9 +136,10 @@ public final class SessionSubscriptions {
 
   // ---- SUBSCRIBE and UNSUBSCRIBE
 
-  /// Adds subscriptions that the access rules allow.
+  /// Adds subscriptions that have already been authorized.
   ///
-  /// @param policyVersion the version of the rules that authorized the subscriptions
+  /// @param policyVersion the version of the session's authorization policy at the time of that
+  ///   check
   /// @param done receives a reason code for each subscription, in order, on this loop
   void add(List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
     assert loop.inEventLoop();
@@ -144,7 +147,9 @@ public final class SessionSubscriptions {
       renew(requested, policyVersion, done);
       return;
     }
-    // Messages published earlier on other nodes must arrive as retained messages, or not at all.
+    // Subscribe only after this node has delivered the messages already published on other nodes.
+    // The new subscription must get such a message as a retained message or not at all, never as a
+    // live message.
     remote.afterCatchingUp(
         loop,
         () -> {
@@ -159,9 +164,10 @@ public final class SessionSubscriptions {
         });
   }
 
-  /// Handles a repeated SUBSCRIBE in a cluster, which most devices send when they reconnect. If no
-  /// retained message matches, no log entry is needed. The two requests to the other nodes
-  /// (`afterAllKnow` and `afterCatchingUp`) are sent together.
+  /// Handles a SUBSCRIBE that repeats the existing subscriptions of a persistent session in a
+  /// cluster, as most devices do when they reconnect. If no retained message matches, nothing has
+  /// to be written to the cluster log. The two waits for the other nodes,
+  /// [RemoteNodes#afterAllKnow] and [RemoteNodes#afterCatchingUp], run in parallel.
   private void renew(
       List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
     int[] pending = {requested.size() + 1};
@@ -208,7 +214,8 @@ public final class SessionSubscriptions {
     for (StoredSubscription subscription : requested) {
       if (subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE) {
         openQueue(
-            // if this fails, the Subscribe command refuses the filter
+            // ignore the outcome: if the queue cannot be opened, `Command.Subscribe` refuses the
+            // filter
             subscription.filter(), unused -> {});
       }
     }
@@ -359,7 +366,8 @@ public final class SessionSubscriptions {
                 reasons, withRetained, done.andThen(unused -> requested.forEach(active::begin)));
           }
         };
-    // A message that is published on another node after the SUBACK must reach this client.
+    // Send the SUBACK only once all nodes know the subscriptions, because a message that is
+    // published on another node after the SUBACK must reach this client.
     boolean durable =
         session.isPersistent()
             || requested.stream()

@@ -54,7 +54,8 @@ public final class SubscribeRequest {
   private final Session session;
   private final Client client;
   private final List<Packet.Subscribe> packets = new ArrayList<>(1);
-  private final int policyVersion; // the version when the first filter was authorized
+  // the version of the session's authorization policy when the first filter was authorized
+  private final int policyVersion;
   private final List<Result> results = new ArrayList<>(); // for the filters of all packets
   private final List<StoredSubscription> candidates = new ArrayList<>();
   private final List<Result> candidateResults = new ArrayList<>();
@@ -238,7 +239,9 @@ public final class SubscribeRequest {
                 }
               }
               if (policyVersion != session.status().policyVersion()) {
-                session.requestRecheck(true); // an earlier recheck did not include these filters
+                // the policy changed during this SUBSCRIBE, and the recheck for that change did not
+                // include the new filters
+                session.requestRecheck(true);
               }
               done.accept(subacks());
             });
@@ -255,9 +258,10 @@ public final class SubscribeRequest {
     return "there is not enough memory for more subscriptions";
   }
 
-  /// Applies the policy's verdict to the next filter.
+  /// Applies the authorization decision to the next filter.
   ///
-  /// @return false if the policy has failed, so that no SUBACK will be sent
+  /// @return false if the policy could not decide, in which case the connection is closed without a
+  ///   SUBACK
   private boolean decide(Policy.Verdict verdict) {
     if (verdict == Policy.Verdict.FAILED) {
       session.connection().closeUndecided(ConnectionControl.POLICY_FAILED);
@@ -278,15 +282,17 @@ public final class SubscribeRequest {
   }
 
   private boolean isNarrowed(SubscriptionFilter filter) {
-    // Filters are narrowed only under the access rules alone, because other policies might not
-    // check each delivery.
+    // With `authorization.wide-filters: narrow`, a filter that is too wide is granted, and each
+    // message is checked instead. This applies only if the access rules are the only policy,
+    // because other policies might not check each message.
     return settings.narrowsFilters()
         && session.status().rules() != null
         && !session.status().hasOtherPolicies()
         && Rules.narrows(session.status().policy(), client, filter);
   }
 
-  /// Records the first refusal for the device list, because many clients ignore their SUBACK.
+  /// Records the first refused filter of this request in the device list. Many clients ignore the
+  /// error in their SUBACK, so operators might not notice the refusal otherwise.
   private void noteRefusal(String filter, String reason, String detail) {
     Loop loop = session.loop();
     if (!hasRefusal && devices.wantsRefusedMessage()) {

@@ -20,7 +20,8 @@ public final class UnsubscribeRequest {
   private final RemoteNodes remote;
   private final int packetId;
   private final List<SubscriptionFilter> filters = new ArrayList<>();
-  // error codes have no entry in `filters`
+  // One reason code per requested filter. A filter with an error code is left out of `filters`, so
+  // the two lists can differ in length.
   private final List<ReasonCode> reasons = new ArrayList<>();
 
   /// @throws MalformedPacket if the standard requires closing the connection
@@ -47,7 +48,8 @@ public final class UnsubscribeRequest {
 
   /// @param done receives the UNSUBACK, on the loop
   public void run(Consumer<Packet> done) {
-    // As on a single node, the client still gets messages published before the UNSUBSCRIBE.
+    // First wait for the messages that other nodes received before this UNSUBSCRIBE, so that the
+    // client still gets them, as it would on a single node.
     remote.afterCatchingUp(
         session.loop(),
         () -> {

@@ -23,9 +23,9 @@ final class WillRights {
     retain = will.retain();
   }
 
-  /// Queries the policies other than the access rules.
+  /// Checks whether the authorization policies other than the access rules still allow the will.
   ///
-  /// @param onVerdict receives the verdict later, on the loop
+  /// @param onVerdict receives the decision later, on the loop
   void recheck(SessionStatus session, Consumer<Verdict> onVerdict) {
     var later =
         new BackgroundCheck(

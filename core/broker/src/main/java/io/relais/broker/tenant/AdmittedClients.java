@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Remembers admitted clients that indicate a mistake in the tenant configuration. Clients are
-/// remembered even after they disconnect, because a short connection is enough to read retained
-/// messages.
+/// Remembers admitted clients that indicate a mistake in the tenant configuration: a client without
+/// a tenant on a listener that also serves tenants, or a client that escapes a ban because the ban
+/// omits its tenant prefix. Clients are remembered even after they disconnect, because a short
+/// connection is enough to read retained messages.
 ///
 /// Owner: any thread. Limits: one client per listener, and one client per ban for about [#BANS_MAX]
 /// bans.
@@ -43,8 +44,8 @@ public final class AdmittedClients {
         .toList();
   }
 
-  /// Returns the bans that miss a client only because the client has a tenant, each mapped to one
-  /// such client.
+  /// Returns the bans that have no effect on a tenant's client because they name its client ID
+  /// without the tenant prefix. Each ban is mapped to one such client.
   ///
   /// @param nowMillis the current log time
   public Map<Ban, Client> missedBy(BanList bans, long nowMillis) {

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Adds and removes a tenant's mount point in the topics and Response Topics of messages.
+/// Adds and removes a tenant's mount point (topic prefix) in the topics and Response Topics of
+/// messages.
 public final class MountedMessages {
   private MountedMessages() {}
 

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class Tenancy {
   /// @param forTenantsOnly the names of the listeners that accept only clients with a tenant
   /// @param withUsernameAsId the names of the listeners that use the user name as the client ID
-  /// @param recorded consulted for members that belong to no tenant in these settings
+  /// @param recorded the users, groups and listeners that have belonged to a tenant. If one of them
+  ///   has lost its tenant in these settings, its clients are refused
   public record Settings(
       List<TenantSettings> tenants,
       Set<String> forTenantsOnly,
@@ -37,8 +38,9 @@ public final class Tenancy {
     }
   }
 
-  /// The members that have belonged to a tenant on any node, and that no operator has released
-  /// since.
+  /// The users, groups and listeners that have belonged to a tenant on any node. Each stays
+  /// recorded until an operator releases it, so that its clients can be refused if it loses its
+  /// tenant.
   public interface RecordedMembers {
     RecordedMembers NONE = unused -> null;
 
@@ -105,7 +107,8 @@ public final class Tenancy {
     return List.copyOf(byPrefix.values());
   }
 
-  /// The clients that [#onAdmitted] has seen since the settings changed.
+  /// The clients that were admitted since the settings changed and that indicate a mistake in the
+  /// tenant configuration.
   public AdmittedClients admitted() {
     return admitted;
   }
@@ -134,8 +137,9 @@ public final class Tenancy {
   }
 
   /// Refuses a client whose user name may belong to a tenant but cannot be verified. A node without
-  /// users ignores user names. So removing the last user or user source would otherwise turn the
-  /// clients of tenants into anonymous clients, which see all tenants.
+  /// users ignores user names. Without this check, removing the last user or user source would
+  /// therefore turn the clients of tenants into anonymous clients, which can see the topics of all
+  /// tenants.
   ///
   /// @param result the result of [#admit] or [#assume]
   /// @param sourcesOf returns the authentication sources for a listener name
@@ -158,12 +162,14 @@ public final class Tenancy {
             "its user name may belong to a tenant, but there are no users to check it against");
   }
 
-  /// Returns the tenant of a broker-wide client ID, or null if the ID has none.
+  /// Returns the tenant of a client ID with a tenant prefix, such as `$tenant/acme/a`, or null if
+  /// the ID belongs to no tenant.
   public @Nullable Tenant of(String clientId) {
     return clientId.startsWith(Mount.RESERVED) ? Mount.find(byPrefix, clientId) : null;
   }
 
-  /// Splits a broker-wide topic or filter into its tenant and its local name.
+  /// Splits a topic or filter such as `acme/a` into its tenant and the name that the tenant's
+  /// clients use, `a`.
   public LocalName splitTopic(String topic) {
     Tenant tenant = Mount.find(byPrefix, topic);
     return tenant == null || !tenant.settings().mount().contains(topic)
@@ -171,7 +177,8 @@ public final class Tenancy {
         : new LocalName(tenant.settings(), tenant.settings().mount().unmounted(topic));
   }
 
-  /// Splits a broker-wide client ID into its tenant and its local name.
+  /// Splits a client ID such as `$tenant/acme/a` into its tenant and the ID that the client itself
+  /// uses, `a`.
   public LocalName splitClientId(String clientId) {
     Tenant tenant = of(clientId);
     return tenant == null
@@ -180,7 +187,8 @@ public final class Tenancy {
   }
 
   /// Like [#admit], but also accepts a client ID with a tenant prefix, as an operator may enter it.
-  /// Use this only to explain decisions.
+  /// The prefix is trusted, so use this only to explain access decisions, never to admit a real
+  /// client.
   public Result assume(Client client, @Nullable String givenName) {
     Tenant named = of(client.clientId());
     if (named == null) {
@@ -217,8 +225,9 @@ public final class Tenancy {
         : new Placed(client, null);
   }
 
-  /// Returns a refusal if the client has lost its tenant, otherwise null. Such a client must not
-  /// get access to all topics, nor to the topics of the tenant whose listener it uses.
+  /// Returns a refusal if the client's user, group or listener used to belong to a tenant and no
+  /// longer does, otherwise null. Without its tenant, such a client would get access to all topics,
+  /// or to the topics of the tenant whose listener it uses.
   private @Nullable Refused refusalOfFormerMember(Client client, @Nullable Tenant tenant) {
     if (settings.recorded.isEmpty()) {
       return null;

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the resources that the clients of one mount point use, and decides whether they may use
-/// more. Usage is what the store has counted plus what is in flight to the store. Cluster nodes
-/// that decide at the same moment can together exceed a limit.
+/// Tracks the resources that the clients of one tenant use, and decides whether they may use more.
+/// Usage is what the store has counted plus what is in flight to the store. Cluster nodes that
+/// decide at the same moment can together exceed a limit.
 ///
 /// Owner: any thread. Connections and sessions are counted under this object's lock.
 public final class Tenant {
@@ -31,14 +31,14 @@ public final class Tenant {
     EVICTED_MESSAGES
   }
 
-  /// An eviction frees an extra `1 / SPARE_FRACTION` of the limit, so that few messages need an
-  /// eviction.
+  /// When messages of offline sessions are evicted to make room, an extra `1 / SPARE_FRACTION` of
+  /// the storage limit is freed, so that the next messages fit without another eviction.
   private static final int SPARE_FRACTION = 100;
 
   private final String node;
   private final MountUsage stored = new MountUsage();
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
-  // the count is 2 during a takeover
+  // The number of connections per client ID, which is 2 during a session takeover.
   private final Map<String, Integer> connectionsById = new HashMap<>();
   private final Set<String> newSessions = new HashSet<>();
   private final Set<String> newQueues = new HashSet<>();
@@ -135,7 +135,8 @@ public final class Tenant {
     }
   }
 
-  /// Counts a new named queue until [#onQueueOpened] is called.
+  /// Counts a new named queue against the tenant's limit while the store creates it, until
+  /// [#onQueueOpened] is called.
   ///
   /// @return the reason if the limit refuses the queue, otherwise null
   public synchronized @Nullable String openQueue(String filter) {
@@ -156,8 +157,9 @@ public final class Tenant {
     newQueues.remove(filter);
   }
 
-  /// Plans the eviction that is needed to make room for a message. The planned bytes count as free
-  /// until [#onEvicted] is called.
+  /// Calculates how much to evict from the queues of offline sessions, so that a new message fits
+  /// within the tenant's storage limit. The returned bytes count as already freed until
+  /// [#onEvicted] is called.
   ///
   /// @return how many bytes to evict, or 0 if the message fits or an eviction would not help
   public long planEviction(int messageBytes) {
@@ -187,8 +189,9 @@ public final class Tenant {
   public @Nullable String submit(int bytes, boolean isExempt) {
     long limit = settings.storedBytes();
     submittedBytes.addAndGet(bytes);
-    // Evictable bytes count as free. If another loop has used the room of a planned eviction, the
-    // next message evicts enough for both.
+    // Messages of offline sessions that could be evicted do not count toward the limit here. If
+    // another loop has taken the room that an eviction freed for this message, the limit is
+    // exceeded until the next message, whose eviction makes up for it.
     if (limit > 0 && !isExempt && submittedBytes.get() + unevictableBytes() > limit) {
       onStored(bytes);
       return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");
@@ -200,8 +203,9 @@ public final class Tenant {
     submittedBytes.addAndGet(-bytes);
   }
 
-  /// Whether the tenant uses less than twice its storage limit. Wills and deletions of retained
-  /// messages may use this reserve, because clients need them to free up space.
+  /// Whether the tenant uses less than twice its storage limit. Up to that point, a tenant that is
+  /// over its limit may still store wills and the messages that delete retained messages. Clients
+  /// need such deletions to free up space.
   public boolean hasReserveLeft() {
     long limit = settings.storedBytes();
     return limit == 0 || stored.bytes() / 2 < limit;

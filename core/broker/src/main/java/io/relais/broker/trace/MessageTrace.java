@@ -60,8 +60,8 @@ public final class MessageTrace {
     this.watches = watches;
   }
 
-  /// Returns the time in microseconds since 1970. Together with the loop, this time identifies the
-  /// message.
+  /// Returns when the trace began, in microseconds since 1970. Together with the index of the loop,
+  /// this time identifies the message.
   public long micros() {
     return micros;
   }

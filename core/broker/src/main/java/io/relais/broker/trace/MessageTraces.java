@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// The recent messages of a loop, and what happened to them. Only a limited number of messages is
-/// recorded per second, plus the same number of refused messages, so the cost does not grow with
-/// the load. Messages on watched topics are always recorded.
+/// recorded per second, so the cost does not grow with the load. Refused messages have a separate
+/// quota of the same size. A message is always recorded if an operator has requested a trace of its
+/// topic (a [Watch]).
 ///
 /// Owner: the loop. Limits: the number of messages in [TraceLimits]. A message is not recorded if
 /// its topic and client ID together have more than [#NAMES_CHARS_MAX] characters.
@@ -39,7 +40,7 @@ public final class MessageTraces {
 
   /// Whether the next message should be recorded.
   ///
-  /// @param watches the watches on the message's topic
+  /// @param watches the operators' trace requests that match the message's topic
   public boolean wants(Watch[] watches) {
     return quotaLeft > 0 || watches.length > 0;
   }
@@ -61,8 +62,8 @@ public final class MessageTraces {
     return trace;
   }
 
-  /// Creates a trace for a message that another node records. On this node, the steps go only to
-  /// the watches.
+  /// Creates a trace for a message that was published on another node. That node keeps the trace,
+  /// so this node only reports the steps to `watches` and keeps nothing.
   public MessageTrace resume(TracedPublish publish, Watch[] watches) {
     return new MessageTrace(timeline, publish, watches);
   }

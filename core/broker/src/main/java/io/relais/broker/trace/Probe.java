@@ -13,11 +13,12 @@ import io.relais.protocol.Sender;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Records the packets of a watched connection. Other connections have no probe.
+/// Records the packets of a connection that an operator is tracing with a [Watch]. Other
+/// connections have no probe.
 ///
 /// Owner: the connection's loop. Limits: decodes one packet at a time, and copies only as much of
-/// the payload as the watches request. Payloads that are written in slices are not in the outbox,
-/// so they are not copied.
+/// the payload as the watches request. Large outgoing payloads are sent in slices that bypass the
+/// outbox's buffer, so they are not recorded.
 public final class Probe {
   private final Timeline timeline;
   private final String clientId;
@@ -48,8 +49,8 @@ public final class Probe {
     read(Direction.IN, Sender.CLIENT, array, at, end, end - at);
   }
 
-  /// Records packets that are about to be sent. The payload of the last packet may be missing from
-  /// the array.
+  /// Records packets that are about to be sent. The last packet may lack its payload, because a
+  /// large payload is sent separately.
   public void sent(byte[] array, int end) {
     int at = 0;
     while (at < end) {
@@ -153,7 +154,9 @@ public final class Probe {
             text,
             payload);
     if (!Timeline.isControl(type)) {
-      timeline.watched(entry); // control packets are already in the ring for all clients
+      // skip packets such as CONNECT and SUBSCRIBE, which the timeline already records for all
+      // clients
+      timeline.watched(entry);
     }
     report(entry);
   }

@@ -12,14 +12,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Recent packets and events of the clients on a loop. The timeline records the important packets
-/// of all clients, and all packets of watched clients. The two kinds are kept in separate ring
-/// buffers, so a busy watched client does not push out the entries of other clients.
+/// of all clients, such as CONNECT and SUBSCRIBE, and all packets of *watched* clients, which an
+/// operator is tracing. The two kinds are kept in separate ring buffers, so a busy watched client
+/// does not push out the entries of other clients.
 ///
 /// Owner: the loop. Limits: the number of entries in [TraceLimits]. Each entry has up to
 /// [#TEXT_CHARS_MAX] characters of text, names of up to [#NAME_CHARS_MAX] characters, and no
 /// payload.
 public final class Timeline {
-  /// The prefix of a note about a refused login or message.
+  /// The start of the text of an entry that reports a refused login or message.
   public static final String REFUSED = "refused: ";
 
   static final int TEXT_CHARS_MAX = 1_000;
@@ -82,7 +83,8 @@ public final class Timeline {
     return PacketText.cut(name, NAME_CHARS_MAX);
   }
 
-  /// Whether this packet type is recorded for all clients.
+  /// Whether packets of this type are recorded for all clients, not only for clients that an
+  /// operator is tracing.
   public static boolean isControl(PacketType type) {
     return switch (type) {
       case CONNECT, CONNACK, SUBSCRIBE, SUBACK, UNSUBSCRIBE, UNSUBACK, DISCONNECT, AUTH -> true;
@@ -144,8 +146,8 @@ public final class Timeline {
     return entry;
   }
 
-  /// Records a refused message. Refusals can be numerous, so they are kept out of the ring buffer
-  /// for important packets.
+  /// Records a refused message. Refusals can be numerous, so they go into the ring buffer for
+  /// traced clients, where they cannot push out important packets such as CONNECT.
   public TimelineEntry refusedMessage(
       String clientId, @Nullable String username, String address, String topic, String reason) {
     TimelineEntry entry =
@@ -170,14 +172,14 @@ public final class Timeline {
         micros(), loop, clientId, username, address, Direction.NOTE, null, 0, 0, topic, text, null);
   }
 
-  /// Records a packet of a watched client.
+  /// Records a packet of a client that an operator is tracing.
   void watched(TimelineEntry entry) {
     if (on) {
       watched.add(entry.shortened());
     }
   }
 
-  /// In no particular order.
+  /// Returns the entries that match `filter`, in no particular order.
   public List<TimelineEntry> entries(Predicate<TimelineEntry> filter) {
     List<TimelineEntry> found = new ArrayList<>();
     for (Ring ring : List.of(control, watched)) {

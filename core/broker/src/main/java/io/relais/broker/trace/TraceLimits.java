@@ -3,8 +3,8 @@ package io.relais.broker.trace;
 /// How many past events a node keeps.
 ///
 /// @param controlPackets the number of important packets of all clients, such as CONNECT and
-///   SUBSCRIBE and their responses. The same number of packets is also kept for watched clients. 0
-///   keeps none
+///   SUBSCRIBE and their responses. The same number of other packets is kept for clients that an
+///   operator is tracing. 0 keeps none
 /// @param messages the number of traced messages, or 0 to keep none
 /// @param messagesPerSecond how many messages are recorded per second
 public record TraceLimits(int controlPackets, int messages, int messagesPerSecond) {

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All current watches.
+/// All current trace requests of operators, see [Watch].
 ///
 /// Owner: any thread may change the watches, under this object's lock. Each change replaces an
 /// immutable array. Loops read the array when a client connects, and check all their connections

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 ///   number in the queue
 /// @param released whether PUBREC has arrived for this QoS 2 message, so that only PUBCOMP is
 ///   missing
-/// @param topic the beginning of the topic, or null if the topic was not kept or is only in the
-///   queue
+/// @param topic the topic, shortened if it is long. Null if the topic is stored only in the
+///   session's queue, or was not kept to save memory
 /// @param stuck whether the client seems to ignore the message
 public record InFlight(
     long sequence,

@@ -25,10 +25,10 @@ public record SlowSubscriber(
     long growthMillis,
     long atMillis) {
 
-  /// Returns a copy with a corrected number of waiting messages. The loop's count includes messages
-  /// that the store has since dropped.
+  /// Returns a copy with a corrected number of waiting messages. The original number comes from the
+  /// session's event loop, and can include queued messages that the store has since dropped.
   ///
-  /// @param messages the number of messages that the store still holds
+  /// @param messages the number of messages that the store still holds for the session
   public SlowSubscriber withStored(int messages) {
     long waiting = Math.min(waitingMessages, (long) waitingInMemory + messages);
     return new SlowSubscriber(

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests rule filters against all short filters and topics, using the plain topic matcher as the
-/// reference.
+/// Tests `FilterPattern`, the topic filter of an access rule, against all short filters and topics.
+/// The plain topic matcher is the reference.
 class FilterPatternTest {
   private static final List<String> FILTERS = all(List.of("a", "b", "$s", "+", "#"), 3);
 
-  // Topics use one more letter than filters, so that a wildcard matches more than all the filters'
-  // letters together.
+  // Topics also use the level "c", which no filter names, so that "+" matches more topics than "a"
+  // and "b" together.
   private static final List<String> TOPICS = all(List.of("a", "b", "c", "$s"), 4);
 
   @Test

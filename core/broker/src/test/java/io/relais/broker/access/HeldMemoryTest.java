@@ -82,7 +82,7 @@ class HeldMemoryTest {
     assertThat(memory.bytes()).isZero();
   }
 
-  /// A holder whose received byte count is set by the test.
+  /// Stands in for a connection that holds memory. The test sets how many bytes it has received.
   private final class Sender implements HeldMemory.Holder {
     private final String name;
     private long received;

@@ -82,7 +82,8 @@ class LoginFloodTest {
     for (int i = 1; i < attempts; i++) {
       chain.authenticate(Tokens.clientAt("192.0.2.1"), "n".repeat(65_535), password, answers::add);
     }
-    assertThat(answers).isEmpty(); // the whole budget was released
+    // no login is refused, so the earlier logins have released their memory
+    assertThat(answers).isEmpty();
   }
 
   private static Answer busy() {
@@ -207,7 +208,8 @@ class LoginFloodTest {
     assertThat(knownUserChecks).isEqualTo(1);
     assertThat(unknownUserChecks).isEqualTo(1);
     assertThat(elsewhere).isEqualTo(new Answer.Accept("tom"));
-    assertThat(passwords.checks()).isEqualTo(2); // the successful login needed no hash
+    // still 2, because tom's successful login computed no hash
+    assertThat(passwords.checks()).isEqualTo(2);
   }
 
   private static @Nullable ReasonCode reason(Answer answer) {

@@ -142,7 +142,8 @@ class QuickLoginsTest {
     users.limitWrongPasswords(1);
     occupySlowThread();
     CompletableFuture<Answer> first = send("ann", "secret");
-    assertThat(logIn("bob", quick.password())).isEqualTo(ReasonCode.SUCCESS); // queued after ann
+    // checked after ann's login, so hers is now waiting
+    assertThat(logIn("bob", quick.password())).isEqualTo(ReasonCode.SUCCESS);
 
     first.cancel(false);
     slowThreadIsFree.complete(true);

@@ -81,7 +81,8 @@ class ScramExchangeTest {
     return send(exchange, last);
   }
 
-  /// Appends the correct proof, so that only the rest of the message can be wrong.
+  /// Appends the correct SCRAM proof (`p=`) to the client's final message, so that only the rest of
+  /// the message can be wrong.
   private static String withProof(String last) throws Exception {
     byte[] salted =
         SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")

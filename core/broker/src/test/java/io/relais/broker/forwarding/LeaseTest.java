@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the barriers of two nodes. The test advances their clock and delivers their frames.
+/// Tests the leases between the `Barrier` instances of two nodes. The test advances the clock and
+/// passes the frames between the nodes.
 class LeaseTest {
   private final class Node implements Bus, Barrier.Duties {
     final ArrayDeque<byte[]> sent = new ArrayDeque<>();

@@ -55,7 +55,8 @@ final class FuzzListener {
               new ListenerCounters(),
               new RefusalLog(false),
               () -> false);
-      listener.stopAccepting(); // handshakes do not need the listener's thread
+      // the test runs the handshakes itself, without the listener's thread
+      listener.stopAccepting();
     } finally {
       group.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
     }

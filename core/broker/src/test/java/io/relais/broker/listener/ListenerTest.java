@@ -45,7 +45,7 @@ class ListenerTest {
         assertThat(started.active()).isTrue();
         assertThat(started.hasDeadline()).isFalse();
         assertThat(started.pipeline())
-            // The initializer removes itself immediately afterwards.
+            // this handler removes itself right after the connection has started
             .filteredOn(name -> !name.equals("HandshakeInitializer"))
             .containsExactly("Echo");
         assertThat(started.peer().address()).isEqualTo(client.socket().getLocalSocketAddress());

@@ -14,7 +14,8 @@ class OriginRuleTest {
   @CsvSource(
       nullValues = "-",
       value = {
-        // origin, host, confined, allowed
+        // Origin header, Host header, whether both ends are on loopback, whether the request is
+        // allowed
         "-, broker.example.com:8083, false, true",
         "https://broker.example.com, broker.example.com, false, true",
         "http://Broker.Example.com:8083, broker.example.com:8083, false, true",

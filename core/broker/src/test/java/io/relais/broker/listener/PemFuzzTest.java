@@ -31,7 +31,7 @@ class PemFuzzTest implements FuzzTarget {
       String oldKey = PemTest.traditionalPem(credential.pair().getPrivate());
       seeds.addAll(
           List.of(certificate + key, unwrapPem(certificate), unwrapPem(key), unwrapPem(oldKey)));
-      seeds.add(unwrapPem(certificate).split("=", 3)[2]); // DER
+      seeds.add(unwrapPem(certificate).split("=", 3)[2]); // the raw DER bytes, without a PEM block
       seeds.add(unwrapPem(key).split("=", 3)[2]);
       seeds.add("a comment\r\n" + oldKey + certificate);
     }

@@ -60,7 +60,8 @@ class PemTest {
 
   @Test
   void a_certificate_with_indefinite_lengths_is_not_parsed() {
-    byte[] certificate = block("CERTIFICATE", "MAQwgAAA"); // 30 04 30 80 00 00
+    // in hex 30 04 30 80 00 00, where 80 means an indefinite length
+    byte[] certificate = block("CERTIFICATE", "MAQwgAAA");
 
     assertThatThrownBy(() -> Pem.certificates(new TlsFile(FILE, certificate)))
         .hasMessageContaining("certificate 1 is damaged: a part of it has no length");

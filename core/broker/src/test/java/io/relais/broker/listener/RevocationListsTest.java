@@ -82,7 +82,8 @@ class RevocationListsTest {
   private boolean accepts(Trial trial, SSLContext withSessions, String... versions) {
     try (Wire plain = trial.connect();
         Wire client = plain.secured(withSessions, versions)) {
-      return client.send("a").readText(1).equals("a"); // with TLS 1.3, a rejection shows only here
+      // with TLS 1.3, the client learns of a rejected certificate only when it reads
+      return client.send("a").readText(1).equals("a");
     } catch (IOException _) {
       return false;
     }

@@ -157,7 +157,8 @@ class TlsListenerTest {
           assertThatThrownBy(
                   () -> {
                     Wire client = plain.secured(ca.sslContext(presented));
-                    client.send("a").read(1); // with TLS 1.3, the rejection shows only here
+                    // with TLS 1.3, the client learns of a rejected certificate only when it reads
+                    client.send("a").read(1);
                   })
               .isInstanceOf(IOException.class);
         }

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TlsWriterTest {
-  private static final int PACKET_BYTES = 1_500; // so that each packet needs its own record
+  // large enough that each packet needs its own TLS record
+  private static final int PACKET_BYTES = 1_500;
   private static final int PACKETS = 5;
   private static final CertificateAuthority CA = new CertificateAuthority("test");
   private static final SSLContext CONTEXT = CA.sslContext(CA.issue("localhost", "EC"));
@@ -37,7 +38,8 @@ class TlsWriterTest {
   @AfterEach
   void close() {
     for (EmbeddedChannel channel : List.of(server, client)) {
-      channel.pipeline().remove(SslHandler.class); // closing would wait for the other side
+      // remove TLS first, because closing it would wait for the peer
+      channel.pipeline().remove(SslHandler.class);
       channel.releaseInbound();
       channel.releaseOutbound();
     }

@@ -61,8 +61,8 @@ class WebSocketFuzzTest implements FuzzTarget {
         sent.getBytes(ISO_8859_1),
         pieces -> {
           FuzzListener.Outcome outcome = listener.connect(pieces);
-          // If a request has several errors, which one is detected first depends on how the input
-          // is split.
+          // Report all failed upgrades alike. If a request has several errors, which one is
+          // detected first depends on how the input is split.
           return outcome.client().isEmpty() ? "no upgrade" : outcome.toString();
         });
   }

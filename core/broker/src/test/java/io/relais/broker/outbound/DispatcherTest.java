@@ -352,7 +352,8 @@ class DispatcherTest {
     queue.add(OneLoop.entry(1, OneLoop.message("b", 1, node.nowMillis + 1)));
     begin(NAMED);
 
-    node.nowMillis += 10; // expiry takes the same path as a lost permission
+    // expire both entries, which is handled like a member losing its permission
+    node.nowMillis += 10;
     node.lane.answer(new Outcome.SharedAssigned(List.of(0L, 1L)));
     node.runTasks();
 

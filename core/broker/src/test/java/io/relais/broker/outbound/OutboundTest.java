@@ -234,8 +234,8 @@ class OutboundTest {
     }
   }
 
-  /// Paho responds to PUBLISH immediately, but passes the message to the application only at
-  /// PUBREL.
+  /// The Paho client sends PUBREC immediately, but passes the message to the application only at
+  /// PUBREL. So only PUBCOMP shows how fast the application is.
   @Test
   void at_qos_2_pacing_is_based_on_pubcomp() throws MalformedPacket {
     var client = connect(Properties.NONE);

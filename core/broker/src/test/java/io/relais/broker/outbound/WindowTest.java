@@ -66,14 +66,15 @@ class WindowTest {
     window.end();
     assertThat(budgets.hasWindowRoom()).isTrue();
 
-    window.free(sent); // the store's response arrives after the window has ended
+    // simulates a store response that frees the message after the window has ended
+    window.free(sent);
     send(1);
     assertThat(budgets.hasWindowRoom()).isFalse();
   }
 
   @Test
   void a_busy_window_reuses_objects_within_the_budget_and_a_quiet_window_pools_none() {
-    int spareBytes = 64 + 66; // a spare object keeps its topic
+    int spareBytes = 64 + 66; // a pooled Sent object (64), plus the topic string that it keeps (66)
     var budgetForForty = new LoopBudgets(new NodeBudgets(128L * 40 * spareBytes), Runnable::run);
     var quiet = new Window(budgetForForty);
     var busy = new Window(budgetForForty);

@@ -196,7 +196,7 @@ class ReadRightsTest {
 
   @Test
   void an_urgent_recheck_and_a_retry_do_not_wait_for_the_recheck_of_all_clients() {
-    queues.bulk().add(_ -> {}); // occupies the only slot
+    queues.bulk().add(_ -> {}); // never finishes, so it occupies the bulk queue's only slot
     SessionRecheck recheck = recheck("a");
     recheck.request(false);
     assertThat(pendingChecks).isEmpty();

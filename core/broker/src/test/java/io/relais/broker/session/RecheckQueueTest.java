@@ -14,8 +14,10 @@ class RecheckQueueTest {
   private final ArrayDeque<Consumer<Boolean>> inFlight = new ArrayDeque<>();
   private int started;
 
-  /// @param needsService whether the client's check needs a request to the service. If false, the
-  ///   check finishes immediately
+  /// Queues the permission recheck of one client.
+  ///
+  /// @param needsService whether the recheck waits for an external service, and so stays in flight.
+  ///   If false, it finishes immediately
   private void addClient(boolean needsService) {
     queue.add(
         done -> {

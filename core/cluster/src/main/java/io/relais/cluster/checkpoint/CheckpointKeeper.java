@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates the checkpoints of a running node, and fetches a checkpoint from another node if this
-/// node is too far behind. Writing and syncing happen on a separate thread. The applier only links
-/// the files.
+/// Creates the checkpoints of a running node, which are copies of its tables, and fetches a
+/// checkpoint from another node if this node is too far behind. Writing and syncing happen on a
+/// separate thread, so the applier only has to link the table files into the checkpoint.
 ///
 /// Owner: the applier, unless a method says otherwise.
 public final class CheckpointKeeper implements AutoCloseable {
@@ -39,7 +39,8 @@ public final class CheckpointKeeper implements AutoCloseable {
   private final Runnable wake;
   private final ExecutorService thread;
   private final AtomicBoolean isCreating = new AtomicBoolean();
-  private volatile boolean isPrepared; // ready for the applier to link the files
+  // whether the applier can now link the table files into the checkpoint
+  private volatile boolean isPrepared;
   private volatile @Nullable Exception failure;
   private volatile boolean hasFetched;
   private boolean closed; // guarded by this
@@ -80,8 +81,8 @@ public final class CheckpointKeeper implements AutoCloseable {
   }
 
   /// Requests two new checkpoints after a compaction. The compaction has removed deleted data from
-  /// the tables, but the checkpoints and the log still contain that data. It takes two new
-  /// checkpoints to replace both.
+  /// the tables, but the checkpoints and the log still contain that data. A node keeps its last two
+  /// checkpoints, so it takes two new ones to get rid of the data.
   public void renewAll() {
     renewals = 2;
   }
@@ -174,7 +175,9 @@ public final class CheckpointKeeper implements AutoCloseable {
     String from = hasFetched ? null : sources.choose(leader, others.get());
     String name = from == null ? "" : download(from, from.equals(leader));
     if (!name.isEmpty()) {
-      synchronized (this) { // the log must not mistake the download for a local checkpoint
+      // Make `begin` return NONE, so that the log does not mistake the download for a local
+      // checkpoint.
+      synchronized (this) {
         closed = true;
       }
       checkpoints.accept(name);

@@ -21,7 +21,8 @@ public interface CheckpointStorage {
   /// Returns the position of the newest checkpoint, or [Position#NONE] if there is no checkpoint.
   Position newest();
 
-  /// Copies the tables, which must not change meanwhile. This is quick.
+  /// Begins a checkpoint by copying the tables, which must not change during the call. The copy is
+  /// quick.
   void begin(Tables tables) throws IOException;
 
   /// Makes the copy from [#begin] durable.
@@ -29,7 +30,8 @@ public interface CheckpointStorage {
   /// @param at the last log entry that the copy contains
   void finish(Position at) throws IOException;
 
-  /// Whether another node needs the entries after an older checkpoint.
+  /// Whether the log must keep its old entries, because another node is downloading a checkpoint,
+  /// or has recently done so, and needs the entries after it.
   boolean needsLog();
 
   /// Deletes the checkpoints that were held for other nodes, and are no longer needed.

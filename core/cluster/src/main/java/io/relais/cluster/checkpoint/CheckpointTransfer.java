@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /// interrupted download resume, and lets the receiver catch up afterwards, however long the
 /// download took.
 ///
-/// Owner: its monitor guards the offers. Only one thread downloads at a time.
+/// Owner: this object's monitor guards the checkpoints that are kept for other nodes. Only one
+/// thread downloads at a time.
 public final class CheckpointTransfer implements CheckpointStorage {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointTransfer.class);
   private static final String KIND = "checkpoint";
@@ -36,7 +37,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
   private static final Duration KEPT = Duration.ofMinutes(3);
   private static final int FILES_MAX = 100_000;
 
-  /// A checkpoint that is held for one node.
+  /// A copy of a checkpoint that this node keeps for one other node to download.
   private static final class Offer {
     final String id = UUID.randomUUID().toString();
     final Path folder;
@@ -53,7 +54,8 @@ public final class CheckpointTransfer implements CheckpointStorage {
   private final Transfers transfers;
   private final StoreHealth health;
   private final Map<String, Offer> offers = new HashMap<>(); // keyed by node name
-  private String downloading = ""; // the ID of the offer being downloaded
+  // the sender's ID for the checkpoint being downloaded, used to resume
+  private String downloading = "";
 
   public CheckpointTransfer(
       Checkpoints checkpoints, Transfers transfers, StoreHealth health, Clock clock) {
@@ -97,8 +99,10 @@ public final class CheckpointTransfer implements CheckpointStorage {
     return sizes;
   }
 
-  /// @param resumedId the ID of the offer whose download the receiver wants to resume
-  /// @param present the sizes of that offer's files that the receiver already has
+  /// Sends a checkpoint to another node.
+  ///
+  /// @param resumedId the ID of the [Offer] whose download the receiver wants to resume
+  /// @param present how many bytes of each file the receiver already has, keyed by file name
   private void send(
       String to, String resumedId, Map<String, Long> present, boolean sendsId, DataOutputStream out)
       throws IOException {
@@ -138,7 +142,8 @@ public final class CheckpointTransfer implements CheckpointStorage {
       earlier = offers.put(to, offer);
     }
     if (earlier != null) {
-      checkpoints.release(earlier.folder); // any transfer of the old offer has lost its connection
+      // the receiver has started over, so its previous transfer is dead
+      checkpoints.release(earlier.folder);
     }
     return offer;
   }
@@ -148,8 +153,9 @@ public final class CheckpointTransfer implements CheckpointStorage {
     offer.endedNanos = clock.nanos();
   }
 
-  /// Verifies the rejected offer locally, because the damage may have happened on the receiving
-  /// node.
+  /// Handles a node's report that the checkpoint it downloaded is damaged. Verifies this node's
+  /// copy before treating the store as damaged, because the damage may have happened on the
+  /// receiving node.
   private void onRejected(String by) throws IOException {
     Offer offer;
     synchronized (this) {

@@ -112,11 +112,11 @@ public final class Checkpoints {
     engine.verify(checkpoint);
   }
 
-  /// Completes a downloaded checkpoint. The log must be emptied before the checkpoint is used,
-  /// because the entries between the end of the log and the checkpoint are missing. See
-  /// [#useDownloaded].
+  /// Adds a completely downloaded checkpoint to this node's checkpoints. The log must be emptied
+  /// before the checkpoint is used, because the entries between the end of the log and the
+  /// checkpoint are missing. See [#useDownloaded].
   ///
-  /// @param name the name of the folder that [#hold] returned on the other node
+  /// @param name the checkpoint's folder name on the other node, which encodes its log position
   public synchronized void accept(String name) throws IOException {
     Path to = folder.resolve(name + DOWNLOADED);
     position(to); // throws if the name is invalid
@@ -129,8 +129,8 @@ public final class Checkpoints {
     return !all.isEmpty() && all.getLast().toString().endsWith(DOWNLOADED);
   }
 
-  /// Turns the downloaded checkpoint into an ordinary one. Call this after the log has been
-  /// emptied.
+  /// Removes the `.downloaded` suffix from the newest checkpoint, which makes it an ordinary
+  /// checkpoint. Call this after the log has been emptied.
   public synchronized void useDownloaded() throws IOException {
     Path newest = all().getLast();
     Files.move(newest, path(position(newest)), StandardCopyOption.ATOMIC_MOVE);
@@ -167,7 +167,7 @@ public final class Checkpoints {
     return all.isEmpty() ? null : all.getLast();
   }
 
-  /// Copies the newest checkpoint into an empty folder, if there is one.
+  /// Copies the newest checkpoint into an empty folder. Does nothing if there is no checkpoint.
   ///
   /// @throws StoreException if a part of the checkpoint is missing
   public synchronized void copyNewest(Path into) throws IOException {

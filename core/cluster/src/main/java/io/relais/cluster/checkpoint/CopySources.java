@@ -24,7 +24,7 @@ final class CopySources {
     this.clock = clock;
   }
 
-  /// @return null if no node can be tried now
+  /// Returns the node to copy a checkpoint from, or null if all candidates are currently excluded.
   synchronized @Nullable String choose(String leader, Map<String, Presence> others) {
     unusableNanos.values().removeIf(nanos -> clock.nanos() - nanos >= EXCLUSION_PERIOD.toNanos());
     Presence leading = others.get(leader);

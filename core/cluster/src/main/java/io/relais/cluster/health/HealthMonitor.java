@@ -14,9 +14,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when this node must stop to protect its cluster. That is the case if the node is a
-/// clone, has applied a different log than the majority, or was removed, if its log has closed, or
-/// if its store is damaged and can be repaired.
+/// Decides when this node must stop to protect its cluster. The node stops if it:
+///
+/// - is a clone, that is, a second process with the identity of a running member,
+/// - has applied a different log than the majority,
+/// - was removed from the cluster,
+/// - has a log that has closed itself, or
+/// - has a damaged store that can be repaired from the other nodes.
 ///
 /// Owner: the thread that starts the node, and afterwards the `relais-health` thread.
 public final class HealthMonitor {
@@ -24,8 +28,9 @@ public final class HealthMonitor {
   /// the reason. A removed node may also have to respond to the request that removed it.
   static final Duration REMOVAL_GRACE_PERIOD = Duration.ofMillis(1_200);
 
-  /// How long the node waits before it stops because of a closed log. A log also closes when its
-  /// node is removed or gives up its vote, and the wait gives the node time to find that out.
+  /// How long the node waits before it stops because its log has closed. The log also closes when
+  /// the node is removed or gives up its vote, so the node first needs time to learn whether that
+  /// was the cause.
   static final Duration CLOSED_LOG_GRACE_PERIOD = Duration.ofSeconds(5);
 
   private final Path data;
@@ -49,7 +54,7 @@ public final class HealthMonitor {
 
   /// Records whether the log has closed itself.
   ///
-  /// @param closedBecause see [io.relais.cluster.log.ReplicatedLog#closeReason]
+  /// @param closedBecause the reason why the log has closed, or null if it is open
   public void onLog(@Nullable String closedBecause) {
     if (closeReason == null) {
       closedNanos = clock.nanos();
@@ -57,9 +62,11 @@ public final class HealthMonitor {
     closeReason = closedBecause;
   }
 
+  /// Checks whether this node must stop.
+  ///
   /// @param voters the members that currently have a vote in the log
-  /// @param original see [AddressClaims#original]
-  /// @param damage see [StoreHealth#failure]
+  /// @param original the address of the real member if this node is a clone of it, otherwise null
+  /// @param damage the known damage to this node's store, or null if there is none
   /// @throws IOException if the node must stop now. The message gives the reason
   public void step(
       Presence self,
@@ -88,8 +95,8 @@ public final class HealthMonitor {
       return new NodeRemovedException(data);
     }
     if (original != null) {
-      // Persist the phase, because a supervisor would restart the clone until the real node is
-      // down.
+      // Record on disk that this node is a clone. Otherwise, a supervisor would keep restarting it,
+      // and it would join as soon as the real node is down.
       members.enter(Membership.Phase.CLONE);
       return new IOException(
           "The node '%s' is still running at %s. %s"

@@ -11,7 +11,7 @@ public final class Lag {
 
   private long target = -1;
   private long sinceNanos;
-  private boolean missed; // the target was still not reached after its deadline
+  private boolean missed; // whether the node has taken longer than MAX to reach the target index
   private boolean wasLate;
 
   /// @param applied the index of the last entry that this node has applied
@@ -19,7 +19,8 @@ public final class Lag {
   public synchronized boolean isBehind(long applied, long newest, long nowNanos) {
     boolean isLate = target >= 0 && nowNanos - sinceNanos > MAX.toNanos();
     if (applied >= target) {
-      // A node that was late stays behind until it has reached a target in time.
+      // A node that reached its target index late still counts as behind, until it reaches a later
+      // target in time or has applied the newest entry.
       wasLate = missed && applied < newest;
       missed = false;
       target = newest;

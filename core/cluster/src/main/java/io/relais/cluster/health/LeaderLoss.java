@@ -3,11 +3,13 @@ package io.relais.cluster.health;
 import java.time.Duration;
 
 /// Decides when to warn that the cluster has lost its leader. A planned transfer also leaves the
-/// cluster without a leader for a moment, and only the former leader knows that it was planned.
+/// cluster without a leader for a moment, and only the former leader knows that it was planned. So
+/// the warning is delayed by [#GRACE].
 ///
 /// Owner: the applier.
 public final class LeaderLoss {
-  /// A leadership transfer that takes longer than this has failed.
+  /// How long the cluster may be without a leader before a warning is due. A planned leadership
+  /// transfer that takes longer has failed.
   static final Duration GRACE = Duration.ofSeconds(3);
 
   private boolean hadLeader;

@@ -18,18 +18,18 @@ import java.util.TreeSet;
 ///
 /// Owner: the thread of the [HealthMonitor]. Any thread may call [#all].
 public final class NodeProblems {
-  /// How long a problem is still shown after it has ended. A repair can finish in seconds and a
-  /// clone stops immediately, but operators must still notice them.
+  /// How long a problem is still shown after it has ended. Operators must notice even brief
+  /// problems: a repair can finish in seconds, and a duplicate of a running node stops immediately.
   public static final Duration SHOWN_AFTERWARDS = Duration.ofMinutes(10);
 
-  /// How long a disk must be full before it is reported. This is longer than a node needs to step
-  /// aside.
+  /// How long a disk must be full before it is reported. This is longer than a node with a full
+  /// disk needs to leave the log (see [StepAside]).
   static final Duration FULL_FOR = Duration.ofSeconds(4);
 
   static final int SLOW_DISK_MILLIS = 200;
 
-  /// How long a disk must be slow before it is reported. This is twice the time for which a node
-  /// reports a single slow sync.
+  /// How long a disk must be slow before it is reported. A node includes a slow sync in its status
+  /// for half this time, so a single slow sync is not reported as a problem.
   static final Duration SLOW_DISK_FOR = Duration.ofSeconds(10);
 
   private final Clock clock;
@@ -47,7 +47,10 @@ public final class NodeProblems {
     return all;
   }
 
+  /// Updates the list of problems.
+  ///
   /// @param nodes the reachable nodes, including this one
+  /// @param clones the duplicates of running members that were refused, keyed by member name
   public void update(Presence self, List<Presence> nodes, Map<String, AddressClaims.Clone> clones) {
     long now = clock.nanos();
     List<NodeProblem> found = new ArrayList<>();

@@ -23,7 +23,8 @@ public final class Scrubber implements AutoCloseable {
   private static final Duration PAUSE_MIN = Duration.ofMinutes(10);
   private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
-  /// The pause after a pass is this many times as long as the pass.
+  /// After reading all table files, the scrubber pauses this many times as long as the reading
+  /// took.
   private static final int PAUSE_FACTOR = 100;
 
   private final Tables tables;

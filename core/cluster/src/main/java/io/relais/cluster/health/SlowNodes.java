@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 /// One unhealthy node must not stop the cluster. So messages are delayed by at most [#HOLD_MAX],
 /// and are never delayed for a node that is starting, is unreachable, or makes no progress.
 ///
-/// Owner: the applier. Any thread may call [#names]. Limits: [#MARKS_MAX] marks.
+/// Owner: the applier. Any thread may call [#names]. Limits: remembers for at most [#MARKS_MAX]
+/// entries when they were applied.
 public final class SlowNodes {
   static final Duration LAG_MAX = Duration.ofSeconds(20);
   static final long LAG_BYTES_MAX = 64 << 20;

@@ -10,16 +10,17 @@ import java.util.stream.Stream;
 /// Reclaims the disk space of deleted data. The tables compact their files only while new data
 /// arrives, so an idle node would otherwise never free that space.
 ///
-/// The files are rewritten when they are more than twice as large as their live data, so a rewrite
-/// costs less than writing the deleted data did. The estimate of the live data is incomplete, so
-/// the bytes that remain after a rewrite count as live, and do not trigger another rewrite.
+/// The files are rewritten when they are more than twice as large as their live data. A rewrite
+/// then writes fewer bytes than it frees. The amount of live data is an estimate that can be too
+/// low, so any excess that remains after a rewrite counts as live, and does not trigger another
+/// rewrite.
 ///
 /// Owner: the applier.
 public final class SpaceReclaimer {
   static final long CHECK_INTERVAL_MILLIS = 20_000;
 
-  /// The wasted space that is tolerated. It is larger than a write buffer, which the tables free by
-  /// themselves.
+  /// How much wasted disk space is tolerated without rewriting the table files. This is larger than
+  /// a write buffer, because the tables free that much space by themselves.
   static final long TOLERATED_BYTES = 80 << 20;
 
   private static final int QUEUE_ENTRY_BYTES = 40;
@@ -27,7 +28,7 @@ public final class SpaceReclaimer {
   private final Tables tables;
   private final LongSupplier liveBytes;
   private long checkedAtMillis;
-  private boolean wasWasteful; // at the last check
+  private boolean wasWasteful; // whether the files wasted too much space at the last check
   private boolean isReclaiming;
   private long liveBytesAtReclaim;
   private long unexplainedBytes;
@@ -50,7 +51,7 @@ public final class SpaceReclaimer {
             .sum();
   }
 
-  /// Called between batches.
+  /// Rewrites the table files if they waste too much space. Called between batches.
   ///
   /// @return whether a rewrite has ended since the last call
   public boolean poll(long nowMillis) {
@@ -71,7 +72,8 @@ public final class SpaceReclaimer {
     long excess = Math.max(0, fileBytes.getAsLong() - 2 * live);
     unexplainedBytes = Math.min(unexplainedBytes, excess);
     boolean isWasteful = excess > unexplainedBytes + TOLERATED_BYTES;
-    if (isWasteful && wasWasteful) { // a busy node often compacts between two checks
+    // wait for a second check, because a busy node often compacts by itself meanwhile
+    if (isWasteful && wasWasteful) {
       isReclaiming = true;
       liveBytesAtReclaim = live;
       tables.reclaim();

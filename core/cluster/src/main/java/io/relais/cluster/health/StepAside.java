@@ -22,8 +22,8 @@ public final class StepAside {
   /// disconnected clients can complete.
   static final Duration LEAVING = Duration.ofSeconds(1);
 
-  /// How long the other nodes may lack a majority before this node returns. This is longer than an
-  /// election takes.
+  /// How long the other voters with free disk space may lack a majority before this node rejoins
+  /// the log despite its full disk. This is longer than an election takes.
   static final Duration GRACE = Duration.ofSeconds(3);
 
   /// The node that steps aside.
@@ -31,7 +31,7 @@ public final class StepAside {
     /// Hands over the leadership, and sends the clients to other nodes.
     void handOver();
 
-    /// See [PeerView#pauseLog].
+    /// Cuts or restores the connections that carry the log, see [PeerView#pauseLog].
     void pauseLog(boolean isPaused);
   }
 
@@ -97,8 +97,9 @@ public final class StepAside {
     }
   }
 
-  /// Ends the `RETURNING` phase once the node has reached its target index. The target stays fixed,
-  /// because a busy cluster is always a little ahead.
+  /// Ends the `RETURNING` phase once the node has applied the entry that was the cluster's newest
+  /// when the node began to catch up. This target stays fixed, because a busy cluster is always a
+  /// little ahead.
   private void catchUp(long applied, long newest) {
     if (target < 0) {
       target = newest;

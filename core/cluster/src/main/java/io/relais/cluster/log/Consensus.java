@@ -21,18 +21,20 @@ import org.jspecify.annotations.Nullable;
 /// A consensus protocol that lets the nodes of a cluster replicate the log among themselves. A
 /// plugin provides the implementation.
 public interface Consensus {
+  /// The settings of one node's log.
+  ///
   /// @param cluster the ID of the cluster. Messages from nodes of other clusters are ignored
   /// @param node the name of this node
   /// @param folder where the log is stored
-  /// @param bind the address on which this node listens while any member runs a version without
-  ///   [LogLinks]
-  /// @param addresses the corresponding addresses of all nodes that can be members, including this
-  ///   one
+  /// @param bind the address of the log's separate port. This node listens there only while a
+  ///   member runs an older version without [LogLinks]
+  /// @param addresses the addresses of that separate port on all nodes that can be members,
+  ///   including this one
   /// @param votes tests whether a member should be a voter
   /// @param tls the TLS configuration, or null if connections between nodes are not encrypted
   /// @param founders the members that vote if there is no log yet. Empty if this node joins a
-  ///   cluster or has lost its log. A node with an empty log accepts any leader, so its vote could
-  ///   elect a leader that lacks acknowledged entries
+  ///   cluster or has lost its log. Such a node must not vote, because with an empty log it accepts
+  ///   any candidate, and could elect a leader that lacks acknowledged entries
   /// @param election the minimum time that the other nodes wait for a silent leader
   /// @param courier sends an entry to the leader if the leader is another node. Its arguments are
   ///   the leader's name and the entry
@@ -80,7 +82,8 @@ public interface Consensus {
     long committed() throws IOException;
 
     /// Checks that the log has every entry that the node needs or is known to have stored, and a
-    /// record of the node's votes. An incomplete tail after these entries does not count as damage.
+    /// record of the node's votes. A partly written entry after those entries does not count as
+    /// damage.
     ///
     /// @param expected the entries to check for, or null if the entries are obsolete because a
     ///   downloaded checkpoint replaces them
@@ -109,6 +112,7 @@ public interface Consensus {
   /// @param folder the log's folder, as in [Settings]
   StoredLog stored(Path folder, UUID cluster);
 
-  /// Deletes all entries of a closed log. The record of votes stays.
+  /// Deletes all entries of a closed log, but keeps the record of how this node has voted in
+  /// elections.
   void empty(Path folder) throws IOException;
 }

@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 /// it, so a node needs no majority.
 ///
 /// The server can lose records that this node has applied. So each connection begins by checking
-/// that the last applied entry is still on the server, with the same stamp. If it is not, the node
-/// stops. Until the check has passed, the node writes nothing that another node would act on.
+/// that the last applied entry is still on the server, with the same unique ID (its stamp, see
+/// [LogRecord]). If it is not, the node stops. Until the check has passed, the node writes nothing
+/// that another node would act on.
 ///
 /// Owner: the reading thread, which also connects. Any thread may call the public methods.
 public final class ExternalLog implements ReplicatedLog {
@@ -38,8 +39,9 @@ public final class ExternalLog implements ReplicatedLog {
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
 
   /// @param members the names of all nodes, including this one
-  /// @param applied receives the position of the replica's last entry, a few times per second
-  /// @param loss see [External#loss]
+  /// @param applied receives the position of the last applied entry, a few times per second
+  /// @param loss describes the records that the server had lost when this node started, or null if
+  ///   it had lost none
   public record Settings(
       UUID cluster,
       String node,
@@ -65,8 +67,10 @@ public final class ExternalLog implements ReplicatedLog {
   private volatile boolean closed;
 
   // Used only by the reader.
-  private Position lastApplied; // the last entry passed to the replica, or the checkpoint
-  // gaps after `lastApplied`: index before -> index after
+  // the last entry passed to the replica; initially, the checkpoint's last entry
+  private Position lastApplied;
+  // The known gaps in the record indexes after `lastApplied`. Maps the index before each gap to the
+  // index after it.
   private final Map<Long, Long> gaps = new HashMap<>();
   private final Interval warnings;
   private Position lastReported = Position.NONE;
@@ -110,8 +114,9 @@ public final class ExternalLog implements ReplicatedLog {
     }
   }
 
-  /// Reads records from a new connection. Returns when the last applied entry must be checked
-  /// again.
+  /// Opens a connection, checks that the server still has the last applied entry, and then reads
+  /// records. Returns at an unexplained gap in the record indexes, so that the caller reconnects
+  /// and repeats the check.
   private void follow() throws IOException, InterruptedException {
     try (var cursor = new LogCursor(server, lastApplied.index(), clock)) {
       require(cursor.find(settings.cluster(), lastApplied));
@@ -172,9 +177,9 @@ public final class ExternalLog implements ReplicatedLog {
   }
 
   /// Whether the record follows an index gap that has not been seen before. The server may have
-  /// used the missing indexes internally, or may have deleted records that this node needs. The
-  /// server deletes the oldest records first, so nothing is missing if it still has the last
-  /// applied entry.
+  /// used the missing indexes internally, or may have deleted records that this node needs. To tell
+  /// which, the caller checks that the server still has the last applied entry. If so, nothing is
+  /// missing, because the server deletes the oldest records first.
   private boolean isAfterNewGap(Stored next) {
     return next.index() != readIndex + 1
         && !Long.valueOf(next.index()).equals(gaps.put(readIndex, next.index()));
@@ -190,7 +195,8 @@ public final class ExternalLog implements ReplicatedLog {
     }
     boolean isOwn = record.stamp() >= firstStamp && record.stamp() < nextStamp.get();
     if (isOwn && record.kind() == Kind.ENTRY) {
-      // applying the entry acknowledges it to clients
+      // Wait for the server's confirmation first, because applying the entry acknowledges its
+      // commands to clients.
       currentWriter.awaitConfirmed(record.stamp(), server.timeout());
     }
     if (isOwn) {
@@ -301,7 +307,8 @@ public final class ExternalLog implements ReplicatedLog {
     closed = true;
     reader.interrupt();
     try {
-      var unused = reader.join(CLOSE_WAIT); // the reader may be blocked on the server
+      // wait only briefly, because the reader may be blocked on the server
+      var unused = reader.join(CLOSE_WAIT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

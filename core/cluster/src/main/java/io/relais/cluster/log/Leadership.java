@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Determines from the records of an [ExternalLog] which nodes are alive, and which node is the
 /// leader. The server orders the entries, so the leader only performs the tasks that one node does
-/// for the whole cluster. Two simultaneous leaders cannot damage the state.
+/// for the whole cluster. Two simultaneous leaders therefore cannot damage the state.
 ///
-/// Each record contains the highest [Claim] that its writer knows, so all nodes soon agree. A node
-/// makes a higher claim if the leader is silent.
+/// A [Claim] names a leader and its term. Each record contains the highest claim that its writer
+/// knows, so all nodes soon agree. If the leader is silent, a node claims the next term for itself.
 ///
 /// When this node reads back one of its own records, it has read everything that was written before
 /// it sent that record. The silence of other nodes is measured only up to that moment. So a node
@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: its monitor.
 final class Leadership {
-  /// A node that has read none of its own records for this long reports that there is no leader.
+  /// If a node has read none of its own records back from the server for this long, it has lost
+  /// contact with the server, and reports that there is no leader.
   static final Duration CONTACT = Duration.ofSeconds(3);
 
   /// How long the leader must be silent before another node takes over. This is longer than
@@ -47,7 +48,7 @@ final class Leadership {
   private boolean hadContact;
   private long contactSinceNanos;
   private long readBackNanos; // when this node last read a record of its own
-  private long knownUntilNanos; // when this node sent that record
+  private long knownUntilNanos; // when this node sent the last record that it has read back
 
   Leadership(String node, Supplier<Set<String>> members) {
     this.node = node;
@@ -114,7 +115,8 @@ final class Leadership {
     return hadContact && nowNanos - readBackNanos < CONTACT.toNanos();
   }
 
-  /// See [ReplicatedLog#silent].
+  /// On the leader, returns the members that have written no record for the given time. On other
+  /// nodes, returns an empty set.
   synchronized Set<String> silent(Duration since, long nowNanos) {
     return node.equals(leader(nowNanos))
         ? members.get().stream()

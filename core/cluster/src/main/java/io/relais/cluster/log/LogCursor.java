@@ -16,9 +16,10 @@ public final class LogCursor implements AutoCloseable {
   /// The result of looking for a record on the server.
   public enum Finding {
     PRESENT,
-    /// The log begins after the position.
+    /// The server has deleted the record: its log now begins at a later index.
     DELETED,
-    /// The log ends before the position, or has a different record there.
+    /// The server has lost the record: its log ends before that index, or has a different record
+    /// there.
     LOST
   }
 
@@ -72,8 +73,8 @@ public final class LogCursor implements AutoCloseable {
     }
   }
 
-  /// Looks for the record at a position. First appends a probe record, so that reading stops if the
-  /// log ends before that position.
+  /// Checks whether the server still has the record at a position. First appends a probe record to
+  /// mark the end of the log, so that reading stops even if the log ends before that position.
   Finding find(UUID cluster, Position at) throws IOException, InterruptedException {
     long probe = probe(cluster);
     while (true) {
@@ -101,16 +102,19 @@ public final class LogCursor implements AutoCloseable {
     return stamp;
   }
 
-  /// Returns a random, non-negative stamp that can be incremented without overflow.
+  /// Returns a random record ID (a stamp). It is not negative, and is small enough to be
+  /// incremented without overflow.
   static long newStamp() {
     return ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
   }
 
-  /// Returns the next record, or null if none has arrived after a short wait.
+  /// Returns the next record, or null if none has arrived after a short wait. The timeout is
+  /// checked only before a read, so a slow read still returns its records. Otherwise, a node on a
+  /// slow link would never make progress.
   ///
-  /// @throws IOException if the read fails, or after a long pause of the server or of this process,
-  ///   because the server may have a different log by then. The records of a slow read are still
-  ///   returned, or a node on a slow link would never get past them
+  /// @throws IOException if the read fails, or if no record has arrived within the server's
+  ///   timeout. After such a pause of the server or of this process, the server may have a
+  ///   different log
   @Nullable Stored next() throws IOException, InterruptedException {
     if (fetched.isEmpty()) {
       long nowNanos = clock.nanos();

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 ///   proves that the server's log is unchanged up to that index
 /// @param sentNanos when the record was sent, on the writer's clock. Only the writer can interpret
 ///   it
-/// @param keepFrom the index of the writer's oldest checkpoint
-/// @param claim the current leader, according to the writer
+/// @param keepFrom the index of the writer's oldest checkpoint, and so of the first record that the
+///   writer still needs
+/// @param claim the current leader and its term, according to the writer
 /// @param entry the log entry, or empty unless the kind is [Kind#ENTRY]
 record LogRecord(
     UUID cluster,
@@ -30,12 +31,13 @@ record LogRecord(
   static final int HEAD_BYTES_MAX = 4_096;
 
   static final byte[] NO_ENTRY = {};
-  private static final int MAGIC = 0x52_4C_4F_47; // RLOG
+  private static final int MAGIC = 0x52_4C_4F_47; // "RLOG" in ASCII
   private static final int FORMAT = 1;
 
   /// The record type. It is encoded as its ordinal.
   enum Kind {
-    /// Marks the end of the log for a node that has just connected. Other nodes ignore it.
+    /// Written by a node that has just connected. When the node reads this record back, it knows
+    /// that it has reached the end of the log. Other nodes ignore the record.
     PROBE,
     HEARTBEAT,
     /// Carries a log entry, and also counts as a heartbeat.

@@ -57,7 +57,7 @@ public interface LogServer {
     /// Returns the next records, or an empty list if none has arrived within [#READ_WAIT].
     List<Stored> read() throws IOException, InterruptedException;
 
-    /// Allows the server to delete old records.
+    /// Allows the server to delete the records before the given index.
     void deleteBefore(long index) throws IOException, InterruptedException;
 
     /// Closes the connection without waiting for the server.

@@ -20,7 +20,8 @@ final class LogWriter implements AutoCloseable {
   private static final Duration HEARTBEAT = Duration.ofMillis(500);
   private static final Duration DELETE_RETRY = Duration.ofSeconds(30);
 
-  /// Creates each record, with its stamp and heartbeat data.
+  /// Creates each record, and fills in its unique ID and the status that this node reports to the
+  /// other nodes.
   interface Author {
     LogRecord record(Kind kind, byte[] entry);
   }
@@ -31,12 +32,16 @@ final class LogWriter implements AutoCloseable {
   private final LongSupplier neededFrom;
   private final Thread thread =
       Thread.ofPlatform().daemon().name("relais-log-writer").unstarted(this::run);
-  private byte @Nullable [] waiting = LogRecord.NO_ENTRY; // NO_ENTRY requests a heartbeat
+  // the next entry to write: null if there is none, NO_ENTRY for a heartbeat
+  private byte @Nullable [] waiting = LogRecord.NO_ENTRY;
   private byte @Nullable [] writing;
-  private byte @Nullable [] written; // the last confirmed entry, unless the server has lost it
-  private @Nullable LogRecord confirmed; // the last confirmed record
-  private long confirmedEntry = -1; // the stamp of the last confirmed entry
-  private long readBack = -1; // the stamp of the last record that was read back
+  // the last entry that the server has confirmed, or null if it has lost that entry
+  private byte @Nullable [] written;
+  private @Nullable LogRecord confirmed; // the last record that the server has confirmed
+  // the stamp (record ID) of the last entry that the server has confirmed
+  private long confirmedEntry = -1;
+  // the stamp (record ID) of the last own record that this node has read back
+  private long readBack = -1;
   private @Nullable IOException failure;
 
   // Used only by the writer thread.
@@ -70,8 +75,9 @@ final class LogWriter implements AutoCloseable {
     }
   }
 
-  /// Called when one of this node's records has been read back. If that record is newer than the
-  /// last confirmed entry, and the entry has not been read back, the server has lost the entry.
+  /// Called when this node has read one of its own records back from the server. If reading has
+  /// skipped the last entry that the server confirmed, the server has lost that entry, so [#offer]
+  /// accepts it again.
   synchronized void onReadBack(long stamp) {
     if (readBack < confirmedEntry && confirmedEntry < stamp) {
       written = null;
@@ -140,9 +146,9 @@ final class LogWriter implements AutoCloseable {
     }
   }
 
-  /// Waits until the server has confirmed an entry that was just read. A server can deliver a
-  /// record to readers before its replicas have it. If the entry's confirmation was lost, the
-  /// confirmation of a later record is sufficient.
+  /// Waits until the server has confirmed the write of an entry that this node has just read back.
+  /// This is needed because a server can deliver a record to readers before its replicas have it.
+  /// If the entry's confirmation was lost, the confirmation of a later record is sufficient.
   synchronized void awaitConfirmed(long stamp, Duration timeout)
       throws IOException, InterruptedException {
     long readNanos = clock.nanos();

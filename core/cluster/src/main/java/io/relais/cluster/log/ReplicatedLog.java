@@ -93,8 +93,8 @@ public interface ReplicatedLog extends AutoCloseable {
     return 31 << 20;
   }
 
-  /// Whether the log has closed itself. This happens if the leader falls silent before this node
-  /// has learned that it is a voter.
+  /// Whether the log has closed itself. This happens to a joining node if the leader falls silent
+  /// before the node has learned that it is a voter.
   default boolean hasClosed() {
     return false;
   }
@@ -142,7 +142,8 @@ public interface ReplicatedLog extends AutoCloseable {
   }
 
   /// Changes the members of the cluster. Only the leader can do this. Blocks until any new member
-  /// has copied the log. From then on the new member votes, if the roster lists it as a voter.
+  /// has copied the log. From then on the new member votes, unless it was added as a non-voting
+  /// member.
   ///
   /// @throws LogException if this node is not the leader, or a majority does not respond
   void setMembers(List<String> members);

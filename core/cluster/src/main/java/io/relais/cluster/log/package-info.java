@@ -1,5 +1,5 @@
-/// A log of entries that several nodes share: [io.relais.cluster.log.ReplicatedLog], and the Raft
-/// library behind it.
+/// The interfaces of the log that a cluster's nodes share. The cluster uses
+/// [io.relais.cluster.log.ReplicatedLog], which plugins implement with Raft or an external service.
 @NullMarked
 package io.relais.cluster.log;
 

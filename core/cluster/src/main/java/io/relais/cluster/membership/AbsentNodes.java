@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Releases the sessions and exclusive filters of nodes that are silent or were removed. Only the
-/// leader does this.
+/// Releases the sessions and the exclusive subscriptions held by nodes that have stopped responding
+/// or were removed. Only the leader does this.
 ///
 /// Owner: the applier.
 public final class AbsentNodes {
@@ -26,15 +26,19 @@ public final class AbsentNodes {
   public static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-  private static final int ENTRY_CHARS_MAX = 1 << 20; // client IDs can be long
+  // limits the total length of the client IDs in one command, as IDs can be long
+  private static final int ENTRY_CHARS_MAX = 1 << 20;
 
   private final String node;
   private final State state;
   private final ReplicatedLog log;
-  private final @Nullable KnownMembers members; // if null, no node is ever removed
+  // if null, the members are unknown, so no node is treated as removed
+  private final @Nullable KnownMembers members;
   private final Interval checks;
   private final ArrayDeque<Command> pendingCommands = new ArrayDeque<>(); // still to be sent
-  private boolean mayHaveUnknownOwners = true; // finding them reads every session
+  // Whether a session may belong to a node that has no incarnation in the state. Finding such nodes
+  // reads every session, so it is done only while this is true.
+  private boolean mayHaveUnknownOwners = true;
 
   public AbsentNodes(
       String node, State state, ReplicatedLog log, @Nullable KnownMembers members, Clock clock) {

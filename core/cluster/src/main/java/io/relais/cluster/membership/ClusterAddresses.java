@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tracks the addresses of the members. The roster keeps the old address of a node that has moved,
-/// until that node has reached a majority and stored its new address. Until then, the address at
-/// which the node responds is used.
+/// Tracks the addresses of the members. The cluster's stored member list ([Roster]) keeps the old
+/// address of a node that has moved, until that node has reached a majority and stored its new
+/// address. In the meantime, this class uses the address at which the node responds.
 ///
 /// Owner: its monitor. Any thread may call [#all].
 public final class ClusterAddresses {

@@ -35,7 +35,8 @@ public record ClusterSettings(
     long diskReserveBytes,
     @Nullable LogServer log) {
 
-  /// Up to version 1.0, the log uses its own port: the port of the node plus this number.
+  /// Up to version 1.0, the cluster's log uses a separate port: the port on which the node listens
+  /// for other nodes, plus this number.
   public static final int LOG_PORT_OFFSET = 100;
 
   public String logType() {
@@ -54,7 +55,8 @@ public record ClusterSettings(
         node + "." + discovery.getHostString(), discovery.getPort());
   }
 
-  /// Returns the address of each member's log port.
+  /// Returns the address of the separate port that the log of older versions uses, for each member.
+  /// See [#LOG_PORT_OFFSET].
   public static Map<String, InetSocketAddress> logAddresses(
       Map<String, InetSocketAddress> members) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What this node knows about the members of its cluster. The node learns of changes from the log
-/// and from other nodes, and keeps the newest [Roster] in its [Membership].
+/// and from other nodes, and keeps the newest version of the member list, the [Roster], in its
+/// [Membership].
 ///
 /// In the state, each version of the roster is a document. Only one change can create the next
 /// version, so concurrent changes cannot overwrite each other.
@@ -95,8 +96,9 @@ public final class KnownMembers {
     }
   }
 
-  /// Prepares the next start of a node that exits because of a store failure. A read error may be
-  /// temporary, and may affect all nodes, so it does not mark the data as damaged.
+  /// Prepares the next start of a node that exits because of a store failure. After corruption, the
+  /// node's data is marked as damaged, so that the next start replaces it. After a read error it is
+  /// not, because the error may be temporary, and may affect all nodes.
   ///
   /// @return a message that explains why the node exits
   public String onDamage(StoreException damage) {
@@ -179,8 +181,8 @@ public final class KnownMembers {
     return command instanceof Command.PutDocument put && put.collection().equals(COLLECTION);
   }
 
-  /// Returns the document ID for a roster version. The ID includes the cluster ID, because a
-  /// restored backup contains the rosters of another cluster.
+  /// Returns the ID of the document that stores a version of the member list. The ID includes the
+  /// cluster ID, because a restored backup contains the member lists of another cluster.
   private String id(long version) {
     return "%s/%019d".formatted(Objects.requireNonNull(membership).cluster(), version);
   }

@@ -33,8 +33,8 @@ public record Majority(Roster roster, List<Presence> nodes) {
     return nodes.stream().filter(node -> roster.votes(node.node()) && !node.node().equals(member));
   }
 
-  /// Whether a member with a full disk can step aside, which requires that the other voters with
-  /// free space form a majority.
+  /// Whether a member with a full disk can stop taking part in the log, which requires that the
+  /// other voters with free space form a majority.
   ///
   /// @param voters the members that currently have a vote in the log
   public boolean hasRoomWithout(String member, Set<String> voters) {
@@ -61,7 +61,8 @@ public record Majority(Roster roster, List<Presence> nodes) {
             .filter(node -> voters.contains(node.node()))
             .filter(node -> node.isHealthy() || leavesAfter(node, member))
             .count();
-    // Half of the roster is enough, so that one of two nodes can be repaired.
+    // The remaining voters need to be only half of all voting members, not a majority. Otherwise, a
+    // node of a two-node cluster could never be repaired.
     return !voters.contains(member)
         || 2 * staying > voters.size() - 1 && 2 * staying >= roster.voters().size();
   }
@@ -87,9 +88,9 @@ public record Majority(Roster roster, List<Presence> nodes) {
     return 2 * names.size() > roster.voters().size() ? names : List.of();
   }
 
-  /// Returns the index of the last entry that the leader or a majority of the voters has applied.
-  /// Any other single node may have been restored from a snapshot with entries that the cluster
-  /// does not have.
+  /// Returns the index of the last entry that the leader or a majority of the voters has applied. A
+  /// higher index from any other single node is ignored, because that node may have been restored
+  /// from a snapshot with entries that the cluster does not have.
   public static long newestApplied(
       Map<String, Presence> others, Set<String> voters, @Nullable String leader) {
     long ofMajority =

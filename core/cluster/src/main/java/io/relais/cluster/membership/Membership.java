@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param cluster a random ID that is chosen when the cluster is created. Nodes with different
 ///   cluster IDs do not accept each other's entries
 /// @param node the name of the node that this data belongs to
-/// @param roster the newest roster that the node knows
+/// @param roster the newest member list that the node knows
 /// @param logType the type of log that the cluster was created with, which never changes
 public record Membership(Phase phase, UUID cluster, String node, Roster roster, String logType) {
   private static final String FORMAT = "relais cluster 2";
@@ -34,8 +34,8 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
     /// The node's data is damaged, or differs from the majority's data. The node votes without
     /// applying entries until the leader has revoked its vote.
     DIFFERING,
-    /// The node's data directory is a copy, and the real member was running. The node must never
-    /// join.
+    /// The node was started on a copy of another member's data directory while that member was
+    /// running. The node must never join.
     CLONE,
     /// The node was removed from the cluster. Its data must not be used again.
     REMOVED
@@ -65,7 +65,8 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
   /// Whether an operator has replaced this cluster through a recovery or a restore from a backup.
   /// In that case, the data of a node that is waiting for a repair is useless.
   public boolean isReplacedBy(Collection<Presence> others) {
-    // A restored node creates its cluster only when all nodes respond.
+    // A node that was restored from a backup creates its new cluster only when all nodes respond,
+    // so it counts as a replacement only then.
     boolean doAllRespond = others.size() == roster.names().size() - 1;
     return others.stream()
             .noneMatch(other -> includes(other) && other.standing() == Standing.MEMBER)
@@ -131,8 +132,8 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
                   ClusterSettings.settingFor(logType),
                   ClusterSettings.settingFor(settings.logType())));
     }
-    // A node without data may be a second machine with the same name. Joining would revoke the real
-    // member's vote.
+    // Refuse a node that has no data and a new address, because it may be a second machine with the
+    // same name. Its joining would revoke the real member's vote.
     if (phase == Phase.JOINING && !seat.isAt(settings.address())) {
       throw new IOException(
           "The configuration has %s=%s, but the cluster knows this node at %s. Restore the previous address. To move a node without its data, remove it from the cluster and add it again"

@@ -30,7 +30,8 @@ public final class DiskSpace {
   private final long reserveBytes;
   private volatile long usable; // free bytes at the last check
   private long taken; // bytes submitted since the last check
-  private long checkedAt = -CHECK_INTERVAL_MILLIS; // the log time of an empty node begins at 0
+  // negative, so that a check is due at once on a new node, whose log time is 0
+  private long checkedAt = -CHECK_INTERVAL_MILLIS;
   private long reclaimedAt;
   private volatile boolean full;
 
@@ -40,7 +41,7 @@ public final class DiskSpace {
     poll(0, true);
   }
 
-  /// May be called from any thread.
+  /// Whether the disk is so full that messages are refused. May be called from any thread.
   public boolean isFull() {
     return full;
   }
@@ -81,9 +82,10 @@ public final class DiskSpace {
     return !full;
   }
 
-  /// Counts a will or a Sparkplug birth, and returns whether it fits. Both may use half of the
-  /// reserve: wills because clients that connect to drain their queues have wills too, and births
-  /// because all later data of their device depends on them.
+  /// Counts the bytes of a will or of a Sparkplug birth message, and returns whether they fit.
+  /// Unlike other messages, both may use half of the disk reserve. Wills may, because a client with
+  /// a will must still be able to connect and drain its queue. Birth messages may, because a
+  /// device's later data cannot be interpreted without them.
   private boolean tryTakeForWill(int bytes) {
     taken += bytes;
     return usable - taken >= reserveBytes / 2;

@@ -43,10 +43,11 @@ public final class LocalOrder implements Order {
   // Used only by the applier.
   private final ArrayDeque<Request> batch = new ArrayDeque<>();
   private final List<Request> answers = new ArrayList<>();
-  // their responses wait for the next sync
+  // applied requests whose responses wait for the next sync
   private final List<Request> unsynced = new ArrayList<>();
 
-  /// Also releases the sessions that had a connection when the node last stopped.
+  /// Starts a new incarnation of the node, and releases the sessions that had a connection when the
+  /// node last stopped.
   public LocalOrder(String node, NodeState nodeState, Requests requests, long reserveBytes) {
     long opening = nodeState.clock.nanos();
     nodeState.resumeTime(0);
@@ -183,7 +184,8 @@ public final class LocalOrder implements Order {
     state.beginBatch(nodeState.clock.millis());
     boolean awaited = nodeState.applyWhatIsDue(now);
     List<Request> applied = new ArrayList<>(batch.size());
-    // doubled, so that due messages leave room for requests
+    // Allow twice the batch size, so that wills and delayed messages that have just been published
+    // leave room for requests.
     while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) {
       Request request = batch.remove();
       if (request instanceof Submission submission) {
@@ -222,8 +224,9 @@ public final class LocalOrder implements Order {
         syncSchedule.onOutcomeHeld(now);
       }
     }
-    // Flush the effects before sending responses. If a client publishes again after an
-    // acknowledgement, its new message then comes after these effects.
+    // Pass the effects to the loops before sending responses. If a client publishes again after an
+    // acknowledgement, its new message then cannot overtake the deliveries that this batch has
+    // caused.
     nodeState.effects.flush();
     requests.onApplied(applied);
     requests.respond(answers);

@@ -7,17 +7,19 @@ import org.jspecify.annotations.Nullable;
 /// Decides in which order commands are applied, and applies them. A single node does this alone,
 /// the nodes of a cluster do it together.
 public interface Order {
-  /// The reason for refusing a command that needs a newer cluster format.
+  /// The reason for refusing a command that needs a newer data format than the cluster uses,
+  /// because an upgrade has not been finalized.
   String NOT_FINALIZED =
       "this feature is new in this version of Relais; upgrade all nodes, then run `relais ctl cluster finalize`";
 
   /// How long commands may wait for the cluster before the node refuses new clients.
   long SILENCE_MILLIS_MAX = 5_000;
 
-  /// Called before the applier starts, on the thread that starts the store.
+  /// Sets the store's limits. Called before the applier starts, on the thread that starts the
+  /// store.
   ///
-  /// @param limits the limits that apply from now on. A node that brings its own log keeps the
-  ///   limits of its cluster instead
+  /// @param limits the limits that apply from now on. A store that was opened with
+  ///   `Store.ofCluster` ignores them if its cluster already has limits
   void begin(StoreLimits limits);
 
   /// Runs on the applier's thread, until the `Store` is closing and all submitted commands have
@@ -32,26 +34,28 @@ public interface Order {
     boolean isUnderWay();
   }
 
-  /// See `Store.isDiskFull`. May be called from any thread.
+  /// Whether messages are refused because the disk of this or another node is nearly full. May be
+  /// called from any thread.
   boolean isDiskFull();
 
   /// Returns the disk space tracker of this node. May be called from any thread.
   DiskSpace space();
 
-  /// See `Store.silentMillis`. May be called from any thread.
+  /// Returns how long a command has been waiting for the cluster's log, or 0 if none is waiting.
+  /// May be called from any thread.
   long silentMillis();
 
-  /// See `Store.isShared`.
+  /// Whether this node is part of a cluster.
   boolean isShared();
 
-  /// See `Store.isReplicated`.
+  /// Whether data is synced to the disks of several machines before an outcome is returned.
   default boolean isReplicated() {
     return false;
   }
 
-  /// See `Store.cluster`.
+  /// Returns the cluster as this node sees it, or null on a single node.
   @Nullable ClusterView cluster();
 
-  /// See `Store.incarnation`.
+  /// Returns the number that identifies the current run of this node.
   long incarnation();
 }

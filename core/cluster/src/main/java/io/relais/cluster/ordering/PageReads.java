@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Owner: the applier. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one page.
 public final class PageReads {
-  /// The limit for the total size of all pages in flight. It is small enough that the garbage
-  /// collector rarely has to copy pages.
+  /// The limit for the total size of the pages that have been read, but not yet handled by their
+  /// loops. It is small, so that pages are short-lived and the garbage collector rarely has to copy
+  /// them.
   public static final long BYTES_MAX = 512 << 10;
 
   private final ArrayDeque<Read<?>> deferred = new ArrayDeque<>();

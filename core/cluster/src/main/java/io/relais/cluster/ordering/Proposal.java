@@ -21,7 +21,8 @@ final class Proposal {
   private static final long UNKNOWN_MILLIS = 1_000;
   private static final long TAKEN_MILLIS = 5_000;
 
-  // The lowest network speeds that the two timeouts above allow for.
+  // The lowest network speeds that are expected. UNKNOWN_MILLIS and TAKEN_MILLIS are extended by
+  // the time that the entry takes to send at these speeds.
   private static final int UNKNOWN_BYTES_PER_MILLI = 1_000;
   private static final int TAKEN_BYTES_PER_MILLI = 100;
 
@@ -45,8 +46,10 @@ final class Proposal {
     this.requests = requests;
   }
 
-  /// Tries to send the entry on the calling thread, which saves two thread switches. The entry
-  /// usually appears in the log before its receipt is needed.
+  /// Tries to send the entry on the calling thread, which saves two thread switches. Does not wait
+  /// for the leader's response ([Receipt]), because the entry usually appears in the log first.
+  ///
+  /// @return false if the entry was not sent, so the caller must call [#send]
   boolean offer(ReplicatedLog log, PeerView peers) {
     String leader = log.leader();
     attempt = new Attempt(leader, log.term());

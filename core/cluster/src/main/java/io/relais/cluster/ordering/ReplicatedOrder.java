@@ -90,8 +90,9 @@ public final class ReplicatedOrder implements Order {
   /// cannot succeed.
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// The leader sends an empty entry after this long without any entry. Heartbeats also make an
-  /// external log grow, and the server can delete them only after a checkpoint at a later entry.
+  /// With an external log, the leader sends an empty entry after this long without any entry.
+  /// Heartbeats make that log grow even in an idle cluster. The server can delete them only after a
+  /// new checkpoint, and a new checkpoint needs a new entry.
   private static final long QUIET_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
 
   /// The upper bound of the random number that [#nextIncarnation] adds to the clock.
@@ -124,7 +125,8 @@ public final class ReplicatedOrder implements Order {
   private final RandomGenerator random;
   private volatile long incarnation;
   private volatile boolean closed;
-  private final @Nullable CheckpointKeeper checkpoints; // if null, the log is never truncated
+  // null if the node makes no checkpoints, in which case the log is never truncated
+  private final @Nullable CheckpointKeeper checkpoints;
   private final @Nullable PeerView peers;
   private final @Nullable KnownMembers members;
   private final AbsentNodes absent;
@@ -138,10 +140,14 @@ public final class ReplicatedOrder implements Order {
   private final List<Request> fresh = new ArrayList<>();
   private final ArrayDeque<Request> gathered = new ArrayDeque<>();
   private long gatheredNanos; // when `gathered` became non-empty
-  private volatile @Nullable Proposal sent; // other threads read how long it has waited
+  // the entry in flight; volatile, because other threads read how long it has waited
+  private volatile @Nullable Proposal sent;
   private boolean joined;
-  private volatile boolean hasTime; // until true, this node's entries must not advance the log time
-  private @Nullable Iterator<Command.Disown> toDisown; // used while joining; null until known
+  // Whether this node has caught up with the cluster's log time. Until then, its entries must not
+  // advance that time.
+  private volatile boolean hasTime;
+  // the remaining commands that release the sessions of earlier runs; set while joining
+  private @Nullable Iterator<Command.Disown> toDisown;
   private long lastEntryNanos; // when this node created its last entry
   private long sequence;
   private final LeaderLoss leaderLoss = new LeaderLoss();
@@ -290,10 +296,11 @@ public final class ReplicatedOrder implements Order {
     return joined;
   }
 
-  /// Sends the next entry of the join procedure. When an entry of this node appears in the log, all
-  /// earlier entries have been applied. Until then, the node may not know its last incarnation. If
-  /// its new incarnation number is lower than the last one, all nodes ignore the entry, and the
-  /// node starts over with a higher number. See [#beginAgain].
+  /// Sends the next entry that this node needs to join the cluster. The first entry announces a new
+  /// incarnation. Once that entry appears in the log, this node has applied all earlier entries.
+  /// Before that, the node may not know its previous incarnation number, so the new number can be
+  /// too low. All nodes then ignore the entry, and this node starts over with a higher number. See
+  /// [#beginAgain].
   private void sendNextOfJoin() {
     if (sequence == 0 || state.incarnation(node) != incarnation) {
       toDisown = null;
@@ -304,8 +311,10 @@ public final class ReplicatedOrder implements Order {
     if (!hasTime) {
       nodeState.resumeTime(reportedTimeMillis());
       hasTime = true;
-      // Nodes of version 1.2 or older conclude from the first entry that this node's clock is far
-      // ahead, and would not count a downtime (see SystemClocks). This empty entry corrects that.
+      // This node's first entry carried an outdated log time. Nodes of version 1.2 or older
+      // conclude from it that this node's clock is far ahead, so they would not advance the log
+      // time over a later outage of the cluster (see SystemClocks). This empty entry reports the
+      // correct times.
       send(List.of());
       return;
     }
@@ -320,8 +329,9 @@ public final class ReplicatedOrder implements Order {
       send(List.of(toDisown.next()));
     } else if (Generation.isUnused(state)) {
       send(List.of(Generation.storeNewest()));
-      // repeats if another roster change came first
     } else if (members != null && members.hasMoved()) {
+      // Store this node's new address. If another change of the member list came first, the command
+      // has no effect, and is sent again.
       send(List.of(members.storeAddress()));
     } else {
       toDisown = null;
@@ -357,7 +367,7 @@ public final class ReplicatedOrder implements Order {
   /// Stops reading the log, so that the state can be reopened.
   public void abandon() {
     closed = true;
-    arrived.clear(); // the log's thread may be blocked on the full queue
+    arrived.clear(); // unblocks the log's thread if it is waiting for room in this queue
     room.release(BYTES_WAITING_MAX);
     if (checkpoints != null) {
       checkpoints.close();
@@ -407,7 +417,8 @@ public final class ReplicatedOrder implements Order {
     // Housekeeping must also run during a constant stream of entries from other nodes.
     runHousekeeping();
     boolean hasRead = requests.respondToDeferred(state);
-    // Handle absent nodes first, because this node may always have commands to send.
+    // Release the sessions of absent nodes first. This node may always have commands to send, which
+    // would otherwise delay the release forever.
     boolean isBusy =
         !isClosing && releaseAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
     return next != null || hasRead || isBusy;
@@ -540,7 +551,7 @@ public final class ReplicatedOrder implements Order {
       needsEntry |= request instanceof Submission || request.isAwaited();
       isAwaited |= request.isAwaited() || request instanceof Read<?>;
     }
-    if (!needsEntry) { // only reads
+    if (!needsEntry) { // only reads are waiting, and they need no log entry
       List<Request> reads = new ArrayList<>(gathered);
       gathered.clear();
       serveReads(reads);
@@ -553,8 +564,8 @@ public final class ReplicatedOrder implements Order {
     return hasRead;
   }
 
-  /// Whether messages are being delayed because of a slow node. The lanes then fill up, and the
-  /// loops stop reading from publishers.
+  /// Whether messages are being delayed so that a slow node can catch up. The lanes then fill up,
+  /// and the loops stop reading from publishers.
   private boolean holdsBack() {
     return slow.holdsBack(clock.nanos() - lastEntryNanos)
         && gathered.stream()
@@ -565,12 +576,13 @@ public final class ReplicatedOrder implements Order {
                         && !(submission.command instanceof Command.Claim));
   }
 
-  /// Takes the requests that have arrived. Immediate reads get their response right away, even if
-  /// an entry is in flight.
+  /// Takes the requests that have arrived. Reads that need not wait for earlier commands
+  /// (`isImmediate`) get their response right away, even if an entry is in flight.
   ///
-  /// @return whether there were any immediate reads
+  /// @return whether there were any such reads
   private boolean gather() {
-    requests.gather(fresh, Long.MAX_VALUE); // lane congestion already limits the amount
+    // no limit is needed, because loops stop reading when their lanes are congested
+    requests.gather(fresh, Long.MAX_VALUE);
     if (fresh.isEmpty()) {
       return false;
     }
@@ -629,8 +641,9 @@ public final class ReplicatedOrder implements Order {
     return true;
   }
 
-  /// On the leader, sends an entry without commands if timed work is due and no node is sending
-  /// entries. The entry's log time makes all nodes perform that work.
+  /// On the leader, sends an entry without commands if time-based work, such as an expiry, is due
+  /// and no node is sending entries. The entry advances the log time, which makes all nodes perform
+  /// that work.
   private boolean sendIfWorkIsDue() {
     boolean isTime =
         state.hasGarbage()
@@ -643,9 +656,14 @@ public final class ReplicatedOrder implements Order {
     return true;
   }
 
-  /// Sends an entry without commands if one is needed. Even a node without clients must report
-  /// which of two diverged replicas it agrees with, and must show that it was still alive after a
-  /// message was published to a will's topic. A new checkpoint also needs a new entry.
+  /// Sends an entry without commands if one is needed for any of these reasons:
+  ///
+  /// - This node must report its state digest, so that the nodes can tell whose state is wrong (see
+  ///   [ReplicaCheck]).
+  /// - A retained message was published to a will's topic since this node's last entry. If the node
+  ///   dies, its wills count as due at the time of its last entry, so that message would wrongly
+  ///   make them outdated.
+  /// - A checkpoint has been requested, which needs a new entry.
   private boolean sendOwedReport() {
     long quietNanos = clock.nanos() - lastEntryNanos;
     boolean isDue =
@@ -729,8 +747,8 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Returns the number of permits that an entry takes. An entry that exceeds the limit takes all
-  /// permits, so it is queued alone.
+  /// Returns how many permits of the `room` semaphore an entry takes: one per byte. An entry that
+  /// exceeds the limit takes all permits, so it is queued alone.
   private static int permits(ArrivedEntry entry) {
     return Math.min(entry.size, BYTES_WAITING_MAX);
   }
@@ -775,7 +793,10 @@ public final class ReplicatedOrder implements Order {
         + random.nextInt(INCARNATION_STEP_MAX);
   }
 
-  /// @param submitted the remaining requests of the entry, if this node has sent it
+  /// Handles a command that has just been applied from a log entry.
+  ///
+  /// @param submitted the entry's requests that have no outcome yet, or null if this node is not
+  ///   waiting for the entry
   private void onApplied(Command command, Outcome outcome, @Nullable Iterator<Request> submitted) {
     publish(command, outcome, submitted != null);
     if (command instanceof Command.NodeGone) {
@@ -784,7 +805,7 @@ public final class ReplicatedOrder implements Order {
     if (members != null && KnownMembers.isChange(command)) {
       members.learn(state.documents());
       if (checkpoints != null) {
-        checkpoints.makeDue(); // so that a new member has little to replay
+        checkpoints.makeDue(); // checkpoint now, so that a new member has few entries to replay
       }
     }
     while (submitted != null && submitted.hasNext()) {
@@ -795,10 +816,11 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Delivers a message from another node to the transient sessions on this node. A message from
-  /// this node is delivered by the code that submitted it. But if another node was chosen to serve
-  /// a shared group, the message is tracked, because that node may die before it receives the
-  /// message.
+  /// Delivers a message from another node to the transient sessions on this node.
+  ///
+  /// A message from this node is not delivered here, because the code that submitted it does that.
+  /// But if this node chose another node to deliver the message to a shared group, this method
+  /// starts to track the message, because the chosen node may die before it receives the message.
   private void publish(Command command, Outcome outcome, boolean isOwn) {
     if (!(command instanceof Command.Append append)
         || !(outcome
@@ -856,7 +878,8 @@ public final class ReplicatedOrder implements Order {
     ReplicatedLog.Status status = log.status();
     ArrivedEntry next = arrived.peek();
     long applied = next == null ? status.given() : Math.min(status.given(), next.at.index() - 1);
-    // The log does not learn of commits while the disk hangs, or while this node has stepped aside.
+    // Also use the indexes that the other nodes report, because this node's log does not learn of
+    // commits while the disk hangs, or while the node has left the log due to a full disk.
     Map<String, Presence> others = peers == null ? Map.of() : peers.present();
     long newest =
         Math.max(
@@ -876,7 +899,8 @@ public final class ReplicatedOrder implements Order {
         log.diskWait());
   }
 
-  /// See [ClusterView#obstacle].
+  /// Describes what this node cannot reach, or returns null if it knows of no specific problem. See
+  /// [ClusterView#obstacle].
   private @Nullable String obstacle(ReplicatedLog.Status status, Map<String, Presence> others) {
     String leading = status.leader();
     if (leading == null) {

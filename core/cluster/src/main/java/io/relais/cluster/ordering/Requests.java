@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: each lane belongs to its loop, and everything else to the applier. Limits: if more than
 /// [#CONGESTED_AT] requests or [#CONGESTED_BYTES] are waiting, loops stop reading from publishers.
-/// Offered messages have their own limit, [#OFFERED_BYTES_MAX], and [PageReads] limits the pages.
+/// Messages submitted with [Lane#offer] have their own limit, [#OFFERED_BYTES_MAX], and [PageReads]
+/// limits the memory of read results.
 public final class Requests {
   private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
   private static final int CONGESTED_AT = 50_000;
@@ -45,7 +46,9 @@ public final class Requests {
   private final List<LoopLane> lanesWithResponses = new ArrayList<>(); // used only by the applier
   private final PageReads pages = new PageReads(this::wake);
   private volatile @Nullable Thread applier;
-  private volatile boolean isWoken; // waiting for a lock can consume the permit of `unpark`
+  // A flag in addition to `unpark`, whose wake-up is lost if the applier happens to be waiting for
+  // a lock.
+  private volatile boolean isWoken;
   private volatile boolean isPolling;
 
   /// Sets the thread to wake when requests arrive.
@@ -72,9 +75,9 @@ public final class Requests {
     isWoken = false;
   }
 
-  /// Sets whether the applier is polling. While it polls,
-  /// [acknowledgements][Request#isAcknowledgement] do not wake it, so it must call [#gather] after
-  /// it has stopped polling.
+  /// Sets whether the applier is polling for requests. While it polls,
+  /// [acknowledgements][Request#isAcknowledgement] from subscribers do not wake it. So the applier
+  /// must call [#gather] once more after it has stopped polling, or it could miss them.
   void setPolling(boolean polls) {
     isPolling = polls;
   }
@@ -113,7 +116,8 @@ public final class Requests {
     }
   }
 
-  /// Runs the reads among the requests, unless they must wait for [#respondToDeferred].
+  /// Runs the reads among the requests. A read that exceeds the memory limit for pages is deferred
+  /// until [#respondToDeferred].
   void evaluate(Iterable<Request> requests, State state) {
     for (Request request : requests) {
       if (request instanceof Read<?> read) {
@@ -192,7 +196,7 @@ public final class Requests {
     for (Request request : requests) {
       try {
         request.respond();
-      } catch (RuntimeException e) { // must not hold up the later responses
+      } catch (RuntimeException e) { // one failing callback must not prevent the later responses
         LOG.error("A response from the store was lost because of an internal error", e);
       } finally {
         if (request.pageBytes > 0) {
@@ -216,7 +220,8 @@ public final class Requests {
       return lane.pages();
     }
 
-    /// Charges the messages in the response to the page limit, until the loop has handled them.
+    /// Counts the messages in the response against the memory limit of [PageReads], until the loop
+    /// has handled them.
     final void chargePage(long bytes) {
       pageBytes = bytes;
       pages().charge(bytes);
@@ -247,7 +252,8 @@ public final class Requests {
 
     Lane.@Nullable Series series;
 
-    /// Runs on the applier's thread.
+    /// A callback that receives the outcome on the applier's thread, as soon as the command is
+    /// applied.
     Consumer<Outcome> applied = unused -> {};
 
     /// Set by the applier.
@@ -267,7 +273,9 @@ public final class Requests {
     /// Called by the applier when it has applied the command.
     void onApplied(Outcome result) {
       outcome = result;
-      // Unlike a read, a command cannot be deferred until there is room for its page.
+      // The outcome contains retained messages, which count against the memory limit for pages.
+      // Unlike a read, a command cannot be deferred until there is room. So if there is none, omit
+      // the messages, and let the caller read them itself.
       if (result instanceof Outcome.RetainedQueued queued && !queued.direct().isEmpty()) {
         if (pages().hasRoom()) {
           chargePage(bytesOf(queued.direct()));
@@ -314,13 +322,15 @@ public final class Requests {
   }
 
   /// A query of the state. It runs after the commands of its batch, so it sees everything that was
-  /// submitted earlier. In a cluster, an immediate read does not wait for these commands.
+  /// submitted earlier. In a cluster, a read with `isImmediate` set does not wait for these
+  /// commands.
   static final class Read<T> extends Request {
     private final Function<? super State, T> query;
     private final Consumer<T> listener;
     final boolean isImmediate;
     private boolean needsSync;
-    // measures a page; if null, the read is never deferred
+    // Returns the size of the result in bytes, for the memory limit on pages. If null, the read is
+    // not limited, and so is never deferred.
     private @Nullable ToLongFunction<T> size;
     private @Nullable T found;
 
@@ -335,7 +345,7 @@ public final class Requests {
       this.listener = listener;
     }
 
-    /// Runs on the applier's thread.
+    /// Runs the query and keeps its result. Called on the applier's thread.
     void evaluate(State state) {
       T answer = query.apply(state);
       found = answer;
@@ -374,8 +384,9 @@ public final class Requests {
   final class LoopLane implements Lane {
     private final Executor loop;
     private List<Request> gathered = new ArrayList<>(); // requests of this turn; owned by the loop
-    private long offeredInTurn; // bytes; owned by the loop
-    private long submittedInTurn; // bytes; owned by the loop
+    private long offeredInTurn; // message bytes passed to `offer` in this turn; owned by the loop
+    // message bytes passed to `submit` in this turn; owned by the loop
+    private long submittedInTurn;
     private @Nullable List<Request> responses; // responses of this batch; owned by the applier
 
     LoopLane(Executor loop) {
@@ -535,7 +546,8 @@ public final class Requests {
       submittedInTurn = 0;
       boolean canWait = areOnlyAcknowledgements(batch);
       arrived.add(batch);
-      // read isPolling after the add, so that the last poll finds the batch
+      // Read isPolling only after adding the batch. Then either the applier's last poll finds the
+      // batch, or this thread sees that polling has stopped and wakes the applier.
       if (!canWait || !isPolling) {
         wake();
       }

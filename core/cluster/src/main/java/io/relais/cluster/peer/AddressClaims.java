@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Distinguishes a member that has moved from a clone of that member. A node whose address differs
-/// from the roster sends a claim for the new address to each other node. The claim is refused while
-/// another process responds as that member at the known address.
+/// Distinguishes a member that has moved from a clone, which is a second process with that member's
+/// identity. If a node's address differs from its address in the member list ([Roster]), the node
+/// announces the new address to each other node. This claim is refused while another process
+/// responds as that member at the known address.
 ///
 /// Owner: any thread.
 public final class AddressClaims {
@@ -25,16 +26,17 @@ public final class AddressClaims {
 
   /// A process that claims to be a member of a cluster.
   ///
-  /// @param process see [Health#process]
+  /// @param process a random number that distinguishes two processes with the same node name
   public record Claimant(String cluster, String node, long process) {
     public static Claimant of(Presence presence) {
       return new Claimant(presence.cluster(), presence.node(), presence.health().process());
     }
   }
 
-  /// A claim of another node that was refused.
+  /// A process whose claim to be a member at a new address was refused, because the real member was
+  /// still running.
   ///
-  /// @param address the address of the clone
+  /// @param address the address of the refused process
   public record Clone(String address, long refusedNanos) {}
 
   private final Probe probe;
@@ -48,7 +50,8 @@ public final class AddressClaims {
     this.clock = clock;
   }
 
-  /// Accepts or refuses the claim of another node. This can take two seconds.
+  /// Accepts or refuses another node's claim that it has moved to a new address. This can take two
+  /// seconds.
   ///
   /// @return the address at which the real member responds, or an empty string if the claim is
   ///   accepted
@@ -69,13 +72,14 @@ public final class AddressClaims {
     return Roster.written(known);
   }
 
-  /// The last refused claim for each member.
+  /// Returns the last process that was refused as a duplicate of each member, keyed by member name.
   public Map<String, Clone> clones() {
     return Map.copyOf(clones);
   }
 
-  /// Checks whether another process responds as this node at the address that the roster lists for
-  /// this node. This also lets a clone with unchanged settings detect its original.
+  /// Checks whether another process responds as this node at this node's address in the member
+  /// list. If so, this node is a clone. This also detects a clone whose configured address is
+  /// unchanged, and which therefore never announces a new address.
   public void checkOwnSeat(Presence self) {
     Roster.Seat seat = self.roster().seats().get(self.node());
     if (seat != null && hasDuplicateAt(seat.address(), Claimant.of(self))) {
@@ -95,15 +99,17 @@ public final class AddressClaims {
     }
   }
 
-  /// Whether another node has a different address for this node in its roster.
+  /// Whether this node must announce its address to another node, because that node's member list
+  /// has a different address for it.
   public static boolean isNeededBy(Presence other, String node, InetSocketAddress address) {
     Roster.Seat seat = other.roster().seats().get(node);
     return seat != null && !seat.isAt(address);
   }
 
-  /// Records another node's response to this node's claim.
+  /// Records another node's response to the announcement of this node's new address.
   ///
-  /// @param response the result of [#judge] on the other node
+  /// @param response an empty string if the address was accepted, otherwise the address of the real
+  ///   member. See [#judge]
   public void onResponse(String other, String response) {
     if (response.isEmpty()) {
       acceptedBy.add(other);
@@ -112,8 +118,8 @@ public final class AddressClaims {
     }
   }
 
-  /// Whether another node still has to respond to this node's claim. Nodes of older versions never
-  /// respond.
+  /// Whether another node still has to accept this node's new address. Returns false for nodes of
+  /// older versions, because they never respond.
   public boolean awaits(Presence other, String node, InetSocketAddress address) {
     return other.health().isKnown()
         && isNeededBy(other, node, address)

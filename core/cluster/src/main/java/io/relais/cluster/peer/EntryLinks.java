@@ -15,13 +15,14 @@ import org.slf4j.LoggerFactory;
 /// progress. The leader responds with a receipt that says whether it has accepted the entry, unless
 /// one of the two nodes runs an older version.
 ///
-/// Owner: one thread sends, and one thread offers. Any thread may close. Limits: [#ENTRY_BYTES_MAX]
-/// per entry.
+/// Owner: one thread calls [#send], and one thread calls [#offer]. Any thread may close. Limits:
+/// [#ENTRY_BYTES_MAX] per entry.
 final class EntryLinks {
   private static final Logger LOG = LoggerFactory.getLogger(EntryLinks.class);
   private static final int ENTRY_BYTES_MAX = 32 << 20;
 
-  private static final int OFFERED_BYTES_MAX = 16 * 1024; // fits into an empty socket buffer
+  // fits into an empty socket buffer, so that `offer` never blocks
+  private static final int OFFERED_BYTES_MAX = 16 * 1024;
   private static final int UNREAD_MAX = 256;
 
   // The leader's response codes.
@@ -36,16 +37,16 @@ final class EntryLinks {
 
   private final ReentrantLock sending = new ReentrantLock(); // guards the three fields below
   private @Nullable Open proven; // the link whose last entry the leader accepted
-  private byte @Nullable [] offered; // the last entry offered on that link
-  private int unread; // the number of unread receipts on that link
+  private byte @Nullable [] offered; // the last entry that `offer` wrote to the `proven` link
+  private int unread; // how many of the leader's responses on the `proven` link are still unread
 
   EntryLinks(Peers peers) {
     this.peers = peers;
   }
 
-  /// Writes a small entry without reading its receipt. Call this only after the previous entry has
-  /// appeared in the log. The leader has then read everything that was written, so the write cannot
-  /// block.
+  /// Writes a small entry without waiting for the leader's response. Call this only after the
+  /// previous entry has appeared in the log. The leader has then read everything that was written,
+  /// so the write cannot block.
   boolean offer(String leader, byte[] entry) {
     if (entry.length > OFFERED_BYTES_MAX || !sending.tryLock()) {
       return false;
@@ -80,7 +81,8 @@ final class EntryLinks {
         links.put(leader, open);
       }
       if (proven != null && !proven.equals(open)) {
-        links.values().remove(proven); // it may have unread receipts
+        // do not reuse the previous link, because it may have unread responses
+        links.values().remove(proven);
         Peers.close(proven.link);
       }
       int receipts = open.equals(proven) ? unread : 0;
@@ -128,8 +130,9 @@ final class EntryLinks {
     }
   }
 
-  /// Reads an entry, and sends progress signals while doing so, because much of the entry can still
-  /// be in transit after the sender has written all of it.
+  /// Reads an entry, and sends `READING` to the sender after each part. Much of the entry can still
+  /// be in transit after the sender has written all of it, so the sender could otherwise time out
+  /// while it waits for the response.
   private static byte[] readInParts(Link link) throws IOException {
     return link.readFully(link.readLength(ENTRY_BYTES_MAX), () -> respond(link, READING));
   }

@@ -14,11 +14,12 @@ import java.util.List;
 /// @param hasSteppedAside whether the node takes no part in the log, because its disk is nearly
 ///   full
 /// @param diskWaitMillis how long the node's log has recently had to wait for the disk
-/// @param milestones some of the entries that the node has applied, including the last one
+/// @param milestones some of the entries that the node has applied, including the last one. Nodes
+///   compare them to detect diverged logs
 /// @param logTimeMillis the node's current log time, or 0 if the node is still starting or runs
 ///   version 1.2
-/// @param lastEntryAtStart the index of the last entry that the node's files had, or should have
-///   had, at startup, or -1 if unknown
+/// @param lastEntryAtStart the index of the last entry that the node was known to have stored when
+///   it started, even if its files had lost that entry, or -1 if unknown
 public record Health(
     long process,
     boolean isDamaged,

@@ -149,7 +149,8 @@ public final class HostResolver {
   private CompletableFuture<InetAddress> refresh(String name) {
     var next = new CompletableFuture<InetAddress>();
     CompletableFuture<InetAddress> recent = recentOrReplace(name, next);
-    if (recent == null) { // outside the monitor, because the lookup may complete immediately
+    // start the lookup without holding this object's lock, because it may complete immediately
+    if (recent == null) {
       var unused =
           dns.lookUp(name)
               .whenComplete((address, failure) -> onResult(name, address, failure, next));
@@ -157,7 +158,10 @@ public final class HostResolver {
     return recent == null ? next : recent;
   }
 
-  /// @return the lookup that is running or has just finished, or null if `next` has replaced it
+  /// Registers `next` as the name's lookup if a new lookup is due.
+  ///
+  /// @return the lookup that is running or has just finished, or null if the caller must now start
+  ///   `next`
   private synchronized @Nullable CompletableFuture<InetAddress> recentOrReplace(
       String name, CompletableFuture<InetAddress> next) {
     Host host = host(name);
@@ -194,7 +198,8 @@ public final class HostResolver {
       lookup.complete(address);
     }
     if (hasChanged) {
-      synchronized (storage) { // a separate lock, because a disk write can hang too
+      // not this object's lock, because a hanging disk write must not block lookups
+      synchronized (storage) {
         storage.accept(addresses());
       }
     }

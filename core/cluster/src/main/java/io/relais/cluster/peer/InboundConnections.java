@@ -8,9 +8,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tracks the incoming connections of this node. If there are too many of one kind, the newest
-/// connection evicts the oldest. So nobody can lock nodes out by holding connections open, and a
-/// node that restarts does not have to wait for its old connections to close.
+/// Tracks the incoming connections from other nodes. Each connection has a kind, such as one
+/// request type from one node. If there are too many of one kind, the newest connection evicts the
+/// oldest. So nobody can lock nodes out by holding connections open, and a node that restarts does
+/// not have to wait for its old connections to close.
 ///
 /// Owner: its lock.
 final class InboundConnections implements AutoCloseable {
@@ -18,7 +19,8 @@ final class InboundConnections implements AutoCloseable {
 
   private final Map<Socket, String> kinds = new LinkedHashMap<>(); // oldest first
 
-  /// Adds a connection, or changes its kind.
+  /// Adds a connection, or changes its kind. Closes the oldest connection of that kind if there are
+  /// now more than `maxConnections`.
   synchronized void enter(Socket socket, String kind, int maxConnections) {
     kinds.remove(socket);
     kinds.put(socket, kind);

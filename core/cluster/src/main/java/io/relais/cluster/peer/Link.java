@@ -41,7 +41,8 @@ final class Link {
             new BufferedOutputStream(new Parts(socket.getOutputStream()), BUFFER_BYTES));
   }
 
-  /// Writes in chunks, so that a slow network can be distinguished from a stalled one.
+  /// Writes in chunks, so that [Link#isStuck] sees progress during a large write, and does not
+  /// mistake a slow network for a stalled one.
   private final class Parts extends FilterOutputStream {
     Parts(OutputStream to) {
       super(to);
@@ -57,7 +58,8 @@ final class Link {
     }
   }
 
-  /// Whether a write has made no progress for a long time. Sockets have no write timeout.
+  /// Whether a write has made no progress for [#TIMEOUT_MILLIS]. This check is needed because
+  /// sockets have no write timeout.
   boolean isStuck() {
     long since = writesSinceNanos;
     return since != 0 && System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
@@ -68,8 +70,8 @@ final class Link {
   }
 
   /// Runs a read loop on a platform thread, and waits until it finishes. Use this for input that
-  /// clients are waiting for. A virtual thread is woken through a poller for each input, which
-  /// costs an extra thread switch.
+  /// clients are waiting for. A virtual thread would add latency, because the JDK's poller thread
+  /// has to wake it for each input, which costs an extra thread switch.
   static void readPromptly(String name, Reading reading) throws IOException {
     var ended = new CompletableFuture<@Nullable Throwable>();
     Thread.ofPlatform()
@@ -118,7 +120,8 @@ final class Link {
     }
     for (int done = bytes.length; done < length; done += PART_BYTES) {
       betweenParts.run();
-      if (done == bytes.length) { // grow in large steps, so that the old array adds little memory
+      // grow in large steps, so that the old array is small compared to the new one during the copy
+      if (done == bytes.length) {
         bytes = Arrays.copyOf(bytes, done >= length / 16 ? length : 2 * done);
       }
       in.readFully(bytes, done, Math.min(length - done, PART_BYTES));

@@ -44,7 +44,8 @@ final class LinkBus implements Bus {
     final Link link;
     final LinkedBlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     final AtomicLong bytes = new AtomicLong();
-    volatile boolean greeted; // the other node's initial frames have arrived
+    // whether the frames that the other node sends when a link opens have all arrived
+    volatile boolean greeted;
 
     /// The limit for the queued bytes. There is no limit while this node queues its initial frames
     /// in `Receiver.opened`. Otherwise, a node with more initial data than the limit could never
@@ -140,7 +141,7 @@ final class LinkBus implements Bus {
     }
   }
 
-  /// Uses a connection until it breaks.
+  /// Uses a connection as the link to a node, and blocks until the connection breaks.
   void serve(String node, Link link) throws IOException {
     Receiver frameReceiver = receiver;
     RemoteNode other = others.get(node);
@@ -162,16 +163,19 @@ final class LinkBus implements Bus {
       LOG.debug("The link to {} is open", node);
       try {
         frameReceiver.opened(node);
-        waiting.frames.add(HEARTBEAT); // the first heartbeat ends the initial frames
+        // tells the other node that all frames from `opened` have been sent
+        waiting.frames.add(HEARTBEAT);
         waiting.bytesMax = waiting.bytes.get() + BEHIND_BYTES_MAX;
         Link.readPromptly("relais-bus-from-" + node, () -> read(node, waiting, frameReceiver));
       } catch (IOException e) {
         LOG.debug("The link to {} has broken: {}", node, e.toString());
-      } catch (RuntimeException e) { // must not disconnect the nodes permanently
+      } catch (RuntimeException e) {
+        // reopen the link, so that a bug does not disconnect the nodes permanently
         LOG.error("Reopening the link to {} because of an internal error", node, e);
       } finally {
         other.open = null;
-        // an interrupt does not abort a blocked write, and closing TLS would wait for the write
+        // Close the plain socket to stop the writer. An interrupt does not abort a blocked write,
+        // and closing the TLS socket would wait for the write.
         close(link);
         writer.interrupt();
         dialer.onBroken(node);
@@ -188,7 +192,7 @@ final class LinkBus implements Bus {
       byte[] frame = waiting.link.read(FRAME_BYTES_MAX);
       if (frame.length > 0) {
         frameReceiver.received(node, frame);
-      } else { // a heartbeat
+      } else { // an empty frame is a heartbeat
         waiting.greeted = true;
       }
     }
@@ -211,7 +215,7 @@ final class LinkBus implements Bus {
     } catch (IOException e) {
       LOG.debug("A link has broken: {}", e.toString());
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the link is closed
+      Thread.currentThread().interrupt(); // the writer is interrupted when the link closes
     }
   }
 

@@ -49,6 +49,6 @@ public interface LogLinks {
   /// @param server the handler for incoming connections, or null to refuse them
   void setServer(@Nullable Server server);
 
-  /// Returns the members that run a version without these connections.
+  /// Returns the members that run an older version, which does not support `LogLinks`.
   Set<String> older();
 }

@@ -32,7 +32,8 @@ public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trus
   public X509Certificate firstToExpire() {
     List<X509Certificate> chain = new ArrayList<>(List.of(keys.getCertificateChain("")));
     X500Principal issuer = chain.getLast().getIssuerX500Principal();
-    // During a CA rotation, two CA certificates can have the same name.
+    // During a CA rotation, two CA certificates can have the same name, so use the one that expires
+    // last.
     Stream.of(trust.getAcceptedIssuers())
         .filter(issuerCertificate -> issuerCertificate.getSubjectX500Principal().equals(issuer))
         .max(BY_EXPIRY)

@@ -22,25 +22,26 @@ import org.slf4j.LoggerFactory;
 /// status that they report. This class has no threads and no sockets. [Peers] calls [#checkRound]
 /// repeatedly for each member.
 ///
-/// Owner: any thread, but only one thread runs the rounds for each member.
+/// Owner: any thread, but only one thread calls [#checkRound] for each member.
 public final class PeerChecks {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChecks.class);
   private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
-  /// The requests that the checks need.
+  /// The network operations that are needed to check the other members.
   public interface Network extends AddressClaims.Probe {
     void sendRoster(String other, Roster roster) throws IOException;
 
-    /// Makes another node call [PeerChecks#onAddressClaim].
+    /// Announces this node's address to another node, which handles it in
+    /// [PeerChecks#onAddressClaim].
     ///
-    /// @return the result of that call. An older version returns no result, which counts as
-    ///   acceptance
+    /// @return an empty string if the address is accepted, otherwise the address of the real
+    ///   member. An older version returns no result, which counts as acceptance
     String claimAddress(Presence other, InetSocketAddress localAddress) throws IOException;
 
     /// Closes the connections that lead to the former address of a member.
     void onMoved(String other);
 
-    /// Starts the next round for a member early.
+    /// Makes the next [PeerChecks#checkRound] for a member start early.
     void checkSoon(String other);
   }
 
@@ -96,7 +97,7 @@ public final class PeerChecks {
     return address;
   }
 
-  /// See [PeerView#addresses].
+  /// Returns the address of each member, as `HOST:PORT`.
   public Map<String, String> addresses() {
     Map<String, String> written = new TreeMap<>();
     addresses.forEach((name, at) -> written.put(name, Roster.written(at)));
@@ -114,7 +115,7 @@ public final class PeerChecks {
     found = listener;
   }
 
-  /// See [PeerView#present].
+  /// Returns the status of each member that responded to its last check, keyed by member name.
   public Map<String, Presence> present() {
     return Map.copyOf(present);
   }
@@ -124,7 +125,8 @@ public final class PeerChecks {
     return present.get(other);
   }
 
-  /// See [PeerView#incompatible].
+  /// Returns the members whose last response had an incompatible format, each with an error
+  /// message.
   public Map<String, String> incompatible() {
     Map<String, String> members = new TreeMap<>(incompatible);
     members.keySet().retainAll(addresses.keySet());
@@ -171,7 +173,8 @@ public final class PeerChecks {
       Presence presence = network.at(at);
       if (presence.node().equals(other) && isSameCluster(presence)) {
         found.accept(other, at);
-        // if other nodes refuse the move, the member keeps its old address
+        // Keep the old address as the fallback, because the member stays there if other nodes
+        // refuse the move.
         fallbackAddresses.put(other, known);
         network.onMoved(other);
         network.checkSoon(other);
@@ -237,9 +240,10 @@ public final class PeerChecks {
     }
   }
 
-  /// Passes the newer roster to whichever node has the older one. The log cannot inform every node
-  /// of a change: a removed node receives no more entries, and a node that was offline may need a
-  /// checkpoint from a leader that it does not know.
+  /// Compares this node's member list with the other node's, and passes the newer list to the node
+  /// that has the older one. The log cannot inform every node of a change: a removed node receives
+  /// no more entries, and a node that was offline may need a checkpoint from a leader that it does
+  /// not know.
   private void exchangeRosters(Presence other) throws IOException {
     Roster localRoster = duties.presence().roster();
     if (other.roster().version() > localRoster.version()) {
@@ -249,8 +253,9 @@ public final class PeerChecks {
     }
   }
 
-  /// Announces this node's address to a member whose roster has a different one. A node that has
-  /// moved can store its new address only after the leader has reached it there.
+  /// Announces this node's address to a member that knows this node at a different address. This
+  /// cannot go through the log, because a node that has moved can store its new address only after
+  /// the leader has reached it there.
   private void claimOwnAddress(Presence other) throws IOException {
     InetSocketAddress localAddress = address(node);
     if (AddressClaims.isNeededBy(other, node, localAddress)
@@ -261,13 +266,15 @@ public final class PeerChecks {
 
   /// Handles another node's claim that it has moved.
   ///
-  /// @param process see [Health#process]
-  /// @return see [AddressClaims#judge]
+  /// @param process a random number that distinguishes two processes with the same node name
+  /// @return an empty string if the claim is accepted, otherwise the address at which the real
+  ///   member responds
   public String onAddressClaim(String other, InetSocketAddress claimed, long process)
       throws IOException {
     var claimant = new AddressClaims.Claimant(duties.presence().cluster(), other, process);
     InetSocketAddress known = address(other);
-    if (claimed.equals(known)) { // the node repeats its claim until the roster has the address
+    // already accepted; the node repeats its claim until the member list has the address
+    if (claimed.equals(known)) {
       return "";
     }
     String refusal = claims.judge(claimant, claimed, known);

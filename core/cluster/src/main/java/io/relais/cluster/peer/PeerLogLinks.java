@@ -64,7 +64,7 @@ final class PeerLogLinks implements LogLinks {
     return new Open(link);
   }
 
-  /// See [PeerView#pauseLog].
+  /// Cuts the connections that carry the log, or allows them again. See [PeerView#pauseLog].
   void pause(boolean next) {
     isPaused = next;
     if (next) {

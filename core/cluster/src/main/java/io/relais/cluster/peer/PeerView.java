@@ -29,7 +29,8 @@ public interface PeerView {
   /// Returns the addresses at which the nodes reach each other, as `HOST:PORT`.
   Map<String, String> addresses();
 
-  /// Whether the link to a node is open, and that node's initial frames have arrived.
+  /// Whether the [Bus] link to a node is open, and the frames that the node sends when a link opens
+  /// have all arrived.
   boolean isLinked(String other);
 
   AddressClaims claims();
@@ -39,8 +40,10 @@ public interface PeerView {
   /// @return the reason if the change was refused, otherwise an empty string
   String requestChange(String other, Peers.Change change, String member) throws IOException;
 
-  /// Sends an entry, but only if that cannot block. A later call of [Peers#sendEntry] with the same
-  /// entry returns the receipt.
+  /// Sends an entry to the leader, but only if that cannot block. Does not wait for the leader's
+  /// response. To get the response, call [Peers#sendEntry] with the same entry.
+  ///
+  /// @return whether the entry was sent
   boolean offerEntry(String leader, byte[] entry);
 
   /// Aborts a pending [Peers#sendEntry] call, because its target is no longer the leader.

@@ -42,18 +42,23 @@ public final class Peers implements PeerView, AutoCloseable {
   /// A node that has not responded for this long is considered unreachable, rather than just busy.
   public static final Duration UNREACHABLE = Duration.ofSeconds(5);
 
-  private static final int MAGIC = 0x52_4C_43_33; // RLC3. It stays the same in all formats
+  // "RLC3" in ASCII. It stays the same in all cluster formats
+  private static final int MAGIC = 0x52_4C_43_33;
   private static final int UNIDENTIFIED_MAX = 64;
-  private static final int BACKLOG = 1_000; // so that a flood does not keep nodes out
+  // a large accept queue, so that a connection flood does not keep nodes out
+  private static final int BACKLOG = 1_000;
   private static final int CONNECT_MILLIS = 1_000;
-  private static final int ABOUT_MILLIS = 1_000; // short, because an operator is waiting
+  // timeout of `about`; short, because an operator is waiting
+  private static final int ABOUT_MILLIS = 1_000;
   private static final int RESPONSE_MILLIS = 3_000;
   private static final int REQUEST_BYTES_MAX = 2 << 20;
   private static final int RESPONSE_BYTES_MAX = 16 << 20;
-  private static final int CHANGE_MILLIS = 45_000; // long, because a majority must agree
+  // timeout of `requestChange`; long, because a majority must agree
+  private static final int CHANGE_MILLIS = 45_000;
   private static final int CHECK_INTERVAL_MILLIS = 500;
   private static final int CHECK_GAP_MILLIS = 20; // minimum time between checks
-  private static final int CHECK_MILLIS = 1_000; // after this timeout, the node counts as silent
+  // a node that does not respond to a check within this time counts as silent
+  private static final int CHECK_MILLIS = 1_000;
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration BIND_LOOKUP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
@@ -62,7 +67,8 @@ public final class Peers implements PeerView, AutoCloseable {
   public enum Change {
     /// Sent to the leader: the member has no data, so it must not vote.
     RESIGN,
-    /// Sent to the leader: the member has resigned, and now wants to copy the log and vote.
+    /// Sent to the leader: the member has given up its vote with [#RESIGN], and now wants to copy
+    /// the log and vote.
     JOIN,
     /// Sent to the leader: remove the member from the cluster.
     REMOVE,
@@ -140,8 +146,9 @@ public final class Peers implements PeerView, AutoCloseable {
   private final EntryLinks entryLinks = new EntryLinks(this);
   private final PeerLogLinks logLinks = new PeerLogLinks(this);
   private final Transfers transfers = new Transfers(this);
-  private final Set<Link> watched = ConcurrentHashMap.newKeySet(); // closed if they are stuck
-  // wake the threads that check on the members
+  // links that are closed if a write makes no progress
+  private final Set<Link> watched = ConcurrentHashMap.newKeySet();
+  // one semaphore per member, which wakes the thread that checks that member
   private final Map<String, Semaphore> wakes = new ConcurrentHashMap<>();
   private final InboundConnections inbound = new InboundConnections();
   private volatile Supplier<String> about = () -> "";
@@ -274,13 +281,14 @@ public final class Peers implements PeerView, AutoCloseable {
     return checks.isSilentFor(other, time);
   }
 
-  /// Whether a node is present, and its version supports the given request type.
+  /// Whether a node responded to its last check, and its version supports the given request type.
   boolean knows(String other, Request request) {
     Presence presence = checks.present(other);
     return presence != null && request.ordinal() < presence.requests();
   }
 
-  /// Returns the nodes that are present, but whose version does not support the given request type.
+  /// Returns the nodes that responded to their last check, but whose version does not support the
+  /// given request type.
   Set<String> lacking(Request request) {
     Set<String> older = new TreeSet<>();
     for (Presence other : present().values()) {
@@ -298,7 +306,8 @@ public final class Peers implements PeerView, AutoCloseable {
 
   @Override
   public Map<String, Presence> presentNow() {
-    // a separate map, which older responses cannot overwrite
+    // Collect the responses in a new map, because a slow periodic check could overwrite the shared
+    // map with an older response.
     Map<String, Presence> now = new ConcurrentHashMap<>();
     try (ExecutorService threads = Threads.onePerTask()) {
       bus.nodes()
@@ -356,7 +365,8 @@ public final class Peers implements PeerView, AutoCloseable {
       return presence;
     }
     presence = presenceAt(address);
-    // Only a node that knows this node as a member of its cluster accepts the watch.
+    // Open a persistent connection for polling (a Watch) only if the other node knows this node as
+    // a member of its cluster, because it would otherwise refuse the connection.
     if (presence.node().equals(other)
         && presence.roster().has(node)
         && checks.isSameCluster(presence)) {
@@ -423,9 +433,9 @@ public final class Peers implements PeerView, AutoCloseable {
 
   // ---- sending requests
 
-  /// Requests another node's description of itself.
+  /// Requests another node's status report, which that node supplies through [#setAbout].
   ///
-  /// @return the description, or an empty string if the node has not joined the cluster yet
+  /// @return the report, or an empty string if the node has not joined the cluster yet
   /// @throws IOException if the other node does not respond
   public String about(String other) throws IOException {
     Link link = open(other, Request.ABOUT);
@@ -502,7 +512,8 @@ public final class Peers implements PeerView, AutoCloseable {
 
   private Link open(String other, Request request) throws IOException {
     Link link = open(checks.address(other), request);
-    link.out.writeUTF(other); // another node may have taken over the IP address
+    // name the intended receiver, because another node may have taken over its IP address
+    link.out.writeUTF(other);
     return link;
   }
 
@@ -529,7 +540,7 @@ public final class Peers implements PeerView, AutoCloseable {
 
   // ---- handling requests
 
-  /// Sets the supplier of the description that other nodes request with [#about].
+  /// Sets the supplier of this node's status report, which other nodes request with [#about].
   public void setAbout(Supplier<String> description) {
     about = description;
   }
@@ -559,13 +570,14 @@ public final class Peers implements PeerView, AutoCloseable {
       String other = link.readName();
       String cluster = link.readName();
       int kind = link.in.readUnsignedByte();
-      if (kind == Request.PRESENCE.ordinal()) { // even misconfigured nodes get a response
+      // respond before any validation, so that even misconfigured nodes get this node's status
+      if (kind == Request.PRESENCE.ordinal()) {
         formats().write(link.out);
         duties.presence().write(link.out);
         link.out.flush();
         IncompatibleNodeException.check(other, formats, formats());
         if (checks.present(other) == null) {
-          checkSoon(other); // the other node has just started
+          checkSoon(other); // the other node was down, so it has just started
         }
         return;
       }
@@ -575,11 +587,13 @@ public final class Peers implements PeerView, AutoCloseable {
       } else if (!link.readName().equals(node)) {
         warn("A request from node '{}' is not meant for this node", other);
       } else if (!cluster.equals(duties.presence().cluster())) {
-        if (!duties.presence().cluster().isEmpty()) { // otherwise this node is about to join
+        // no warning while this node has no cluster, because it is about to join
+        if (!duties.presence().cluster().isEmpty()) {
           warn("The node '{}' belongs to another cluster and was rejected", other);
         }
-        // also accepted from members that this node does not know yet
       } else if (kind == Request.ROSTER.ordinal()) {
+        // Accept a member list before checking the sender, because it may come from a member that
+        // this node does not know yet.
         duties.onRoster(Roster.decode(link.in.readUTF()));
       } else if (!checks.isMember(other)) {
         warn("The node '{}' is not a member of the cluster and was rejected", other);

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// @param applied the index of the last entry that the node has applied, or [#UNKNOWN] if not
 ///   reported
 /// @param requests the number of request types that the node supports, or 0 if not reported
-/// @param limits the store limits in the node's configuration, or null if they are not reported, or
-///   not yet
+/// @param limits the store limits in the node's configuration, or null if its version does not
+///   report them or the node does not know them yet
 public record Presence(
     String node,
     Standing standing,
@@ -56,9 +56,9 @@ public record Presence(
   public enum Standing {
     /// No data.
     EMPTY,
-    /// The state of a single node, from before it became part of a cluster.
+    /// The node has data from running on its own, before it became part of a cluster.
     ALONE,
-    /// The log of a cluster.
+    /// The node has the log and the data of a cluster.
     MEMBER
   }
 
@@ -138,7 +138,8 @@ public record Presence(
     T read() throws IOException;
   }
 
-  /// Reads a field that older versions do not send.
+  /// Reads a field, or returns `otherwise` if the input has ended, because older versions do not
+  /// send the field.
   static <T> T added(Field<T> field, T otherwise) throws IOException {
     try {
       return field.read();

@@ -37,7 +37,8 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     seats = Collections.unmodifiableMap(new TreeMap<>(seats));
   }
 
-  /// Whether the voters that may have data fall short of a majority.
+  /// Whether the cluster has lost its majority because too many voters have no data. All other
+  /// voters are assumed to have data.
   ///
   /// @param empty the members that have no data
   public boolean isLostWith(Collection<String> empty) {

@@ -19,7 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 ///
 /// Owner: any thread.
 public final class Transfers {
-  /// The only kind of transfer that nodes of older versions support.
+  /// The transfer of a complete checkpoint, which cannot be resumed. This is the only kind of
+  /// transfer that nodes of older versions support.
   public static final String WHOLE_CHECKPOINT = "whole checkpoint";
 
   /// The side of a transfer that has the files. It runs on its own thread.

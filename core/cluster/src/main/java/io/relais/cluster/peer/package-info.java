@@ -1,4 +1,5 @@
-/// The communication between the nodes of a cluster, other than the entries of their log.
+/// The connections between the nodes of a cluster: status checks, direct links, file transfers, and
+/// the transport of log entries.
 @NullMarked
 package io.relais.cluster.peer;
 

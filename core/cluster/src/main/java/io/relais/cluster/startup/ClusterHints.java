@@ -17,9 +17,9 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores two small, optional files: the `Milestones` at which terms begin, and the last known IP
-/// addresses of the members. A node can run without them, so a failure to read or write a file is
-/// only logged.
+/// Stores two small, optional files. One lists the first log entry of each recent Raft term (see
+/// `Milestones`), and the other the last known IP addresses of the members. A node can run without
+/// them, so a failure to read or write a file is only logged.
 ///
 /// Owner: any thread, but only one thread at a time for each file.
 public final class ClusterHints {
@@ -33,7 +33,8 @@ public final class ClusterHints {
   private final Path addresses;
 
   public ClusterHints(Path data) {
-    terms = data.resolve(NodeFiles.LOG_FOLDER).resolve("terms"); // removed together with the log
+    // in the log folder, so that the file is removed together with the log
+    terms = data.resolve(NodeFiles.LOG_FOLDER).resolve("terms");
     addresses = data.resolve(DataDirectory.ADDRESSES);
   }
 

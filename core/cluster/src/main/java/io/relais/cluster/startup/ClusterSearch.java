@@ -143,8 +143,9 @@ public final class ClusterSearch {
         });
   }
 
-  /// Checks the configured nodes that are not in this node's stored roster. If they belong to
-  /// another cluster, the data directory is probably the wrong one.
+  /// Checks that the nodes that are configured, but are not in this node's stored member list, do
+  /// not belong to another cluster. If they do, this node was probably started with the wrong data
+  /// directory.
   public void requireNoOtherCluster(Membership membership) throws IOException {
     Map<String, InetSocketAddress> unknown = new TreeMap<>(settings.configured().addresses());
     unknown.keySet().removeAll(membership.roster().names());
@@ -238,8 +239,8 @@ public final class ClusterSearch {
   }
 
   /// Whether this node creates the cluster. The node that has data creates it. If no node has data,
-  /// the node whose name sorts first creates it, unless a node under repair shows that a cluster
-  /// already exists.
+  /// the node whose name sorts first creates it, unless another node reports that it is being
+  /// repaired, which proves that a cluster already exists.
   private boolean creates(Collection<Presence> others, boolean hasData) {
     Roster founders = settings.configured();
     return others.stream()

@@ -23,12 +23,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Inspects a data directory before the node opens its log, and returns one [Verdict]. The verdict
-/// is not stored, so a node starts normally once its files are restored. The inspection removes
-/// only what a crash has left incomplete. It does not check an external log, see [ExternalStart].
+/// Inspects a data directory before the node opens its log, and returns a [Verdict], which says
+/// whether the node can start or needs a repair. The verdict is not stored, so a node starts
+/// normally once its files are restored. The inspection removes only what a crash has left
+/// incomplete. It does not check an external log, see [ExternalStart].
 ///
-/// The table files are read completely only after a read error or before a rebuild, because the
-/// startup time must not depend on the size of the store. The `Scrubber` reads them later.
+/// The table files are read completely only after a read error, or before the tables are rebuilt
+/// from a checkpoint, because the startup time must not depend on the size of the store. The
+/// `Scrubber` reads them later.
 ///
 /// Owner: the thread that starts the node.
 public final class DataInspection {
@@ -45,7 +47,8 @@ public final class DataInspection {
   private final Path data;
   private final TableEngine engine;
   private @Nullable Membership membership;
-  private @Nullable Position tablesEnd; // null if the node must resume from its checkpoint
+  // the last log entry in the tables, or null if the node must resume from its checkpoint
+  private @Nullable Position tablesEnd;
   private long tablesTimeMillis;
   private long checkpointTimeMillis;
   private long lastEntry = -1;
@@ -60,8 +63,9 @@ public final class DataInspection {
 
   /// Inspects the data of a node that is configured as a member of a cluster.
   ///
-  /// @param hasExternalLog whether an external log is configured. If so, the log's server prevents
-  ///   a second cluster from being created in the same log
+  /// @param hasExternalLog whether an external log is configured. If so, the check for a member
+  ///   that has lost its membership files is skipped, because the log's server already prevents a
+  ///   second cluster from being created in the same log
   public static Verdict inspect(Path data, Engines engines, boolean hasExternalLog) {
     var inspection = new DataInspection(data, engines.tables());
     inspection.inspectIdentity();
@@ -69,7 +73,8 @@ public final class DataInspection {
     if (stored == null && inspection.kind == Kind.INTACT && !hasExternalLog) {
       inspection.passes(Kind.UNUSABLE, inspection::checkNoCheckpointOfMember);
     } else if (stored != null
-        && stored.phase() != Phase.JOINING) { // a joining node does not use its files
+        // a joining node does not use its files, so they need no inspection
+        && stored.phase() != Phase.JOINING) {
       inspection.passes(Kind.UNUSABLE, () -> inspection.inspectMember(stored, engines));
     }
     return inspection.verdict();
@@ -98,8 +103,8 @@ public final class DataInspection {
 
   /// Runs a check, and returns whether it has passed.
   ///
-  /// @param otherwise the verdict if the check fails. Later checks have more severe verdicts, which
-  ///   replace earlier ones
+  /// @param otherwise the result of the inspection if the check fails. The checks run in order of
+  ///   increasing severity, so a later failure replaces the result of an earlier one
   private boolean passes(Kind otherwise, Check check) {
     try {
       check.run();
@@ -140,7 +145,8 @@ public final class DataInspection {
     membership = new MembershipFiles(data).read();
     Path log = data.resolve(NodeFiles.LOG_FOLDER);
     if (membership != null) {
-      // Operators can delete this folder to create a new cluster after an external log was lost.
+      // After an external log was lost, operators can delete the local log folder to create a new
+      // cluster. In that case, ignore the remaining copy of the membership.
       if (!membership.logType().equals(Presence.OWN_LOG)
           && membership.phase() == Phase.MEMBER
           && Files.notExists(log)
@@ -149,7 +155,8 @@ public final class DataInspection {
       }
       return;
     }
-    // version 1.2 moves its only membership file away for a repair
+    // Version 1.2 moves its only membership file aside during a repair, so a node without tables
+    // looks for the file there.
     if (!engine.hasTables(tables())) {
       Membership former = new MembershipFiles(data.resolve(DataDirectory.BEFORE_REPAIR)).read();
       membership = former == null ? null : former.in(Phase.JOINING);
@@ -159,9 +166,10 @@ public final class DataInspection {
     }
   }
 
-  /// Fails if a node without a membership file has a checkpoint of a cluster. A member of version
-  /// 1.2 loses its only membership file together with its log. An interrupted cluster creation also
-  /// leaves a checkpoint, but with index 0.
+  /// Fails if a node without a membership file has a checkpoint of a cluster. Such a node is a
+  /// member that has lost its log folder, which in version 1.2 holds the only membership file. A
+  /// checkpoint with index 0 does not count, because an interrupted cluster creation also leaves
+  /// one.
   private void checkNoCheckpointOfMember() throws IOException {
     Path folder = data.resolve(NodeFiles.CHECKPOINTS);
     if (new Checkpoints(folder, engine).newest().index() > 0) {
@@ -202,8 +210,9 @@ public final class DataInspection {
       onFailure(Kind.WITNESS, "An earlier run has found that the data is damaged or wrong", false);
     } else {
       if (hasLog) {
-        // If the applied mark is missing, a crash may have interrupted the replacement of the
-        // tables.
+        // If the file that records the tables' last entry (AppliedMark) is missing, a crash may
+        // have interrupted the replacement of the tables. Unreadable tables are then not reported
+        // as damage.
         Kind otherwise = applied.equals(AppliedMark.Left.NOTHING) ? Kind.INTACT : Kind.REBUILD;
         passes(otherwise, () -> checkTables(files, applied));
       }
@@ -230,11 +239,12 @@ public final class DataInspection {
   private void checkCheckpoint(NodeFiles files, Consensus.StoredLog log) throws IOException {
     Path checkpoint = files.checkpoints.newestFolder();
     if (checkpoint == null) {
-      return; // the log must then begin with its first entry
+      return; // without a checkpoint, the log must be complete from its first entry
     }
     engine.checkCheckpoint(checkpoint);
     try (Tables tables = engine.openToRead(checkpoint, CACHE_BYTES)) {
-      // the checkpoint shares files with the tables
+      // The checkpoint shares files with the tables, so verify it fully if the tables are damaged
+      // or had a read error.
       if (files.needsVerification() || kind == Kind.REBUILD) {
         tables.verify();
       }
@@ -258,7 +268,8 @@ public final class DataInspection {
     long checkpoint = checkpoints.newest().index();
     long resumesAfter = tablesEnd == null ? checkpoint : tablesEnd.index();
     lastEntry = Math.max(lastEntry, log.committed());
-    // A node that has joined has applied at least one entry of its own.
+    // A node that has joined has applied at least one entry of its own, so its log must reach at
+    // least index 1.
     long applied = hasJoined ? Math.max(lastEntry, 1) : lastEntry;
     log.check(new Consensus.Expected(checkpoint, resumesAfter, applied), hasJoined);
     if (tablesEnd == null && isOlderThanTables(log, checkpoint)) {
@@ -266,15 +277,16 @@ public final class DataInspection {
     }
   }
 
-  /// Detects an older copy of the whole log folder, which is consistent with its own marks. The
-  /// tables take their log time from an entry that was synced before they were written, so they
-  /// cannot be newer than an intact log.
+  /// Detects that the whole log folder was replaced by an older copy. Such a copy is consistent in
+  /// itself, so only a comparison with the tables reveals it. The tables take their log time from
+  /// an entry that was synced before they were written, so they cannot be newer than an intact log.
   private boolean isOlderThanTables(Consensus.StoredLog log, long checkpoint) throws IOException {
     if (tablesTimeMillis <= checkpointTimeMillis) {
       return false;
     }
     long logTimeMillis = newestTime(log, checkpoint, Long.MAX_VALUE);
-    if (kind == Kind.WITNESS) { // the checkpoint is damaged, so take its time from its log entry
+    // the checkpoint is damaged, so read its time from the log entry at its index
+    if (kind == Kind.WITNESS) {
       logTimeMillis = Math.max(logTimeMillis, newestTime(log, checkpoint - 1, checkpoint));
       return logTimeMillis > 0 && tablesTimeMillis > logTimeMillis;
     }

@@ -82,7 +82,8 @@ public final class ExternalStart {
     return first;
   }
 
-  /// Waits until the newest checkpoint of this node matches the log.
+  /// Waits until this node has a checkpoint whose last record is still on the log server. If
+  /// necessary, copies such a checkpoint from another node.
   public void findCheckpoint(UUID cluster) throws IOException, InterruptedException {
     Position applied = remembered();
     if (applied != null && check(cluster, applied) == Finding.LOST) {
@@ -110,8 +111,9 @@ public final class ExternalStart {
     return false;
   }
 
-  /// Copies a matching checkpoint from a healthy node, and returns whether that succeeded. A node
-  /// that knows a leader has checked its own data against the log.
+  /// Copies a checkpoint whose last record is still on the log server, and returns whether that
+  /// succeeded. Only healthy nodes are used as sources. They know a leader, which shows that they
+  /// have checked their own data against the log.
   private boolean tryCopyCheckpoint(UUID cluster) throws IOException, InterruptedException {
     for (Presence other : peers.presentNow().values()) {
       String name = other.isHealthy() ? download(other.node()) : "";

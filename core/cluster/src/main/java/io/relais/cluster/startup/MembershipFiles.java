@@ -53,8 +53,9 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
     if (original == null || copy == null) {
       return original == null ? copy : original;
     }
-    // Prefer the checksummed roster, because a roster version raised by a flipped bit would spread
-    // to all nodes.
+    // If both files list the same members, use the version number from the checksummed file. A
+    // number that was raised by a flipped bit would look like the newest member list, and spread to
+    // all nodes.
     boolean hasSameMembers =
         original.cluster().equals(copy.cluster())
             && original.roster().seats().equals(copy.roster().seats())
@@ -64,7 +65,8 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
   }
 
   private boolean canFollow(Membership copy, Membership original) {
-    if (!original.cluster().equals(copy.cluster())) { // a recovery replaces the folder of the log
+    // the IDs can differ legitimately, because a recovery replaces the log folder
+    if (!original.cluster().equals(copy.cluster())) {
       return areUnrelated(original.cluster(), copy.cluster())
           && Files.notExists(logFolder().resolve(copy.cluster().toString()));
     }
@@ -79,8 +81,8 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
             || original.roster().version() > copy.roster().version());
   }
 
-  /// Whether two cluster IDs are unrelated. A new cluster has a random ID, whereas a corrupt ID
-  /// still resembles the real one.
+  /// Whether two cluster IDs differ in both halves. This tells a new cluster, whose ID is random,
+  /// from a corrupted ID, which still resembles the real one.
   private static boolean areUnrelated(UUID first, UUID second) {
     return first.getMostSignificantBits() != second.getMostSignificantBits()
         && first.getLeastSignificantBits() != second.getLeastSignificantBits();
@@ -102,8 +104,8 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
     PrivateFiles.write(logFolder().resolve(NodeFiles.VERIFY), "");
   }
 
-  /// Deletes the checksummed copy. Call this before the log folder is replaced by the log folder of
-  /// another cluster.
+  /// Deletes the checksummed copy of the membership file. Call this before the log folder is
+  /// replaced by the log folder of another cluster.
   void deleteCopy() throws IOException {
     Files.deleteIfExists(copy());
     PrivateFiles.sync(data);

@@ -31,7 +31,8 @@ public final class NodeFiles {
   static final String LOG_FOLDER = "log";
   static final String CHECKPOINTS = "checkpoints";
 
-  /// A marker file in the log folder, which a node creates when it exits after a read error.
+  /// A marker file in the log folder, which a node creates when it exits after a read error. It
+  /// makes the next start verify all table files.
   static final String VERIFY = "verify";
 
   /// Open tables, and the position of the last entry that they contain.
@@ -59,7 +60,7 @@ public final class NodeFiles {
     return Files.exists(logFolder.resolve(VERIFY));
   }
 
-  /// Prepares the files for the kind of start that the verdict allows.
+  /// Prepares the files for the start, according to the result of the [DataInspection].
   public void follow(Verdict verdict) throws IOException {
     if (verdict.kind() == Verdict.Kind.REBUILD) {
       LOG.warn("This node continues from its last checkpoint: {}", verdict.reason());
@@ -82,14 +83,14 @@ public final class NodeFiles {
   /// log continues from there.
   public EntryApplier open(Membership membership, Clock clock) throws IOException {
     useDownloaded();
-    // An external log can lose entries, so the node can only resume from a checkpoint that the log
-    // has confirmed.
+    // With an external log, do not resume from the tables. That log can lose entries, so the node
+    // must start from a checkpoint whose last entry is known to be still in the log.
     boolean hasLog = membership.logType().equals(Presence.OWN_LOG);
     AppliedMark.Left lastRun = AppliedMark.read(logFolder);
     Opened opened = hasLog ? openIfCurrent(tables, lastRun) : null;
     if (opened == null) {
-      // Delete the mark first. Otherwise, a crash while the tables are replaced would look like
-      // damage at the next start.
+      // First delete the file that records the tables' last entry. Otherwise, a crash while the
+      // tables are replaced would look like damage at the next start.
       AppliedMark.delete(logFolder);
       opened = openCheckpoint(tables);
     }
@@ -161,7 +162,8 @@ public final class NodeFiles {
   }
 
   /// Empties the node for a repair by moving its files aside. If an unfinished repair has already
-  /// set files aside, those files are kept instead. After a crash, another call finishes the work.
+  /// set files aside, those earlier files are kept rather than the current ones. After a crash,
+  /// another call finishes the work.
   public void setDataAside() throws IOException {
     boolean hasData =
         hasTables() || !checkpoints.newest().equals(Position.NONE) || AppliedMark.isIn(logFolder);
@@ -176,7 +178,9 @@ public final class NodeFiles {
     }
     checkpoints.clear();
     syncMoves();
-    moveAside(logFolder); // last, because its membership file shows that this work is unfinished
+    // move the log last, because its membership file shows after a crash that the move is
+    // unfinished
+    moveAside(logFolder);
     syncMoves();
   }
 
@@ -200,7 +204,8 @@ public final class NodeFiles {
     if (former == null || former.cluster().equals(cluster)) {
       DataDirectory.delete(beforeRepair);
     } else {
-      // Rename the folder, so that this node is not considered damaged at each start.
+      // The files belong to another cluster, so keep them under a new name. Under the old name,
+      // they would look like an unfinished repair at each start.
       Path archive = beforeRepair.resolveSibling("cluster-" + former.cluster());
       Files.move(beforeRepair, archive, StandardCopyOption.ATOMIC_MOVE);
       LOG.warn(

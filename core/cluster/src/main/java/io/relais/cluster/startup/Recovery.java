@@ -119,7 +119,9 @@ public final class Recovery {
               .formatted(toSkip));
     }
     if (notes.isEmpty() && oldCommands > commandsIn(tables, false)) {
-      copyOldTables(tables); // the log is damaged, or is stored on an external server
+      // The old tables have more commands than the replay produced, because the log is damaged or
+      // is on an external server. So use the old tables.
+      copyOldTables(tables);
       lastEntry = -1;
       entries = 0;
     }
@@ -173,8 +175,8 @@ public final class Recovery {
     return new Result(target, entries, lastEntry, List.copyOf(notes), archive);
   }
 
-  /// Adds a note about former members that the new cluster omits. The configuration of a cluster's
-  /// first node often lists only that node.
+  /// Adds a note for the operator about former members that the new cluster omits. This happens
+  /// easily, because the configuration of a cluster's first node often lists only that node.
   private void noteOmitted(Roster members) {
     Set<String> omitted = new TreeSet<>(membership.roster().names());
     omitted.removeAll(members.names());
@@ -186,9 +188,11 @@ public final class Recovery {
     }
   }
 
-  /// @param oldCommands the number of commands in the node's existing tables, or 0 if they are
-  ///   damaged
-  /// @return the index of the last entry
+  /// Rebuilds the tables by applying the entries of the node's log.
+  ///
+  /// @param oldCommands the number of commands that the node's existing tables have applied, or 0
+  ///   if they are damaged
+  /// @return the index of the last entry that the rebuilt tables contain, or -1 if it is unknown
   private long replayInto(Path tables, long oldCommands) throws IOException {
     DataDirectory.delete(work);
     PrivateFiles.createFolder(work);
@@ -215,7 +219,8 @@ public final class Recovery {
       var files = engines.consensus().stored(old.logFolder, membership.cluster());
       long after = opened.at().index();
       long last =
-          old.checkpoints.isNewestDownloaded() // the log is older than that checkpoint
+          // a downloaded checkpoint is newer than the whole log, so there is nothing to replay
+          old.checkpoints.isNewestDownloaded()
               ? after
               : files.read(after, Long.MAX_VALUE, (at, entry) -> apply(at, entry, applier));
       long stored = Math.max(files.committed(), applied.last().entry().index());
@@ -253,8 +258,8 @@ public final class Recovery {
     } else {
       entries++;
     }
-    // Apply the batch header even for a skipped entry, so that a duplicate later in the log is
-    // ignored.
+    // For a skipped entry, still apply its header with the sender's sequence number, so that a
+    // duplicate of the entry later in the log is ignored.
     var unused =
         applier.apply(
             at, isSkipped ? read.withoutCommands() : read, false, (unused2, unused3) -> {});
@@ -297,7 +302,8 @@ public final class Recovery {
           Files.move(data.resolve(name), archived, ATOMIC_MOVE);
           PrivateFiles.sync(archived.resolveSibling("."));
         }
-        DataDirectory.delete(data.resolve(name)); // a start may have recreated it empty
+        // a node start after an interrupted move may have recreated the folder empty
+        DataDirectory.delete(data.resolve(name));
         Files.move(result.resolve(name), data.resolve(name), ATOMIC_MOVE);
         PrivateFiles.sync(data);
       }

@@ -29,8 +29,8 @@ public final class StartDiagnosis {
   private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
   private static final Duration FIRST_LOG_DELAY = Duration.ofSeconds(3);
 
-  /// How long the other nodes get to start. Until then, silent nodes are not a reason to suggest a
-  /// recovery.
+  /// The time that the other nodes are given to start. Until it has passed, this node does not
+  /// suggest `relais cluster recover` just because they do not respond.
   private static final Duration OTHERS_START_WITHIN = Duration.ofSeconds(20);
 
   /// A snapshot of what the starting node knows.
@@ -84,16 +84,17 @@ public final class StartDiagnosis {
     return refusal;
   }
 
-  /// Returns the reason why the start must be aborted, or null. Another cluster is a reason only if
-  /// it has a majority. Otherwise, a single wrong node, or a node that was recovered by mistake,
-  /// could stop all the others.
+  /// Returns the reason why the start must be aborted, or null. Finding nodes that belong to a
+  /// different cluster is a reason only if that cluster has a majority of its members. Otherwise, a
+  /// single node with the wrong data, or a node that was recovered by mistake, could stop all the
+  /// others.
   private @Nullable IOException refusal(Membership membership, Situation situation) {
     Map<String, Presence> others = situation.others;
     if (membership.phase() == Phase.REMOVED) {
       return new NodeRemovedException(settings.data());
     }
     if (situation.needsCopy && membership.isReplacedBy(others.values())) {
-      return null; // the Startup class joins the new cluster
+      return null; // not an error: Startup gives up the damaged data and joins the new cluster
     }
     for (Map.Entry<String, Presence> other : others.entrySet()) {
       Presence presence = other.getValue();

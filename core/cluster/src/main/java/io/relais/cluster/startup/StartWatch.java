@@ -13,12 +13,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Watches a node while it starts, because startup can wait for other nodes indefinitely.
-/// Interrupts the start if the [StartDiagnosis] finds that it cannot succeed.
+/// Interrupts the starting thread if [StartDiagnosis] finds that the start cannot succeed.
 ///
-/// Owner: its monitor. A virtual thread runs until [#end] is called.
+/// Owner: any thread, guarded by this object's lock. A virtual thread runs the checks until [#end]
+/// is called.
 public final class StartWatch {
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-  // leaves time to clean up
+  // long enough for the starting thread to clean up before it is interrupted again
   private static final Duration INTERRUPT_INTERVAL = Duration.ofSeconds(5);
 
   private final StartDiagnosis diagnosis;

@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The state machine that starts a cluster member. It chooses the next step based on the node's
-/// [Membership], the [Verdict] on its files, the status of the other nodes, and the time. It does
-/// not sleep, but opening the data and sending requests to other nodes can block a step.
+/// [Membership], the result of inspecting its files ([Verdict]), the status of the other nodes, and
+/// the time. It does not sleep, but opening the data and sending requests to other nodes can block
+/// a step.
 ///
 /// Only one node creates the cluster. All other nodes join it one by one, in the same way as a node
 /// that has lost its data. A node with an empty log would vote for any leader, so it must copy the
@@ -59,22 +60,25 @@ public final class Startup {
     /// Waits for a majority whose clocks agree with this node's clock, and that accepts this node's
     /// address.
     AWAIT_PEERS,
-    /// The data is damaged. The node votes and stores entries, but applies none, until the leader
-    /// has revoked its vote. The other nodes may need that vote to elect a leader at all.
+    /// The node's data is damaged, so it only acts as a witness: it votes and stores log entries,
+    /// but applies none. It does so until the leader has revoked its vote, because the other nodes
+    /// may need that vote to elect a leader in the first place.
     WITNESS,
     /// The node has lost its data, and must give up its vote before it opens its log.
     RESIGN,
     OPEN_DATA,
-    /// Waits for a majority that has applied the same log. With a different log, this node could
-    /// win an election, and overwrite entries that the other nodes have acknowledged.
+    /// Waits until a majority of nodes has applied the same log as this node. If this node's log
+    /// were different, it could win an election, and overwrite entries that the other nodes have
+    /// acknowledged.
     COMPARE_LOGS,
     CATCH_UP,
     AWAIT_VOTE,
     /// Waits until a majority of the members has become voters, so that a new cluster never
     /// acknowledges data that only its first node has.
     AWAIT_VOTERS,
-    /// Reopens the log of a non-voting member. Ratis switches to its listener role only when the
-    /// log is opened. Until then, the log would close itself at an election.
+    /// Reopens the log of a non-voting member. Ratis, the Raft library, switches to its non-voting
+    /// "listener" role only when the log is opened. Without that role, the log would close itself
+    /// at an election.
     REOPEN_AS_LISTENER,
     READY
   }
@@ -92,7 +96,8 @@ public final class Startup {
     /// @throws IOException if the configured nodes belong to another cluster
     void requireNoOtherCluster(Membership membership) throws IOException;
 
-    /// Empties the node, but keeps the files until [#onReady].
+    /// Moves the node's data to another folder, so that the node starts empty. The moved files are
+    /// kept until [#onReady].
     void setDataAside() throws IOException;
 
     void openData(Membership membership) throws IOException, InterruptedException;
@@ -100,7 +105,8 @@ public final class Startup {
     /// Opens the log, to apply its entries to the open data.
     ReplicatedLog openLog(Membership membership);
 
-    /// Opens the log without the data.
+    /// Opens the log only to vote and to store entries. The node's data is damaged, so the entries
+    /// are not applied to it.
     ReplicatedLog openLogAsWitness(Membership membership) throws IOException;
 
     /// Applies the next entry, and may wait a few milliseconds for it to arrive.
@@ -108,7 +114,8 @@ public final class Startup {
     /// @return whether the node has caught up
     boolean catchUp() throws InterruptedException;
 
-    /// Whether a checkpoint of another node has arrived, or the log has closed itself.
+    /// Whether the data and the log must be reopened, because a checkpoint has arrived from another
+    /// node, or because the log has closed itself.
     boolean mustReopen();
 
     /// Closes the log and the data, if they are open.
@@ -121,7 +128,8 @@ public final class Startup {
 
   private final ClusterSettings settings;
   private final KnownMembers members;
-  private final AtomicReference<Verdict> verdict; // reported to other nodes in the presence
+  // the result of inspecting this node's files, which is also reported to other nodes
+  private final AtomicReference<Verdict> verdict;
   private final PeerView peers;
   private final Node node;
   private final boolean hasVotes;
@@ -222,8 +230,9 @@ public final class Startup {
     return membership != null && membership.hasOtherCopies();
   }
 
-  /// Handles damage that the inspection has not found. Starts a repair if possible, and otherwise
-  /// rethrows the failure.
+  /// Handles damage that is noticed only while the data or the log is in use, after the inspection
+  /// at startup has passed. Starts a repair if other nodes have a copy, and otherwise rethrows the
+  /// failure.
   private void repairOrThrow(RuntimeException failure, boolean isDamage, Verdict.Kind kind)
       throws IOException {
     if (!isDamage || !canCopy()) {
@@ -241,9 +250,10 @@ public final class Startup {
     step = Step.BEGIN;
   }
 
-  /// Repeats the inspection periodically after a read error. If shared storage has failed, all
-  /// nodes would otherwise wait for a repair that none of them needs. But a witness keeps its log
-  /// open while a healthy node is present, because that node may need its vote.
+  /// Periodically restarts the startup after a read error, so that the files are inspected again.
+  /// After a temporary failure of shared storage, all nodes would otherwise wait for a repair that
+  /// none of them needs. The restart is postponed while this node has its log open and a healthy
+  /// node is present, because that node may need this node's vote.
   private void inspectAgainIfStuck() throws StartAgainException {
     if (log != null && peers.present().values().stream().anyMatch(Presence::isHealthy)) {
       inspections.endAfter(INSPECTION_INTERVAL);
@@ -272,7 +282,8 @@ public final class Startup {
       LOG.info(
           "The data of this node is incomplete or damaged, so the node joins the cluster again");
       former = membership;
-      node.setDataAside(); // must come first, or the tables would look like a single node's
+      // must precede forget(), or the remaining tables would look like those of a single node
+      node.setDataAside();
       members.forget();
       return Step.SEARCH;
     }
@@ -295,17 +306,17 @@ public final class Startup {
   private Step meetPeers() {
     peers.claims().checkOwnSeat(node.presence());
     if (!hasVotes || members.roster().voters().size() == 2) {
-      peers.presentNow(); // this node may continue alone, but must query the others first
+      peers.presentNow(); // this node could form a majority alone, so query the other nodes first
     }
     return Step.AWAIT_PEERS;
   }
 
-  /// Whether a majority has about the same time as this node, and has applied the same log. A clock
-  /// that is far ahead would make sessions and messages expire on all nodes. Once a node is
-  /// running, its clock no longer matters.
+  /// Whether a majority of nodes has about the same system time as this node, and has applied the
+  /// same log. A clock that is far ahead at startup would make sessions and messages expire on all
+  /// nodes. Once a node is running, its clock no longer matters.
   ///
-  /// Only compatible nodes count. So a node of the wrong version never opens its log, and cannot
-  /// become the leader and write entries that would stop the other nodes.
+  /// Only nodes with a compatible version count. So a node of the wrong version never opens its
+  /// log, and cannot become the leader and write entries that would stop the other nodes.
   private boolean hasAgreeingMajority() {
     Map<String, Presence> present = peers.present();
     if (mayBeClone(present.values())) {
@@ -319,12 +330,13 @@ public final class Startup {
                 .filter(other -> other.hasSameTime() && roster.votes(other.node()))
                 .filter(other -> !other.health().contradicts(localHealth))
                 .count();
-    if (!hasVotes) { // a majority of the running nodes is enough
+    if (!hasVotes) { // with an external log, a majority of the running nodes is enough
       return 2 * agreeing > 1 + present.size() + peers.incompatible().size();
     }
     Map<String, Roster.Seat> seats = new TreeMap<>(roster.seats());
     seats.keySet().retainAll(roster.voters());
-    // The member that was added last may never have started.
+    // The member that was added last may never have started, so it does not count towards the
+    // cluster's size unless it responds.
     Map.Entry<String, Roster.Seat> last =
         Collections.max(
             seats.entrySet(), Comparator.comparingLong(seat -> seat.getValue().since()));
@@ -385,8 +397,8 @@ public final class Startup {
     return Step.BEGIN;
   }
 
-  /// Transfers the leadership to a healthy voter. A witness wins an election if it has the longest
-  /// log, but cannot do the work of a leader.
+  /// Transfers the leadership to a healthy voter. This node can win an election if it has the
+  /// longest log, but its data is damaged, so it cannot do the work of a leader.
   private void handOver() {
     ReplicatedLog leading = requireNonNull(log);
     Optional<String> successor =
@@ -402,8 +414,8 @@ public final class Startup {
     }
   }
 
-  /// Gives up the vote before the log is opened. Otherwise, this node would vote as soon as it has
-  /// the first entries.
+  /// Waits until the leader has revoked this node's vote, before the log is opened. Otherwise, this
+  /// node would vote as soon as it has copied the first entries, while its log is still incomplete.
   private Step resign() throws IOException {
     if (!resignation.isGranted()) {
       return step;
@@ -439,9 +451,9 @@ public final class Startup {
     return node.catchUp() ? Step.AWAIT_VOTE : step;
   }
 
-  /// Whether the leader seems to have dropped this node. A node that was restored from a snapshot
-  /// may have given up its vote after the snapshot was taken. The leader then sends it nothing
-  /// until it joins again.
+  /// Whether the leader seems to have removed this node from the log's members. That happens if the
+  /// node gave up its vote, and was then restored from an older snapshot, so it does not know that
+  /// it has no vote. The leader sends such a node nothing until it joins again.
   private boolean seemsForgotten() {
     if (requireNonNull(log).leader() != null || !hasVotes) {
       leaderless.endAfter(FORGOTTEN_AFTER);
@@ -452,8 +464,8 @@ public final class Startup {
         && leaderless.tryStart();
   }
 
-  /// Whether this node has its vote, which it requests if necessary. A node that has been elected
-  /// leader has a vote, although no other node can confirm that.
+  /// Whether this node may vote. Requests the vote from the leader if necessary. If this node has
+  /// itself been elected leader, it must be a voter, although no other node can confirm that.
   private boolean hasVote() {
     boolean needsVote = requireMembership().phase() == Phase.COPYING || isForgotten;
     return !needsVote || leads() || vote.isGranted();
@@ -463,9 +475,12 @@ public final class Startup {
     return log != null && settings.node().equals(log.leader());
   }
 
-  /// Chooses the step after the node has its vote. The first entries of a log name the cluster's
-  /// creator as the only voter. If that node copies the log again and crashes after those entries,
-  /// it can elect itself. It must not serve clients in that state.
+  /// Chooses the step that follows once this node may vote. It waits for more voters if it is
+  /// creating the cluster, or if it is copying the log and is the only voter so far.
+  ///
+  /// The second case arises because the first entries of a log name the cluster's creator as the
+  /// only voter. If the creator copies the log again and crashes after those entries, it can elect
+  /// itself, and must not serve clients in that state.
   private Step afterVote() throws IOException {
     Phase phase = requireMembership().phase();
     boolean votesAlone = requireNonNull(log).status().voters().equals(Set.of(settings.node()));

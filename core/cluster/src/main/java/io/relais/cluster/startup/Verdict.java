@@ -23,8 +23,8 @@ public record Verdict(
     INTACT,
     /// The tables are damaged, but can be rebuilt from the node's checkpoint and log.
     REBUILD,
-    /// The node needs a copy of another node's data. Until it gets one, it votes with its intact
-    /// log.
+    /// The node needs a copy of another node's data, but its log is intact. So it still takes part
+    /// in elections while it waits for the repair.
     WITNESS,
     /// The node needs a copy of another node's data, and must not vote.
     DAMAGED_LOG,

@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file that records the last log entry in the tables, so that the node can resume from its
-/// tables at the next start. The file holds the last two entries, each with the tables' command
-/// count after that entry.
+/// A file that records which log entry was last applied to the tables, so that the node can resume
+/// from its tables at the next start. The file identifies the last two entries, each with the
+/// number of commands that the tables had applied after that entry.
 ///
-/// The file is never synced. Each entry increases the command count, so if a crash leaves the
-/// tables at any other entry, neither count matches, and the node starts from its checkpoint.
+/// The file is never synced, so after a crash the tables may have stopped at some other entry. That
+/// is safe: each entry increases the command count, so neither recorded count then matches the
+/// tables, and the node starts from its checkpoint.
 ///
 /// Owner: the thread that applies entries.
 public final class AppliedMark implements AutoCloseable {
@@ -34,12 +35,12 @@ public final class AppliedMark implements AutoCloseable {
     static final Point NONE = new Point(Position.NONE, -1);
   }
 
-  /// The mark that the previous run left behind.
+  /// The last two entries that the node's previous run recorded in the file.
   public record Left(Point before, Point last) {
     public static final Left NOTHING = new Left(Point.NONE, Point.NONE);
 
-    /// Returns the last entry in tables that have the given command count, or null if it is
-    /// unknown.
+    /// Returns the entry after which the tables had applied exactly `commands` commands, or null if
+    /// neither recorded entry matches.
     public @Nullable Position entryAt(long commands) {
       return commands == last.commands
           ? last.entry
@@ -91,7 +92,7 @@ public final class AppliedMark implements AutoCloseable {
     bytes.putLong(checksum(bytes)).flip();
     try {
       file.write(bytes, 0);
-    } catch (IOException e) { // a stale mark only slows down the next start
+    } catch (IOException e) { // an outdated file only slows down the next start
       LOG.debug("The last applied entry cannot be recorded: {}", e.toString());
     }
   }

@@ -32,9 +32,9 @@ public final class EntryApplier implements AutoCloseable {
   private final SystemClocks clocks;
   private volatile Position last;
 
-  /// @param last the last entry that the tables contain
-  /// @param mark records the progress, and is closed by [#close]. Null if no later start resumes
-  ///   from these tables
+  /// @param last the last entry that has been applied to the tables
+  /// @param mark the file that records each applied entry, which [#close] closes. Null if no later
+  ///   start resumes from these tables
   /// @param unfinished the index of the entry that was being applied when the last run ended, or -1
   ///   if there was none
   public EntryApplier(
@@ -65,7 +65,8 @@ public final class EntryApplier implements AutoCloseable {
   ///   declared down
   public boolean apply(
       Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> outcomes) {
-    if (at.index() == unfinished) { // log this now, because an out-of-memory exit leaves no time
+    // warn before trying the entry again, because an out-of-memory exit leaves no time to log
+    if (at.index() == unfinished) {
       LOG.warn(
           "The last run ended while applying {}. {}",
           name(at, entry),
@@ -132,7 +133,7 @@ public final class EntryApplier implements AutoCloseable {
                         Collectors.counting())));
   }
 
-  /// Closes the mark, but not the state.
+  /// Closes the [AppliedMark] file, but not the state.
   @Override
   public void close() {
     if (mark != null) {

@@ -6,11 +6,13 @@ import io.relais.storage.Documents;
 import io.relais.storage.State;
 import io.relais.storage.StateSizes;
 
-/// The generation of defaults that an installation was created with. A `ChangedDefault` depends on
-/// it. The generation is a document in the state, so all nodes of a cluster, and all backups and
-/// exports, have the same one. It is written once, before the first client connects.
+/// The generation of an installation: a number that tells which release created it, and therefore
+/// which defaults it uses (see `ChangedDefault`). The generation is a document in the state, so all
+/// nodes of a cluster, and all backups and exports, have the same one. It is written once, before
+/// the first client connects.
 public final class Generation {
-  /// Installations that were created by 1.1.0 or earlier. They have no document.
+  /// Installations that were created by 1.1.0 or earlier. Those releases stored no generation, so
+  /// this value applies if none is found.
   public static final int UP_TO_1_1 = 0;
 
   /// Installations that were created by the first release after 1.1.0.
@@ -32,8 +34,10 @@ public final class Generation {
     return stored == null ? UP_TO_1_1 : Integer.parseInt(stored);
   }
 
-  /// Whether the state has no generation and has never been used. Every release stores its limits
-  /// before it accepts clients. An imported export has no limits, so the contents count too.
+  /// Whether the state belongs to a new installation that has never been used. Every release stores
+  /// its store limits before it accepts clients, so a state with limits has been used. A state that
+  /// was imported from an export has no limits, so this also checks for documents, users, sessions
+  /// and messages.
   public static boolean isUnused(State state) {
     StateSizes sizes = state.sizes();
     return !state.hasLimits()

@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The entries that let other nodes check whether this node has applied the same log: the last
-/// entry, and the first entry of each recent term. A cluster that continues from older snapshots
-/// always starts a new term, so the point where the logs fork is among these entries.
+/// The log entries that let other nodes check whether this node has applied the same log: the last
+/// entry, and the first entry of each recent Raft term. A cluster that is restored from older
+/// snapshots always starts a new term, so if two logs diverge, they do so at one of these entries.
 ///
 /// Owner: the applier writes, and any thread reads. Limits: [#TERMS_MAX] terms.
 public final class Milestones {
@@ -24,7 +24,8 @@ public final class Milestones {
   void onApplied(Position at, long logTimeMillis) {
     Milestone previous = last;
     if (at.term() != previous.term()) {
-      // Any indexes in between belong to the log's internal entries, which no node applies.
+      // Record the term as starting right after the previous applied entry. Any indexes between
+      // that entry and this one belong to the log's internal entries, which no node applies.
       add(List.of(new Milestone(at.term(), previous.index() + 1, logTimeMillis)));
     }
     last = new Milestone(at.term(), at.index(), logTimeMillis);
@@ -44,7 +45,8 @@ public final class Milestones {
     return termStarts;
   }
 
-  /// Returns all milestones, except for the first checkpoint of a cluster, which is not an entry.
+  /// Returns all milestones, except those in term 0. That term marks the first checkpoint of a
+  /// cluster, which is not a log entry.
   public List<Milestone> all() {
     return Stream.concat(termStarts.stream(), Stream.of(last))
         .filter(milestone -> milestone.term() > 0)

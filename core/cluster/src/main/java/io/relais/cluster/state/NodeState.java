@@ -20,7 +20,8 @@ public final class NodeState {
 
   private static final int FIRED_AT_ONCE_MAX = 1_000;
 
-  /// The log time reported by another node is usually more recent than this.
+  /// The usual maximum age of a log time that another node has reported. This node's own estimate
+  /// is trusted if it is ahead of the reported time by no more than this.
   private static final long REPORT_AGE_MILLIS = 1_000;
 
   public final Clock clock;
@@ -45,11 +46,12 @@ public final class NodeState {
     this.state = State.open(tables, effects, restored -> LOG.info("Restored {} so far", restored));
     this.startMillis = state.logTimeMillis();
     this.startWallMillis = clock.millis();
-    this.startNanos = clock.nanos(); // read last, because the restore takes time
+    this.startNanos = clock.nanos(); // read the clocks last, because restoring the state takes time
   }
 
-  /// Sets the log time after a start. In a cluster, the node must have caught up first, because an
-  /// older state may predate a correction of the system clocks.
+  /// Advances the log time by the node's downtime. In a cluster, the node must have caught up
+  /// first, because the downtime is computed from the system time stored in the state, and an older
+  /// state may predate a correction of the system clocks.
   ///
   /// @param reportedMillis the log time that running nodes have just reported, or 0 if there is
   ///   none
@@ -60,9 +62,10 @@ public final class NodeState {
     advanceTo(reportedMillis == 0 || isConfirmed ? estimate : reportedMillis);
   }
 
-  /// Returns the log time of the last write, plus the system time that has passed since then. The
-  /// estimate uses the system time from startup, when the nodes of a cluster have compared their
-  /// clocks, and adds the monotonic time since startup.
+  /// Estimates the current log time: the log time of the last write, plus the system time that has
+  /// passed since that write. It uses the system clock only as read at startup, because that is
+  /// when the nodes of a cluster compare their clocks. Time since startup comes from the monotonic
+  /// clock.
   long estimatedTimeMillis() {
     long wallMillis = startWallMillis + (clock.nanos() - startNanos) / 1_000_000;
     return state.wallMillis() == 0
@@ -70,7 +73,8 @@ public final class NodeState {
         : state.logTimeMillis() + Math.max(0, wallMillis - state.wallMillis());
   }
 
-  /// See `Store.logTimeMillis`. May be called from any thread.
+  /// Returns the current log time, which does not jump when the system clock is set. May be called
+  /// from any thread.
   public long logTimeMillis() {
     return startMillis + (clock.nanos() - startNanos) / 1_000_000;
   }
@@ -85,9 +89,9 @@ public final class NodeState {
     }
   }
 
-  /// Starts a batch with everything that is due: messages, wills, and expired sessions. It also
-  /// deletes entries of old queues. If there is too much for one batch, the rest follows in the
-  /// next one.
+  /// Starts a batch by applying everything that is due: delayed messages, wills and session
+  /// expiries. It also removes some messages of deleted queues. If there is too much for one batch,
+  /// the rest follows in the next one.
   ///
   /// @return whether anything was due
   public boolean applyWhatIsDue(long now) {

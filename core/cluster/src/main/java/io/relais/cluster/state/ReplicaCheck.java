@@ -69,7 +69,8 @@ public final class ReplicaCheck {
     }
   }
 
-  /// Queues a report right after startup, because the node's checkpoint may be damaged.
+  /// Queues a report of this node's digest right after startup, so that a state that was restored
+  /// from a damaged checkpoint is detected early.
   public void onStarted() {
     owed.add(nextReport());
   }
@@ -91,8 +92,12 @@ public final class ReplicaCheck {
     return last.getValue().localReport;
   }
 
-  /// @param isRecent false while this node replays old entries
-  /// @return the majority that contradicts this node, or an empty list if there is none
+  /// Handles the digest that a node has reported in a log entry.
+  ///
+  /// @param isRecent false while this node replays old entries, in which case reports from other
+  ///   nodes are ignored
+  /// @return the nodes of the majority that contradicts this node's digest, or an empty list if
+  ///   there is none
   public List<String> onReport(String from, Report report, boolean isRecent) {
     Applied applied = recent.get(report.index);
     if (applied == null) {
@@ -133,7 +138,7 @@ public final class ReplicaCheck {
     }
   }
 
-  /// See `ClusterView.differing`.
+  /// Returns the nodes whose data has differed from this node's data within the last hour.
   public Set<String> differing() {
     if (differedNanos.isEmpty()) {
       return Set.of();

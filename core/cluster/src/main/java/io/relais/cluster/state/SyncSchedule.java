@@ -50,9 +50,9 @@ public final class SyncSchedule {
     outcomesDueMillis = Math.min(outcomesDueMillis, nowMillis + SHORTEST.toMillis());
   }
 
-  /// Starts a linger period, because subscribers are about to receive stored messages. For
-  /// [#SHORTEST], their acknowledgements wait for the next batch, so that they need no write of
-  /// their own. The next sync ends this period.
+  /// Starts a linger period of [#SHORTEST], because subscribers are about to receive stored
+  /// messages. During this period, their acknowledgements are held back for the next batch, so that
+  /// they need no write of their own. The next sync ends the period early.
   public void beginLinger(long nowMillis) {
     lingerEndMillis = nowMillis + SHORTEST.toMillis();
   }
@@ -65,8 +65,8 @@ public final class SyncSchedule {
     return lingerEndMillis != NEVER && nowMillis < lingerEndMillis;
   }
 
-  /// Records that an acknowledgement was applied. Any time that it may have lingered counts towards
-  /// the deadline for its sync.
+  /// Records that a subscriber's acknowledgement was applied. It may already have been held back
+  /// since [#beginLinger], so its sync is due no later than the end of that linger period.
   public void onAcknowledgement() {
     outcomesDueMillis = Math.min(outcomesDueMillis, lingerEndMillis);
   }
@@ -87,8 +87,8 @@ public final class SyncSchedule {
     return dueMillis() != NEVER;
   }
 
-  /// Returns the time of the next sync. After an interval without syncs, the first write is synced
-  /// immediately.
+  /// Returns the time of the next sync. If the last sync was more than one interval ago, a new
+  /// write is due for a sync immediately.
   public long dueMillis() {
     return Math.min(
         outcomesDueMillis, hasUnsyncedWrites ? lastSyncMillis + interval.toMillis() : NEVER);

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Converts between log time and calendar time, which is the time of this node's system clock. The
-/// two differ once the clock has been stepped, so every log time that a user sees or enters must be
-/// converted here.
+/// two differ once the system clock has been stepped (set forward or back), so every log time that
+/// a user sees or enters must be converted here.
 ///
 /// Owner: any thread may convert times, without a lock. One thread calls [#update] and [#unsaved].
 public final class CalendarTime {
@@ -34,8 +34,10 @@ public final class CalendarTime {
   private final String documentId;
   private volatile Known known;
 
-  /// @param documents supplies the documents of the `installation` collection
-  /// @param clusterNode the name of this node, or null for a single node, whose name can change
+  /// @param documents supplies the documents of the `installation` collection, in which each node
+  ///   stores its clock offsets
+  /// @param clusterNode the name of this node in a cluster. Null for a single node, whose name can
+  ///   change and therefore cannot identify its document
   /// @param startMillis the first log time of this run of the node
   public CalendarTime(
       InstantSource clock,
@@ -96,8 +98,9 @@ public final class CalendarTime {
     return Instant.ofEpochMilli(clock.millis());
   }
 
-  /// Records a step of the system clock. Conversions follow a step immediately, but only regular
-  /// calls of this method establish when the step happened.
+  /// Checks whether the system clock was stepped (set forward or back), and records the step.
+  /// Conversions take a step into account immediately, but this method must be called regularly to
+  /// establish when the step happened.
   ///
   /// @return the size of the step since the last call, or zero if there was none. A negative value
   ///   means that the clock was set back
@@ -120,8 +123,8 @@ public final class CalendarTime {
         : new Known(last.offsets.afterStep(last.checkedMillis + 1, offsetMillis), nowMillis);
   }
 
-  /// The command that stores the offsets for later runs, or null if the store is up to date. A node
-  /// whose clock was never stepped stores nothing.
+  /// Returns the command that stores the offsets between the system clock and log time for later
+  /// runs, or null if the store is up to date. A node whose clock was never stepped stores nothing.
   public @Nullable Command unsaved() {
     String text = known.offsets.format();
     return text.equals(documents.get().getOrDefault(documentId, ""))

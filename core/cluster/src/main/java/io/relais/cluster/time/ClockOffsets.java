@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /// How far the system clock was ahead of log time, for each period of log time. A period begins
-/// when the node starts, and when a trusted clock is stepped. Only the offset of the current period
-/// can change, so a correction of the clock does not move the times of earlier periods.
+/// when the node starts, and when the system clock is stepped after running long enough to be
+/// trusted (see [#afterStep]). Only the offset of the current period can change, so a correction of
+/// the clock does not move the times of earlier periods.
 ///
-/// Owner: immutable. Limits: [#PERIODS_MAX] periods. Beyond that, neighbors are merged.
+/// Owner: immutable. Limits: [#PERIODS_MAX] periods. Beyond that, adjacent periods are merged.
 final class ClockOffsets {
   static final int PERIODS_MAX = 1_000;
 
@@ -85,10 +86,12 @@ final class ClockOffsets {
     return with(new Period(logTimeMillis, matches(offsetMillis) ? currentMillis() : offsetMillis));
   }
 
-  /// Applies a step of the clock. Usually the clock was wrong since the start of the current
-  /// period, and the step corrects the whole period. But a clock that has run for a day, and for
-  /// longer than the size of the step, is trusted: it has only drifted, or the machine was
-  /// suspended. Then the earlier times stay as they are.
+  /// Returns the offsets after the system clock was stepped. Usually the clock was wrong since the
+  /// start of the current period, so the new offset applies to that whole period.
+  ///
+  /// But if the period has lasted at least a day, and longer than the size of the step, the clock
+  /// is trusted: it has only drifted, or the machine was suspended. A new period then begins, so
+  /// that earlier times stay as they are.
   ClockOffsets afterStep(long logTimeMillis, long offsetMillis) {
     Period current = periods.getLast();
     long stepMillis = Math.abs(offsetMillis - current.offsetMillis);
@@ -107,8 +110,9 @@ final class ClockOffsets {
     return new ClockOffsets(next);
   }
 
-  /// Returns the index of the past period that is best merged into its predecessor: the one whose
-  /// times would shift least, relative to their age.
+  /// Returns the index of the past period that is best merged into its predecessor. Merging shifts
+  /// the period's calendar times, so this chooses the period with the smallest shift relative to
+  /// its age.
   private static int leastImportant(List<Period> periods) {
     long nowMillis = periods.getLast().startMillis;
     int best = 1;

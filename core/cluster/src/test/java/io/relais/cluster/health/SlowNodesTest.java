@@ -53,7 +53,8 @@ class SlowNodesTest {
     assertThat(slow.names()).isEmpty();
   }
 
-  /// Applies one entry at the given second, and polls. The tests apply one entry per second.
+  /// Simulates that this node applies the entry with the index `second` at that second, while the
+  /// other node has reached `appliedByOther`. Then checks for slow nodes.
   private void apply(int second, int bytes, long appliedByOther) {
     long nanos = Duration.ofSeconds(second).toNanos();
     applied = appliedByOther;

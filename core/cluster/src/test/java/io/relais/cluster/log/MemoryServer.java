@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /// An in-memory [LogServer] with which a test can simulate all the failures of a real server.
 ///
-/// Owner: guarded by its monitor.
+/// Owner: any thread, guarded by this object's lock.
 final class MemoryServer implements LogServer {
   private final TreeMap<Long, byte[]> records = new TreeMap<>();
   private long next;
@@ -87,7 +87,7 @@ final class MemoryServer implements LogServer {
     notifyAll();
   }
 
-  /// Delays connecting and reading records by `by`, which is longer than the timeout.
+  /// Delays connecting, and each read that returns records, by `by`.
   void slowDown(Duration by) {
     delay = by;
   }
@@ -137,7 +137,8 @@ final class MemoryServer implements LogServer {
     }
 
     @Override
-    @SuppressWarnings("WaitNotInLoop") // an empty result is allowed
+    // after a spurious wakeup, read() may simply return no records
+    @SuppressWarnings("WaitNotInLoop")
     public List<Stored> read() throws IOException, InterruptedException {
       synchronized (server) {
         if (!delivers || records.tailMap(from).isEmpty()) {

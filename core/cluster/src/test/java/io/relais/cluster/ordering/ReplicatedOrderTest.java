@@ -109,8 +109,8 @@ class ReplicatedOrderTest {
     }
   }
 
-  /// Submits each next command on the applier's thread, so that a command is always waiting when
-  /// the applier could send an entry.
+  /// Submits a new command from the callback of the previous one, which runs on the applier's
+  /// thread. So a command is always waiting whenever the applier could send a log entry.
   private static void submitContinuously(Lane lane, Store store) {
     if (!store.clientIds().isEmpty()) {
       lane.submit(new Command.EndSession("nobody"), _ -> submitContinuously(lane, store));
@@ -152,7 +152,7 @@ class ReplicatedOrderTest {
             0);
     assertThat(order.join()).isTrue();
     clock.advance(Duration.ofSeconds(1));
-    order.step(false); // finds no removed node
+    order.step(false); // the periodic check for removed nodes runs now, and finds none yet
 
     ByteWriter late =
         LogEntry.begin(2, new Command.BeginBatch("n3", 7, 1), 1, 1, ReplicaCheck.Report.NONE);
@@ -170,8 +170,8 @@ class ReplicatedOrderTest {
     order.close();
   }
 
-  /// An incarnation number has a random part, so it can be lower than the previous incarnation,
-  /// which the node learns only from the log.
+  /// An incarnation number has a random part, so a restarted node can get a lower number than in
+  /// its previous run. The node learns the previous number only from the log.
   @Test
   void a_restarted_node_frees_exclusive_filters_even_if_its_last_incarnation_was_higher()
       throws InterruptedException {

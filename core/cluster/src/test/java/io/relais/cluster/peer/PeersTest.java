@@ -263,8 +263,8 @@ class PeersTest {
     return duties.presence();
   }
 
-  /// Responds to presence requests as n2 until the node opens a watch, and returns the link of that
-  /// watch.
+  /// Acts as n2 and responds to status requests until the node opens a `WATCH` connection, which it
+  /// keeps open to poll n2's status. Returns that connection.
   private Link awaitWatch(ServerSocket n2) throws IOException {
     while (true) {
       var link = new Link(n2.accept(), null, false);
@@ -363,9 +363,10 @@ class PeersTest {
             Health.UNKNOWN);
     String recorded = "\0\2n1\0\6MEMBER\0\1c\1\0\0\n7\nn1 h 9 7\1\0\3h:1";
     String added = "\0\4raft\1" + "\377".repeat(Long.BYTES);
-    String later = "\0\0"; // no requests, no limits
+    String later = "\0\0"; // the `requests` field is 0, and `limits` is empty
     String health = "\0".repeat(16);
-    String since13 = "\0".repeat(Long.BYTES) + "\377".repeat(Long.BYTES); // log time, last entry
+    // the fields for the log time and the last entry
+    String since13 = "\0".repeat(Long.BYTES) + "\377".repeat(Long.BYTES);
     var bytes = new ByteArrayOutputStream();
 
     presence.write(new DataOutputStream(bytes));

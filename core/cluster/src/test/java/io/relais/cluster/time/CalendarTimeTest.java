@@ -114,7 +114,7 @@ class CalendarTimeTest {
     for (int day = 0; day < 3_650; day++) {
       events.add(record());
       run(ofDays(1));
-      trueTime = trueTime.plusSeconds(2); // the clock is slow
+      trueTime = trueTime.plusSeconds(2); // the system clock loses 2 seconds per day
       setClock(Duration.ZERO);
     }
 

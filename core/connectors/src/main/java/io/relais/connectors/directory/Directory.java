@@ -52,8 +52,9 @@ public interface Directory {
 
   /// The result of looking up a user.
   sealed interface Finding {
-    /// The result for a user name that matches only inexactly. Servers often ignore case and
-    /// trailing spaces, but access rules and bans do not.
+    /// The result for a user name that the server finds under a different spelling. The login is
+    /// refused, because servers often ignore case and trailing spaces, but access rules and bans do
+    /// not.
     Finding OTHER_SPELLING =
         new Wrong("the user name does not exactly match the name in the directory");
 

@@ -42,8 +42,9 @@ import org.slf4j.LoggerFactory;
 /// A login waits for the server on one of this source's threads. If the server returns a hash, the
 /// login moves on to the threads of [Passwords], so that hashing does not occupy a connection.
 ///
-/// Owner: any thread. Limits: [#WAITING_MAX] logins, divided fairly between client addresses, and
-/// [#THREADS] threads with one connection each. The probe has an additional thread and connection.
+/// Owner: any thread. Limits: [#WAITING_MAX] waiting logins, divided fairly between client
+/// addresses, and [#THREADS] threads with one connection each. The server's health check ([#probe])
+/// has an additional thread and connection.
 public final class DirectorySource implements AuthenticationSource, AutoCloseable {
   private static final int WAITING_MAX = 1_000;
   private static final int THREADS = 8;
@@ -68,8 +69,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private final AtomicBoolean needsProbe = new AtomicBoolean(true);
   private volatile @Nullable String problem;
 
-  /// The most recently checked hash. Refusals that have no hash of their own check the password
-  /// against this one, so that all refusals take equally long.
+  /// The most recently checked password hash. If a login is refused without a hash to check, for
+  /// example for an unknown user, its password is checked against this hash and the result is
+  /// ignored. So all refusals take equally long.
   private volatile Finding.@Nullable Stored decoy;
 
   private DirectorySource(Directory directory, Passwords passwords, int wrongPasswordsMax) {
@@ -83,7 +85,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
 
   /// Creates and starts the source, without waiting for the server.
   ///
-  /// @param wrongPasswordsMax see [PasswordAttemptLimiter], or 0 for no limit
+  /// @param wrongPasswordsMax how many wrong passwords one address may try for a user name, or 0
+  ///   for no limit. See [PasswordAttemptLimiter]
   public static DirectorySource start(
       Directory directory, Passwords passwords, int wrongPasswordsMax) {
     var source = new DirectorySource(directory, passwords, wrongPasswordsMax);
@@ -91,9 +94,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     return source;
   }
 
-  /// Probes the server at startup, after a login could not be checked, and for as long as the
-  /// server fails. Only the probe raises or clears the alarm, because a client can make its own
-  /// login fail.
+  /// Checks the server's health at startup, after a login could not be checked, and for as long as
+  /// the server fails. Only this check raises or clears the alarm. A failed login does not, because
+  /// a client can make its own login fail.
   private void probe() {
     try {
       while (true) {
@@ -144,7 +147,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       reply.accept(Answer.NO_ROOM);
       return;
     }
-    login.await(); // must come first, so that the next step never runs on the loop
+    // register the callback before the query starts, so that it never runs on this event loop
+    login.await();
     if (!workers.execute(login.address, login::queryServer)) {
       waiting.giveBack(login.address, 1);
       login.next.complete(() -> reply.accept(STOPPING));
@@ -156,7 +160,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   }
 
   /// Makes an unknown user indistinguishable from a wrong password: the refusal takes just as long,
-  /// and counts as a guess.
+  /// and counts towards the limit of wrong passwords.
   @Override
   public void onRefusedByOthers(
       Client client,
@@ -295,8 +299,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       };
     }
 
-    /// Registers a password attempt with the limiter. A password that was wrong before is checked
-    /// again, because it may have become valid.
+    /// Registers a password attempt with the limiter. The caller checks the password even if the
+    /// limiter remembers it as wrong, because it may have become valid in the directory.
     ///
     /// @return false if there were too many wrong passwords
     boolean beginGuess() {
@@ -356,9 +360,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       }
     }
 
-    /// Checks the password against the stored hash. A cached password waits in the hashing queue
-    /// like any other. If it got a faster response, an attacker could disconnect whenever no quick
-    /// response comes, before the guess is counted.
+    /// Checks the password against the stored hash. Even a password that is cached as correct first
+    /// waits in the hashing queue. If correct passwords got a faster response, an attacker could
+    /// treat any slow response as a wrong guess, and disconnect before that guess is counted.
     private boolean isRight(Finding.Stored stored) {
       String saltAndHash = stored.salt().length() + ":" + stored.salt() + stored.hash();
       if (remembered.has(username, saltAndHash, password)) {
@@ -371,8 +375,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       return isRight;
     }
 
-    /// Checks the decoy hash, and then returns the refusal. A quick refusal would reveal that the
-    /// user does not exist.
+    /// Spends the time of a password check by checking against another user's hash, and then
+    /// returns the refusal. A quick refusal would reveal that the user does not exist.
     Answer afterDecoy(Answer refusal) {
       Finding.Stored other = decoy;
       if (other != null) {

@@ -53,8 +53,8 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
 
   /// Checks a password against a hash. Must be called on a thread of `passwords`.
   ///
-  /// @throws IllegalArgumentException if the hash cannot be parsed. The message is worded to follow
-  ///   "the password hash", and does not quote the hash
+  /// @throws IllegalArgumentException if the hash cannot be parsed. The message completes a
+  ///   sentence that begins with "the password hash", and does not quote the hash
   boolean matches(String given, String hash, String salt, Passwords passwords) {
     String salted = saltPosition == SaltPosition.PREFIX ? salt + given : given + salt;
     return switch (algorithm) {
@@ -74,8 +74,8 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
     if (bcrypt.matches()) {
       int cost = Integer.parseInt(bcrypt.group(1));
       require(cost >= 4 && cost <= BCRYPT_COST_MAX, "needs a cost from 4 to " + BCRYPT_COST_MAX);
-      // The bcrypt variants agree for UTF-8, but the library gets $2a$ wrong for non-ASCII
-      // passwords.
+      // Treat every bcrypt hash as $2b$. The variants give the same result for UTF-8 passwords, but
+      // the library gets $2a$ wrong for non-ASCII passwords.
       String normalized = "$2b" + hash.substring(3);
       return BcryptFunction.getInstanceFromHash(normalized).check(given, normalized);
     }
@@ -130,7 +130,7 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
   private static byte[] hex(String text) {
     try {
       return HexFormat.of().parseHex(text);
-    } catch (IllegalArgumentException e) { // the exception's message would quote the hash
+    } catch (IllegalArgumentException e) { // not rethrown, because its message would quote the hash
       throw new IllegalArgumentException("is not hexadecimal; check hash.algorithm");
     }
   }

@@ -30,7 +30,7 @@ public final class Links<L> implements AutoCloseable {
   private final Step<Remote, L> connect;
   private final Consumer<L> close;
   private final ConcurrentLinkedDeque<Idle<L>> idle = new ConcurrentLinkedDeque<>(); // newest first
-  private volatile Remote remote; // only the probe changes it
+  private volatile Remote remote; // changed only by probe(), which rotates the addresses
   private volatile boolean isClosed;
 
   public Links(Remote remote, Step<Remote, L> connect, Consumer<L> close) {
@@ -84,9 +84,9 @@ public final class Links<L> implements AutoCloseable {
     return found;
   }
 
-  /// Checks the server on a separate connection. If that takes nearly the whole login timeout, new
-  /// connections start with the next address. Otherwise, one silent server would hold up all
-  /// logins.
+  /// Checks the server on a separate connection. If the check takes nearly the whole login timeout,
+  /// new connections try the next configured address first. Otherwise, one unresponsive server
+  /// would hold up all logins.
   void probe(Step<L, ?> query) throws IOException {
     Remote tried = remote;
     long beganNanos = System.nanoTime();

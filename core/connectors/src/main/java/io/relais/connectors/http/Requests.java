@@ -54,7 +54,7 @@ public final class Requests implements HttpSender {
   /// with 403 or 406 to content that they block.
   private static final Set<Integer> REFUSALS = Set.of(400, 403, 406, 409, 413, 415, 422, 451);
 
-  /// @param json the parsed body, or a missing node if the body is not JSON or is too long
+  /// @param json the parsed body, or Jackson's `MissingNode` if the body is not JSON or is too long
   /// @param pause the delay that the server requests before a retry
   public record Answer(int status, String body, JsonNode json, Duration pause) implements Response {
     static Answer of(int status, HttpHeaders headers, String body) {
@@ -133,7 +133,8 @@ public final class Requests implements HttpSender {
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     addHeaders(request);
     HttpResponse.BodyHandler<byte[]> bodyHandler = unused -> new LimitedBodySubscriber();
-    // The first connection of a client cannot be stale.
+    // Retry only with an existing HTTP client, whose keep-alive connection the server may have
+    // closed. A new client opens a fresh connection.
     var pending =
         client == null
             ? client().sendAsync(request.build(), bodyHandler)
@@ -148,7 +149,7 @@ public final class Requests implements HttpSender {
       throw new IOException(
           "%s did not respond within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);
     } catch (ExecutionException e) {
-      close(); // so that the next attempt reloads the CA certificates
+      close(); // discard the HTTP client, so that the next attempt reloads the CA certificates
       throw new IOException("Cannot reach %s: %s".formatted(endpoint, quote(reason(e))), e);
     } finally {
       pending.cancel(true);
@@ -205,7 +206,8 @@ public final class Requests implements HttpSender {
     try {
       return JsonMapper.shared().readTree(body);
     } catch (JacksonException notJson) {
-      return MissingNode.getInstance(); // the status alone decides
+      // not an error: the HTTP status alone then decides the outcome
+      return MissingNode.getInstance();
     }
   }
 

@@ -1,6 +1,6 @@
 package io.relais.connectors.kafka;
 
-/// Holds the enum that programs use for the `sasl` setting.
+/// Holds the enum with which embedding programs set the `sasl` setting of a Kafka connection.
 public final class Kafka {
   public enum Sasl {
     PLAIN,

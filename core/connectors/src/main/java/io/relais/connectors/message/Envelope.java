@@ -22,7 +22,8 @@ public record Envelope(
   public static final String ID = "relais-id";
   public static final String TOPIC = "mqtt-topic";
 
-  /// The header with the IDs that the message had before sources republished it, newest first.
+  /// The header that lists the earlier record IDs of a message that has left Relais through a sink
+  /// and come back through a source, newest first. It is used to detect loops.
   static final String VIA = "relais-via";
 
   /// A source converts this header into the MQTT 5 Response Topic property.

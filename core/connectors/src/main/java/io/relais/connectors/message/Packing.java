@@ -67,7 +67,8 @@ public enum Packing {
   private List<UserProperty> headers(String id, Batch.Entry origin, Message message) {
     List<UserProperty> all = new ArrayList<>();
     all.add(new UserProperty(Envelope.ID, id));
-    if (this != POINT) { // one message can have thousands of points
+    // no topic header for points, because one message can become thousands of records
+    if (this != POINT) {
       all.add(new UserProperty(Envelope.TOPIC, message.topic()));
     }
     String via =

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 public record SourcePublisher(Template topic, int qos, boolean retain) {
   static final String PUBLISHER_PREFIX = "$source/";
 
-  /// The headers that show which rules a record has passed through.
+  /// The headers whose record IDs show which data rules a record has already passed through. They
+  /// are used to detect a record that would loop back to one of those rules.
   static final List<String> TRAIL = List.of(Envelope.ID, Envelope.VIA);
 
   private static final int HEADER_CHARS_MAX = 16 << 10;
@@ -107,7 +108,8 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
   private static byte[] properties(SourceRecord record) {
     Properties.Builder properties = Properties.builder();
     long chars = 0;
-    Set<String> names = new LinkedHashSet<>(TRAIL); // first, so that they always fit
+    // add the loop detection headers first, so that they always fit within the size limit
+    Set<String> names = new LinkedHashSet<>(TRAIL);
     names.addAll(record.headers().keySet());
     for (String name : names) {
       String value = record.headers().get(name);

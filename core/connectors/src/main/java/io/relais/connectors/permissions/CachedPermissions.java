@@ -14,19 +14,21 @@ import org.jspecify.annotations.Nullable;
 /// Caches the responses of one permission source. Clients with the same query share one request.
 ///
 /// Owner: any thread. Limits: the total size of the responses, beyond which the oldest are evicted;
-/// the rate of [#refresh]; and [#CLEARED_USERS_MAX], beyond which the whole cache is cleared.
+/// the rate of [#refresh]; and [#CLEARED_USERS_MAX] users whose entries were cleared individually,
+/// beyond which the whole cache is cleared.
 public final class CachedPermissions {
   static final int CLEARED_USERS_MAX = 10_000;
   static final int REPEATED_REFRESHES_PER_SECOND = 10;
   private static final Duration REFRESH_PAUSE = Duration.ofSeconds(1);
   private static final Duration FAILURES_KEPT = Duration.ofSeconds(1);
 
-  /// @param timeout see [PermissionRequests]
+  /// @param timeout how long the source may respond to no request at all before queued requests
+  ///   fail. See [PermissionRequests]
   public record Limits(Duration cacheTime, long cacheBytes, Duration timeout) {}
 
   private static final class Cached {
     final CompletableFuture<Permissions> result = new CompletableFuture<>();
-    final long generation; // the generation when the request was made
+    final long generation; // the cache's count of clear() calls when the request was made
     final boolean isRefreshed; // whether this entry replaced one that had not expired
     volatile long completedNanos; // set before the future completes
     volatile long expiryNanos; // set before the future completes
@@ -49,15 +51,15 @@ public final class CachedPermissions {
   private final LinkedHashMap<List<String>, Cached> byAge = new LinkedHashMap<>();
   private long bytes; // guarded by this
 
-  // Each clear starts a new generation. A cache key need not contain the user name, so the entries
-  // of a user cannot be listed. Instead, lookups for a cleared user ignore all entries of earlier
-  // generations.
+  // Counts the calls of clear(). Each entry records the count at the time of its request. A cache
+  // key need not contain the user name, so the entries of one user cannot be found and removed.
+  // Instead, lookups for a cleared user ignore all entries that were requested before that clear.
   private volatile long generation;
   private volatile long clearedGeneration;
   private final Map<String, Long> clearedUsers = new ConcurrentHashMap<>();
 
-  /// @param threads schedules a task on behalf of a tenant or an address, and returns false if it
-  ///   cannot
+  /// @param threads schedules a task fairly among clients, given the client's tenant or address. It
+  ///   returns false if it cannot accept the task
   public CachedPermissions(
       String name,
       PermissionSource source,
@@ -176,7 +178,7 @@ public final class CachedPermissions {
     entry.completedNanos = now;
     entry.expiryNanos = now + time.toNanos();
     if (entries.get(key) != entry) {
-      return; // the entry was requested before a clear
+      return; // do not cache the response: the entry was cleared or replaced during the request
     }
     entry.bytes = bytes(key) + responseBytes;
     Cached before = byAge.putLast(key, entry);

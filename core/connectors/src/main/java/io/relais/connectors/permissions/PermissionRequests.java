@@ -28,8 +28,8 @@ final class PermissionRequests {
   private static final Logger LOG = LoggerFactory.getLogger(PermissionRequests.class);
   private static final Duration PROBLEM_SHOWN = Duration.ofMinutes(1);
 
-  /// The scheduling key that all background requests share. No address or mount point has this
-  /// name.
+  /// The key under which all background requests, for which no client is waiting, are scheduled.
+  /// Other requests use the client's address or mount point, which never has this name.
   private static final String BACKGROUND = "$background";
 
   private record Failure(String reason, long atNanos) {}
@@ -46,8 +46,8 @@ final class PermissionRequests {
   private volatile long lastResponseNanos;
   private volatile @Nullable Failure lastFailure;
 
-  /// @param threads schedules a task fairly on behalf of a tenant or an address, and returns false
-  ///   if it cannot
+  /// @param threads schedules a task fairly among clients, given the client's tenant or address. It
+  ///   returns false if it cannot accept the task
   PermissionRequests(
       String name,
       PermissionSource source,

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /// An access rule from a database, in the format of EMQX and mosquitto-go-auth.
 ///
-/// A row with a [#problem] does not lock its user out of other topics. An invalid allow row allows
-/// nothing. Any other invalid row denies whatever its valid columns match. So does an allow row
-/// with a regular expression that RE2/J cannot compile within the time and memory limits.
+/// An invalid row (see [#problem]) does not lock its user out of other topics. An invalid allow row
+/// allows nothing. Any other invalid row denies whatever its valid columns match. As an exception,
+/// an allow row becomes a deny row if RE2/J cannot compile one of its regular expressions within
+/// the time and memory limits.
 ///
 /// Owner: immutable.
 public final class PermissionRow {
@@ -142,7 +143,8 @@ public final class PermissionRow {
         noteProblem("ipaddr", addresses, "an address, or a range like 10.0.0.0/8");
       }
     }
-    // EMQX names zones and listeners differently, and a mismatch must not disable a deny row
+    // Only allow rows check the zone and the listener. EMQX uses other names for them than Relais,
+    // and such a mismatch must not disable a deny row.
     if (allows) {
       for (String name : List.of("zone", "listener")) {
         String expected = columns.getOrDefault(name, "");

@@ -31,7 +31,7 @@ public sealed interface Permissions {
   enum Decision implements Permissions {
     ALLOW,
     DENY,
-    /// The next source decides.
+    /// The source neither allows nor denies, so the next source decides.
     IGNORE;
 
     @Override
@@ -72,8 +72,8 @@ public sealed interface Permissions {
     }
   }
 
-  /// Allows a query only if all parts allow it. There is one part for each element of
-  /// [TopicQuestion#accesses].
+  /// Allows a query only if all parts allow it. Each part has the rows for one kind of access that
+  /// the query needs, such as subscribing and reading (see [TopicQuestion#accesses]).
   record Each(List<Rows> parts) implements Permissions {
     @Override
     public Decision decide(TopicQuestion query) {

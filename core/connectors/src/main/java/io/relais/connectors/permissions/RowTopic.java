@@ -10,10 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A topic filter in a [PermissionRow], with its placeholders.
+/// A topic filter in a [PermissionRow], with placeholders such as `${clientid}`.
 ///
-/// Clients choose the values of placeholders, so a value never becomes a wildcard. In case of
-/// doubt, an allow row matches less and a deny row matches more.
+/// Clients choose the values of placeholders, so a `+` or `#` in a value is never treated as a
+/// wildcard. If a value is unknown or contains a slash, an allow row matches less and a deny row
+/// matches more.
 ///
 /// Owner: immutable.
 final class RowTopic {
@@ -93,7 +94,8 @@ final class RowTopic {
     Client client = query.client();
     String unmountedTopic =
         client.mount() == null ? query.topic() : client.mount().unmounted(query.topic());
-    // EMQX rows do not include the mount point. A deny row written that way must still take effect.
+    // Rows written for EMQX omit the tenant's mount point. So a deny row is also matched against
+    // the topic without the mount point, to make sure that it takes effect.
     return !isWithinMount && matches(query.topic(), client)
         || (isWithinMount || !allows) && matches(unmountedTopic, client);
   }
@@ -118,7 +120,7 @@ final class RowTopic {
           return null;
         }
         wildcards.set(filled.size(), level.isWildcard);
-        filled.add(text); // a level that contains a slash matches nothing
+        filled.add(text); // not split into levels, so a value with a slash matches no topic
       } else {
         wildcards.set(filled.size(), level.isWildcard || text == null);
         filled.addAll(text == null ? List.of("+") : List.of(text.split("/", -1)));
@@ -153,7 +155,8 @@ final class RowTopic {
       case "clientid" -> client.ownId();
       case "cert_common_name" -> client.commonName();
       case "zone" -> allows ? TopicQuestion.ZONE : null;
-      // Relais has no client attributes. EMQX leaves all other placeholders as they are written.
+      // Relais has no client attributes, so their value is unknown. In an allow row, any other
+      // placeholder stays literal text, as in EMQX. In a deny row, its value is unknown too.
       default -> allows && !part.placeholder.startsWith("client_attrs.") ? part.text : null;
     };
   }

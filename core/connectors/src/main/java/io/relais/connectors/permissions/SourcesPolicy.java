@@ -13,13 +13,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/// Queries the sources in order, until one allows or denies. If a source fails, there is no
-/// decision, because the next source might allow what the failed one would have denied.
+/// Queries the permission sources in order, until one allows or denies. If a source fails, the
+/// check fails and later sources are not queried, because they might allow what the failed source
+/// would have denied.
 ///
-/// A permission may have been granted after its response was cached. So before a waiting client is
-/// denied, the cached responses that led to the denial are refreshed.
+/// A permission may have been granted since a source's response was cached. So before a waiting
+/// client is denied, the cached responses that led to the denial are refreshed.
 ///
-/// @param noMatch the verdict that applies if no source allows or denies
+/// @param noMatch the decision that applies if no source allows or denies
 public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMatch)
     implements Policy {
   @Override

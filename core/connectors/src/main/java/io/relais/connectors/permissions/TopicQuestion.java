@@ -22,11 +22,11 @@ public record TopicQuestion(
   public static final List<String> OF_CLIENT =
       List.of("username", "clientid", "peerhost", "cert_common_name", "mountpoint");
 
-  /// The default fields of an HTTP request.
+  /// The values that a request to an HTTP permission source contains by default.
   public static final List<String> ALL =
       Stream.concat(OF_CLIENT.stream(), Stream.of("topic", "action", "qos", "retain")).toList();
 
-  /// The placeholders that a query or a Redis key can contain.
+  /// The placeholders that an SQL query or a Redis key can contain.
   public static final List<String> IN_QUERIES =
       Stream.concat(OF_CLIENT.stream(), Stream.of("cert_subject", "peerport", "zone", "listener"))
           .toList();
@@ -41,7 +41,7 @@ public record TopicQuestion(
   /// Relais has no zones, so all clients are in the default zone of EMQX.
   static final String ZONE = "default";
 
-  // The values of `acc` in mosquitto-go-auth.
+  // The kinds of access, numbered as in the `acc` parameter of mosquitto-go-auth.
   public static final int READ = 1;
   public static final int WRITE = 2;
   public static final int SUBSCRIBE = 4;
@@ -111,8 +111,9 @@ public record TopicQuestion(
     }
   }
 
-  /// Returns the `acc` values that this query requires. Mosquitto checks read access for each
-  /// message, whereas Relais checks it once for the whole filter.
+  /// Returns the kinds of access that this query requires, as `acc` values of mosquitto-go-auth. A
+  /// subscription also requires read access: Mosquitto checks that for each message, whereas Relais
+  /// checks it once for the whole filter.
   public List<Integer> accesses() {
     return isPublish ? List.of(WRITE) : List.of(SUBSCRIBE, READ);
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of an entry in `bridges`. The built-in bridge has all of these settings. For other
-/// bridge types, the accessor of a missing setting throws an exception.
+/// The settings of an entry in `bridges`. The built-in MQTT bridge has all of these settings. For
+/// other bridge types, the accessor of a setting that the type does not have throws an exception.
 @NullMarked
 public interface BridgeConfiguration {
   Connector connector();

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The names and types that a Sparkplug birth gives to metrics. Immutable.
+/// The metric names and types that a Sparkplug birth message declares, which later messages may
+/// omit. Immutable.
 ///
 /// A birth is stored as its summary, which is a string with one line per metric: the alias or `-`,
 /// the type, and the name.
@@ -24,9 +25,9 @@ public final class Birth {
   /// The size of a number in bytes, indexed by type code.
   private static final int[] BYTES = {0, 1, 2, 4, 8, 1, 2, 4, 8, 4, 8};
 
-  /// @param name the metric's name. A member of a template has a name like `motor.speed`
-  /// @param isKnown false if the name or the sign of the value cannot be determined without the
-  ///   birth
+  /// @param name the metric's name. A member of a Sparkplug template has a name like `motor.speed`
+  /// @param isKnown false if the metric's name, or the sign of its value, is unknown because no
+  ///   birth message has declared the metric
   public record Value(String name, long millis, @Nullable Object value, boolean isKnown) {}
 
   private final String summary;
@@ -37,8 +38,10 @@ public final class Birth {
     index = BirthIndex.of(summary);
   }
 
-  /// @return the summary, or an empty string if the payload is not Sparkplug B. The error is
-  ///   reported later, when the payload's values are read
+  /// Returns the string with one line per metric that a [Birth] is created from.
+  ///
+  /// @return an empty string if the payload is not Sparkplug B. That error is reported later, when
+  ///   the payload's values are read
   public static String summary(byte[] payload) {
     try {
       var lines = new StringBuilder();

@@ -8,13 +8,15 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the line of a metric in the summary of a [Birth]. The index takes only 16 bytes per
-/// metric, so every birth can have one for as long as its summary is referenced. Immutable.
+/// Finds the line of a metric in the summary string of a [Birth], by alias or by name. The index
+/// takes only 16 bytes per metric, so it is cached for as long as the summary is referenced.
+/// Immutable.
 final class BirthIndex {
   private static final Map<String, BirthIndex> KNOWN =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  // Each element packs a hash and the position of a line. Both arrays are sorted.
+  // Each element holds the hash of an alias or a name in its upper 32 bits, and the position of the
+  // metric's line in its lower 32 bits. Both arrays are sorted.
   private final long[] byAlias;
   private final long[] byName;
 

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
   public static final String NAMESPACE = "spBv1.0/";
 
-  /// The prefix that turns the topic of a birth into the topic of its retained copy.
+  /// The prefix of the topics that hold the retained copies of birth messages. The birth's original
+  /// topic follows the prefix.
   public static final String CERTIFICATES = "$sparkplug/certificates/";
 
-  /// Matches a Sparkplug topic. The length of each level is limited, so that the topic of the
-  /// retained copy is valid too. The topic may start with the mount point of a tenant. The mount
-  /// point is recognized by its form, so that a stored message is read the same way on every node,
-  /// and by programs that do not know the tenants.
+  /// Matches a Sparkplug topic. The length of each level is limited, so that the topic is still
+  /// valid with the [#CERTIFICATES] prefix.
+  ///
+  /// The topic may start with the mount point of a tenant. The pattern accepts any prefix that
+  /// could be a mount point, instead of looking up the tenants. So a stored message is read the
+  /// same way on every node, and by programs that do not know the tenants.
   private static final Pattern TOPIC =
       Pattern.compile(
           "((?:[^$\\n]{0,127}?/)??spBv1\\.0/LEVEL/[ND])(BIRTH|DATA|CMD|DEATH)((?:/LEVEL){1,2})"

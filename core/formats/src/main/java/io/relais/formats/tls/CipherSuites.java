@@ -13,7 +13,8 @@ import javax.net.ssl.TrustManager;
 public final class CipherSuites {
   private CipherSuites() {}
 
-  /// Returns those of the given OpenSSL or IANA names that denote an offered suite.
+  /// Returns the given OpenSSL or IANA cipher suite names, without the names of suites that Relais
+  /// does not offer.
   public static List<String> known(List<String> names) {
     return names.isEmpty() ? names : names.stream().filter(byName()::containsKey).toList();
   }
@@ -46,7 +47,8 @@ public final class CipherSuites {
   private static List<String> all() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[0], null); // the default would load all CA certificates
+      // pass no trust managers, because the default one would load all CA certificates
+      context.init(null, new TrustManager[0], null);
       return Stream.of(context.getDefaultSSLParameters().getCipherSuites())
           .filter(suite -> isOfTls13(suite) || suite.matches("TLS_(ECDHE|DHE_RSA)_.*"))
           .toList();

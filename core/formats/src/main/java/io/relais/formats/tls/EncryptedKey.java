@@ -25,8 +25,8 @@ final class EncryptedKey {
                   new JcePKCSPBEInputDecryptorProviderBuilder()
                       .setProvider(new BouncyCastleProvider())
                       .build(password.toCharArray())));
-      // not kept as the cause: its message may quote the key
     } catch (IOException | PKCSException | RuntimeException e) {
+      // do not chain this exception, because its message may quote the key
       throw wrongPassword(file);
     }
   }
@@ -39,8 +39,8 @@ final class EncryptedKey {
           return block(pair.decryptKeyPair(decryptor).getPrivateKeyInfo());
         }
       }
-      // not kept as the cause: its message may quote the key
     } catch (IOException | RuntimeException e) {
+      // do not chain this exception, because its message may quote the key
       throw wrongPassword(file);
     }
     throw wrongPassword(file);

@@ -100,8 +100,8 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     try {
       byte[] encoded = isOld ? Der.pkcs8(publicKey, block.der()) : block.der();
       key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-      // not kept as the cause: its message may quote the key
     } catch (GeneralSecurityException | RuntimeException e) {
+      // do not chain this exception, because its message may quote the key
       throw new IOException(
           "%s: the private key is damaged, or does not match the certificate, which is for %s"
               .formatted(file, algorithm));
@@ -132,7 +132,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
       verifier.update(text);
       return verifier.verify(signature);
     } catch (InvalidKeyException | SignatureException | RuntimeException unused) {
-      return false; // the keys differ in curve or length
+      return false; // the private key and the certificate's key differ in curve or length
     } catch (GeneralSecurityException e) {
       throw new IOException(
           file + ": certificates with keys of type " + algorithm + " cannot be used", e);

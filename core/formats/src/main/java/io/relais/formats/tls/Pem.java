@@ -19,8 +19,8 @@ public final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
-  /// Three times the size of the largest RSA key. The time that the JDK needs for a key can grow
-  /// with the square of the key's size.
+  /// The size limit for a private key: three times the size of the largest RSA key. A limit is
+  /// needed because the time that the JDK takes for a key can grow with the square of its size.
   private static final int KEY_BYTES_MAX = 32 << 10;
 
   record Block(String label, byte[] der) {}

@@ -83,6 +83,9 @@ public final class Trust extends X509ExtendedTrustManager {
     }
   }
 
+  /// Verifies the server's certificate if the JDK's host name check must be avoided: when any host
+  /// is accepted, or when the JDK refuses to match the host name.
+  ///
   /// @return false if the certificate was not checked here, so the JDK must check it
   private boolean checkedHere(X509Certificate[] chain, String kind, @Nullable SSLSession session)
       throws CertificateException {

@@ -12,10 +12,11 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks every second whether the system clock was stepped. After a step, it adjusts the bans and
-/// stores the offsets of [CalendarTime].
+/// Checks every second whether the system clock was stepped (set forward or back). After a step, it
+/// adjusts the bans, and stores the new offset between the system clock and log time
+/// ([CalendarTime]).
 ///
-/// Owner: `relais-clock`.
+/// Owner: the `relais-clock` thread.
 public final class ClockWatch implements Feature {
   private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);

@@ -13,7 +13,9 @@ import io.relais.runtime.problem.ApiException;
 import java.util.List;
 import java.util.NavigableMap;
 
-/// The endpoints that list and release former members, which have lost their tenant.
+/// The endpoints for former members: users, groups and listeners that have lost their tenant, and
+/// whose clients are therefore refused. An operator can list them, or release them so that they may
+/// connect without a tenant.
 record FormerMemberEndpoints(TenantMembers members, RunningConfiguration running, AuditLog audit) {
   void addTo(Operations operations) {
     operations
@@ -42,7 +44,8 @@ record FormerMemberEndpoints(TenantMembers members, RunningConfiguration running
   private List<FormerMember> release(Call call) {
     running.follow();
     if (running.rejectionReason()
-        != null) { // this node could release members that still have a tenant on other nodes
+        // with an outdated configuration, this node could release members that still have a tenant
+        != null) {
       throw ApiException.conflict(
           "This node cannot apply the newest configuration; fix that, or use another node");
     }

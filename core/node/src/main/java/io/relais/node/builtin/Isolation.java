@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// Isolates a node that runs a trial copy of a backup. The copy has the same names and positions as
-/// the real node, so it must not contact other systems. Each feature that would do so checks
-/// `Node.isIsolated`.
+/// Isolates a node that runs a trial copy of a backup. The copy must not contact other systems,
+/// because it would use the same names and read positions there as the real node. Each feature that
+/// would do so checks `Node.isIsolated`.
 public final class Isolation implements Feature {
   private static final AlarmKind ISOLATED = AlarmKind.warning("isolated");
   private static final String MEANING =
@@ -35,8 +35,9 @@ public final class Isolation implements Feature {
     PrivateFiles.write(data.resolve(DataDirectory.ISOLATED), MEANING + ".\n");
   }
 
-  /// Lists the configured items that contact other systems, as far as the store's documents show
-  /// them.
+  /// Returns the names of the webhooks, bridges, sinks and other items that contact other systems.
+  /// It reads only the store's documents, so it can miss items that are defined in the
+  /// configuration file.
   public static List<String> outgoingIn(Function<String, NavigableMap<String, String>> documents) {
     Set<String> names = new TreeSet<>();
     ConfigurationRevision newest = Revisions.newest(documents.apply(Revisions.COLLECTION));

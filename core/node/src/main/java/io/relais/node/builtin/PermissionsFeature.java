@@ -86,8 +86,8 @@ public final class PermissionsFeature implements Feature {
     var clearAll =
         api.questions()
             .define("clear permissions", Boolean.class, Boolean.class, unused -> clear(null));
-    // This is a separate request type, because a 1.1.0 node would ignore a new field and clear the
-    // whole cache.
+    // Clearing one user is a separate request type between nodes. If the user name were a new field
+    // of the existing request, a 1.1.0 node would ignore it and clear the whole cache.
     var clearUser =
         api.questions()
             .define("clear permissions of user", String.class, Boolean.class, this::clear);

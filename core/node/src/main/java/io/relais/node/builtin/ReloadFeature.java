@@ -53,7 +53,7 @@ public final class ReloadFeature implements Feature {
   }
 
   /// Reloads a changed file only after two polls have read the same content, because a half-written
-  /// file could be valid but lack the rules.
+  /// file could be valid but lack the access rules.
   private Duration poll(Path file) {
     try {
       byte[] now = Files.readAllBytes(file);

@@ -26,7 +26,7 @@ public final class SecretsFeature implements Feature {
   public SecretsFeature(FeatureContext context, Keyring keyring, KeyExchange exchange) {
     Store store = context.broker().store();
     // Nodes that use a log supplied by an embedding program have no cluster links over which to
-    // exchange a key.
+    // exchange the encryption key. So they keep the key in the store, and therefore in backups.
     boolean lacksLinks = store.isShared() && store.transfers() == null;
     secrets =
         new Secrets(

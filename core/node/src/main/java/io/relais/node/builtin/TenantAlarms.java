@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Raises alarms for configurations that are valid, but probably allow more than intended.
+/// Raises alarms for tenant setups that are valid, but probably allow more than intended: a client
+/// without a tenant on a listener that serves tenants, or a deny rule or ban that does not apply to
+/// tenants.
 ///
 /// Owner: any thread, guarded by this object's lock.
 final class TenantAlarms {

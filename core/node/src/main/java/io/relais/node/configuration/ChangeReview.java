@@ -37,7 +37,8 @@ public record ChangeReview(
 
   /// Reviews a change that also modifies users and access rules.
   ///
-  /// @param changedUsers see [TenantMembers#plan]
+  /// @param changedUsers maps each changed user to the new groups, or to null if the user is
+  ///   deleted
   /// @param changedRules the new access rules, or null if the stored rules do not change
   TenantMembers.Plan review(
       Configuration next,

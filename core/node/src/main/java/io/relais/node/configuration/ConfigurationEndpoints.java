@@ -82,8 +82,8 @@ public final class ConfigurationEndpoints {
     return reloads;
   }
 
-  /// Replaces the secrets in a revision. Only the secrets of the newest revision count as being in
-  /// use.
+  /// Applies `replacement` to each secret in a configuration revision. Secrets of older revisions
+  /// are passed without a name, because they are no longer in use, so nobody has to re-enter them.
   private ConfigurationRevision replaceSecrets(
       ConfigurationRevision revision, SecretFields.Replacement replacement) {
     boolean isOld = revisions.hasNewerThan(revision.number());
@@ -192,8 +192,8 @@ public final class ConfigurationEndpoints {
     return shown(revision, values);
   }
 
-  /// Returns a revision for display. URLs in its changes are redacted, because old revisions may
-  /// contain complete URLs.
+  /// Returns a revision for display, with the URLs in its list of changes redacted. Old revisions
+  /// may have stored complete URLs, which can contain secrets.
   private static ConfigurationRevision shown(
       ConfigurationRevision revision, @Nullable Map<String, JsonNode> values) {
     List<ConfigurationChange> changes =
@@ -272,8 +272,8 @@ public final class ConfigurationEndpoints {
     return set(call, values, null);
   }
 
-  /// Sets one setting on behalf of another endpoint, which has already checked the caller and the
-  /// key.
+  /// Sets the setting `key` on behalf of another endpoint, which has already checked that the
+  /// caller may change that setting.
   public synchronized void put(Call call, String key, JsonNode value) {
     requireNotSetElsewhere(key);
     Map<String, JsonNode> values = new TreeMap<>(revisions.values());
@@ -328,8 +328,8 @@ public final class ConfigurationEndpoints {
       Call call, Map<String, JsonNode> requested, @Nullable Long reverted) {
     Map<String, JsonNode> values = new TreeMap<>(requested);
     Map<String, JsonNode> currentValues = revisions.values();
-    // Old revisions may contain settings that the API cannot set. Keep such a setting only if its
-    // value is currently in effect.
+    // When reverting, the old revision may contain settings that the API cannot set. Drop such a
+    // setting, unless its value is the one that is currently in effect.
     values
         .entrySet()
         .removeIf(

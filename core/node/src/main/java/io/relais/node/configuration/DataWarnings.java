@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Set;
 
 /// Warns about stored data that a configuration change would delete or leave without clients.
-/// Relais identifies entries only by name, so a renamed entry counts as removed. Features add their
-/// own warnings in `Feature.dataWarnings`.
+/// Relais identifies configuration entries, such as streams and tenants, only by name, so a renamed
+/// entry counts as removed. Features add their own warnings in `Feature.dataWarnings`.
 ///
-/// Owner: one comparison.
+/// Owner: one comparison of two configurations.
 final class DataWarnings {
   private final Configuration to;
   private final List<String> warnings = new ArrayList<>();

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The `configuration` section of a declaration. It contains the settings that the API can set,
-/// nested as in relais.yaml.
+/// The `configuration` section of a declaration (the files that `relais ctl apply` applies). It
+/// contains the settings that the API can set, nested as in relais.yaml.
 record DeclaredConfiguration(
     ConfigurationEndpoints calls,
     RunningConfiguration running,
@@ -107,7 +107,8 @@ record DeclaredConfiguration(
     return keys;
   }
 
-  /// Rejects alarms that refer to a channel that would not exist, because they would notify nobody.
+  /// Rejects a data rule whose alarms refer to a notification channel that would not exist after
+  /// the changes, because those alarms would notify nobody.
   private void checkChannels(JsonNode rule, boolean isChanged, ChangeSet changes) {
     for (JsonNode channels : rule.path("alarms").findValues("channels")) {
       for (JsonNode channel : channels) {
@@ -156,7 +157,8 @@ record DeclaredConfiguration(
     }
   }
 
-  /// Defers the review until all sections are planned, because other sections can also remove a
+  /// Checks the effect of the new configuration on tenants and stored data. The check is deferred
+  /// until all sections of the declaration are planned, because other sections can also remove a
   /// user from a tenant.
   private void review(Configuration next, ChangeSet changes) {
     changes.afterAllSections(

@@ -9,13 +9,15 @@ import io.relais.server.config.RecordedTenants;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// The restrictions for a node that runs an isolated copy of a backup. Such a node may lack the
-/// tenants and listeners that the stored users and access rules refer to.
+/// The restrictions for a node that runs a backup that was restored with `--isolated`. Such a node
+/// may lack the tenants and listeners that the stored users and access rules refer to, and must not
+/// give clients more access as a result.
 ///
 /// @param isIsolated false for a normal node, which has no such restrictions
 public record IsolatedCopy(boolean isIsolated, Store store) {
-  /// Returns the function that tightens the access rules while the node runs with this
-  /// configuration.
+  /// Returns the function that turns the access rules as written into the rules to enforce. On an
+  /// isolated copy that lacks a listener, it can extend deny rules to all listeners (see
+  /// [MissingListeners#restrict]).
   public UnaryOperator<List<Rule>> ruleRestriction(Configuration configuration) {
     return written ->
         isIsolated ? MissingListeners.restrict(written, configuration, recordedTenants()) : written;

@@ -64,8 +64,8 @@ public final class LiveConfiguration implements RunningConfiguration {
   private static final String REWRITE = "rewrite";
   private static final String NONE = "(none)";
 
-  /// The limits of a tenant. An environment variable may override them without preventing the API
-  /// from setting the tenant's other settings.
+  /// Matches the settings that are limits of a tenant. An environment variable may override such a
+  /// limit without preventing the API from setting the tenant's other settings.
   private static final Pattern TENANT_LIMIT =
       Pattern.compile("tenants\\.[^.]+\\.(connections|sessions|queues|stored-bytes|rates\\..+)");
 
@@ -173,7 +173,7 @@ public final class LiveConfiguration implements RunningConfiguration {
       boolean needsRestart = known.effect() == Effect.RESTART;
       Setting shown = needsRestart ? before.get(name) : next;
       if (shown == null && next == null) {
-        continue; // an entry that has been removed from a list
+        continue; // the setting belonged to a list entry that has since been removed
       }
       keys.add(toConfigurationKey(known, shown, needsRestart ? next : shown, whole));
     }
@@ -329,8 +329,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     Plan plan = plan(desired, stored(schema, isShared(), revision, values), () -> {});
     Store store = broker.administration().store();
     if (store.isShared()) {
-      // Compare the stored values instead of using the plan's changes: a value that equals the
-      // default is not a change, but is still stored.
+      // Find the new values by comparing them with the stored values. The plan's list of changes is
+      // not enough: it omits a value that equals the default, although that value is stored.
       Map<String, JsonNode> before = stored(schema, store, keyring).values();
       for (Map.Entry<String, JsonNode> entry : values.entrySet()) {
         if (!entry.getValue().equals(before.get(entry.getKey()))) {
@@ -361,8 +361,8 @@ public final class LiveConfiguration implements RunningConfiguration {
                     (unused, value) -> keyring.decrypt(value, store.documents()::all)));
   }
 
-  /// Returns the keys that were set through the API, but are ignored and therefore missing from
-  /// `stored`.
+  /// Returns the settings that were set through the API, but that this node ignores, such as
+  /// machine-specific settings in a cluster. These are the ones that are missing from `stored`.
   public static List<String> leftOut(Stored stored, Store store) {
     ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
     Set<String> inEffect = stored.values().keySet();
@@ -374,8 +374,8 @@ public final class LiveConfiguration implements RunningConfiguration {
             .toList();
   }
 
-  /// In a cluster, omits machine-specific values, which a node may still have from before it
-  /// joined.
+  /// Returns the values set through the API that apply to this node. In a cluster, it omits
+  /// machine-specific values, which a node may still have from before it joined.
   private static Stored stored(
       ConfigurationSchema schema, boolean isShared, long revision, Map<String, JsonNode> values) {
     Map<String, JsonNode> inEffect = new HashMap<>(new SettingSecrets(schema).usable(values));
@@ -401,8 +401,8 @@ public final class LiveConfiguration implements RunningConfiguration {
         () -> parts.tenantMembers().record(configuration()));
   }
 
-  /// Does not set the store's limits, because the node that made the change has already set them
-  /// for the whole cluster.
+  /// Applies the values that were set through the API on another node. It does not set the store's
+  /// limits, because that node has already set them for the whole cluster.
   @Override
   public synchronized void follow() {
     Stored next = stored(schema, broker.administration().store(), keyring);
@@ -412,7 +412,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
       change(desired, desired.withStored(next, parts.isolatedCopy().recordedTenants()), next);
-      parts.tenantMembers().record(desired.configuration()); // a 1.1.0 node does not record members
+      // record the tenants' members here, in case the change came from a 1.1.0 node, which does not
+      parts.tenantMembers().record(desired.configuration());
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
       rejectionReason = e.getMessage();
@@ -475,8 +476,9 @@ public final class LiveConfiguration implements RunningConfiguration {
     if (desired != base) {
       throw new IOException("somebody else changed the configuration at the same time; try again");
     }
-    // Hold clients back, because a new listener must not accept them before its tenant is set. On
-    // an isolated copy, it also needs the deny rules of the listener that it replaces.
+    // Hold clients back during the change, because a new listener must not accept them before its
+    // tenant is set. On an isolated copy of a backup, the new listener must also first get the deny
+    // rules of the listener that it replaces.
     boolean holds =
         !broker.holdsClients()
             && (parts.isolatedCopy().isIsolated()

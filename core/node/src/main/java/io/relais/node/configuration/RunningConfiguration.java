@@ -36,10 +36,11 @@ public interface RunningConfiguration {
   ///   These URLs may contain secrets
   List<ConfigurationKey> keys(boolean whole);
 
-  /// Returns why the API cannot set a setting to this value, as the end of a sentence that begins
-  /// with the key.
+  /// Returns why the API cannot set a setting to this value. The reason completes a sentence that
+  /// begins with the setting's name.
   ///
-  /// @return null if the API can set it. This does not check [#setElsewhere]
+  /// @return null if the API can set it. This does not check whether the setting is also set
+  ///   outside the API ([#setElsewhere])
   @Nullable String problemWithSetting(String key, JsonNode value);
 
   /// Whether an API key with the `configuration:write` scope may change this setting.

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Gives a [Feature] access to its node. A feature passes only individual parts on to its logic, so
-/// that the logic can be tested without a node.
+/// Gives a [Feature] access to its node. A feature should pass its own classes only the parts that
+/// they need, not the whole context, so that they can be tested without a node.
 ///
 /// Owner: any thread.
 public final class FeatureContext {
@@ -49,7 +49,8 @@ public final class FeatureContext {
     return node.broker().administration();
   }
 
-  /// For features that attach or move clients. Other features need only [#broker].
+  /// Returns the whole MQTT broker, for features that attach their own clients or move clients to
+  /// other nodes. Other features need only [#broker].
   public Broker mqttBroker() {
     return node.broker();
   }
@@ -110,7 +111,8 @@ public final class FeatureContext {
     return node.hasAdmin();
   }
 
-  /// Whether features must not contact other systems. See `Isolation`.
+  /// Whether the node runs an isolated copy of a backup, so that features must not contact other
+  /// systems. See `Isolation`.
   public boolean isIsolated() {
     return node.isIsolated();
   }
@@ -154,10 +156,11 @@ public final class FeatureContext {
     features.on(stage, action);
   }
 
-  /// Returns the feature that a factory creates, and starts it unless it is already running. A
-  /// feature that calls this method while it starts is closed before the feature that it requires.
+  /// Returns the feature that a factory creates, and starts it unless it is already running. If
+  /// feature A requires feature B while A starts, then A is closed before B.
   public <F extends Feature> F require(FeatureFactory<F> factory) throws IOException {
-    @SuppressWarnings("unchecked") // the feature was created by a factory of the same class
+    // safe, because features are stored by the class of their factory
+    @SuppressWarnings("unchecked")
     F feature = (F) byFactory.get(factory.getClass());
     if (feature == null) {
       feature = factory.start(this);

@@ -29,8 +29,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Collects the errors in a declaration, its differences from the stored state, and the commands
-/// that would apply it.
+/// Collects the errors in a declaration (the files that `relais ctl apply` applies), its
+/// differences from the stored state, and the commands that would apply it.
 ///
 /// Owner: one request.
 public final class ChangeSet {
@@ -75,7 +75,8 @@ public final class ChangeSet {
     return address;
   }
 
-  /// Whether users may lose their tenant.
+  /// Whether the caller accepts that users lose their tenant, which locks them out
+  /// (`--allow-orphans`).
   public boolean allowsOrphans() {
     return allowsOrphans;
   }
@@ -111,7 +112,8 @@ public final class ChangeSet {
     collect(name, planning);
   }
 
-  /// Plans each entry. Continues after an invalid entry, so that all errors are reported.
+  /// Converts each entry to `type`, and passes it to `planning` with its name. Continues after an
+  /// invalid entry, so that all errors are reported.
   public <T> void each(
       Map<String, JsonNode> entries, Class<T> type, BiConsumer<String, T> planning) {
     entries.forEach(
@@ -198,8 +200,9 @@ public final class ChangeSet {
         .map(entry -> sign + entry.getValue());
   }
 
-  /// Returns one line for each field and each list item. Each key is for comparison, and its value
-  /// is the text that is safe to display.
+  /// Flattens a value for a diff, with one line for each field and each list item. Each map key is
+  /// the full text of a line, for comparison. The map value is the text to display, with secrets
+  /// masked.
   private static Map<String, String> lines(@Nullable Object value) {
     Map<String, String> lines = new LinkedHashMap<>();
     JsonNode json = FILES.valueToTree(value);
@@ -236,8 +239,8 @@ public final class ChangeSet {
     aroundCommit.add(wrapper);
   }
 
-  /// Whether another section has recorded this change. Only sections that come earlier in the
-  /// alphabet have been planned.
+  /// Whether another section has recorded this change. Sections are planned in alphabetical order,
+  /// so the result is valid only for a section that sorts before the current one.
   public boolean has(String action, String otherSection, String name) {
     return changes.stream()
         .anyMatch(

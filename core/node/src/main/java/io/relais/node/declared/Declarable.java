@@ -8,8 +8,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// One section of a declaration, such as `users`. Its methods have no side effects on stored data,
-/// and throw [io.relais.runtime.problem.ApiException] for invalid input.
+/// One section, such as `users`, of a declaration (the files that `relais ctl apply` applies). Its
+/// methods have no side effects on stored data, and throw [io.relais.runtime.problem.ApiException]
+/// for invalid input.
 public interface Declarable {
   /// The placeholder for a stored secret that is to remain unchanged.
   String KEPT = Setting.SECRET;
@@ -29,8 +30,10 @@ public interface Declarable {
     return all;
   }
 
-  /// @param removed the entries that were declared before but no longer are. Somebody may already
-  ///   have deleted them
+  /// Adds to `changes` whatever is needed to make the stored entries match the declared ones.
+  ///
+  /// @param removed the entries that an earlier declaration contained, but this one does not.
+  ///   Somebody may already have deleted them
   void plan(Map<String, JsonNode> declared, Set<String> removed, ChangeSet changes);
 
   static void requireAtMost(

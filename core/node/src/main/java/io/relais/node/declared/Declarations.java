@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Compares a declaration with the stored state, and applies the difference as one command. It
-/// records the declared names, because it only removes entries that were previously declared.
+/// Compares a declaration (the files that `relais ctl apply` applies) with the stored state, and
+/// applies the difference as one command. It records the names of the declared entries, because it
+/// only ever removes entries that were previously declared.
 ///
 /// Owner: any thread that may block. If two declarations are applied concurrently, the store
 /// refuses one.
@@ -52,8 +53,8 @@ public final class Declarations {
     ObjectNode all = Json.MAPPER.createObjectNode();
     sections.forEach(
         (name, section) -> all.set(name, ChangeSet.FILES.valueToTree(section.export())));
-    // Omit empty sections, except a declared empty list of access rules, which would otherwise be
-    // missing from the declaration.
+    // Omit empty sections from the export. The exception is a list of access rules that was
+    // explicitly declared as empty, which the export must still declare.
     return all.remove(
         sections.keySet().stream()
             .filter(name -> all.get(name).isEmpty() && !isDeclared(store, name, ""))
@@ -91,7 +92,8 @@ public final class Declarations {
       throw ApiException.invalid(changes.errors);
     }
     changes.changes.forEach(change -> fresh.remove(change.section() + "/" + change.name()));
-    // list items, whose changes are recorded for the list as a whole
+    // `fresh` holds the newly declared entries that are unchanged. Leave out list items such as
+    // `webhooks[office]`, because their changes are recorded only for the list as a whole.
     fresh.removeIf(id -> id.endsWith("]"));
     var difference =
         new Difference(

@@ -1,4 +1,5 @@
-/// Makes the stored state match a declaration. See docs/from-git.md.
+/// Makes the stored state match a declaration: the files that `relais ctl apply` applies. See
+/// docs/from-git.md.
 @NullMarked
 package io.relais.node.declared;
 

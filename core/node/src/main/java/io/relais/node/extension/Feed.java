@@ -45,11 +45,14 @@ final class Feed implements Broker.Listening {
     }
   }
 
-  /// @param first runs before any offered item
+  /// Starts the thread that calls the listener.
+  ///
+  /// @param first runs on that thread before any queued item
   void start(Runnable first) {
     Thread feedThread =
         Thread.ofPlatform().daemon().name("relais-subscription").unstarted(() -> run(first));
-    thread = feedThread; // set before the listener can call methods that read it
+    // set before the thread starts, because the listener may call methods that read this field
+    thread = feedThread;
     feedThread.start();
   }
 
@@ -78,7 +81,7 @@ final class Feed implements Broker.Listening {
       if (!isClosed()) {
         listener.run();
       }
-    } catch (Throwable e) { // includes failed assertions
+    } catch (Throwable e) { // catch errors too, such as a failed assertion in the listener
       LOG.error("The listener of {} has failed", name, e);
     }
   }

@@ -69,7 +69,8 @@ final class GuardedSink implements Sink {
         });
   }
 
-  /// The result is valid after [#offset] has been called, which happens before the first batch.
+  /// Returns the value that the sink reported when it was opened. [#offset] opens the sink, and is
+  /// always called before the first batch.
   @Override
   public boolean needsPoints() {
     return needsPoints;

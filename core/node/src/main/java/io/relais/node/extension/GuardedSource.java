@@ -18,7 +18,8 @@ record GuardedSource(Source.Settings settings, PluginGuard guard) implements Sou
         settings.open().run(context);
       } catch (IOException | InterruptedException e) {
         throw e;
-      } catch (Throwable e) { // includes a missing class or a stack overflow
+      } catch (Throwable e) {
+        // catch errors too, such as a missing class or a stack overflow in the plugin
         throw guard.onThrown("run", e);
       }
     };

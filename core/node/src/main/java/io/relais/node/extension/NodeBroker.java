@@ -38,8 +38,8 @@ import org.slf4j.event.Level;
 
 /// The interface through which plugins and an embedding program use a node.
 ///
-/// Owner: any thread that may block. Limits: an eighth of the node's memory for each [Feed], and an
-/// eighth for messages in flight.
+/// Owner: any thread that may block. Limits: an eighth of the node's memory for the queue of each
+/// subscriber ([Feed]), and an eighth for published messages in flight.
 public final class NodeBroker implements Broker {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBroker.class);
   private static final long RESPONSE_TIMEOUT_SECONDS = 30;
@@ -65,7 +65,7 @@ public final class NodeBroker implements Broker {
           (afterClose, unused) -> afterClose.run());
   private volatile boolean isClosed;
 
-  /// Must be created before the first listener opens.
+  /// Must be created before the first MQTT listener opens, because it registers for client events.
   public NodeBroker(io.relais.broker.Broker of, IntSupplier payloadBytesMax, long memoryBytes) {
     broker = of.administration();
     this.payloadBytesMax = payloadBytesMax;
@@ -137,15 +137,16 @@ public final class NodeBroker implements Broker {
     return broker.store().logTimeMillis();
   }
 
-  /// Reads the first page of retained messages before returning, so that a message that the caller
-  /// publishes next is not delivered twice.
+  /// Reads the first page of retained messages before returning. Otherwise, a retained message that
+  /// the caller publishes next could be delivered twice: once live, and once from that page.
   @Override
   public Listening subscribe(String filter, Consumer<Message> listener) {
     Feed feed = tap(filter, false, listener);
     try {
       await(submitRequest(broker.messages()::afterAllKnow));
       var first =
-          // so that the feed's thread does not keep the page in memory
+          // a reference that can be cleared, so that the feed's thread does not keep the page in
+          // memory
           new AtomicReference<>(retained(filter, null));
       feed.start(() -> passRetained(filter, first.getAndSet(null), feed, listener));
     } catch (RuntimeException e) {
@@ -262,7 +263,7 @@ public final class NodeBroker implements Broker {
   }
 
   /// Waits until the messages received so far have passed through the loops and the store, and then
-  /// until the listeners have handled them.
+  /// until the subscribers' callbacks have handled them.
   ///
   /// @return false if the timeout expires first
   public boolean awaitListeners(Duration limit) throws InterruptedException {
@@ -347,7 +348,7 @@ public final class NodeBroker implements Broker {
     feeds.forEach(Feed::finish);
   }
 
-  /// Whether the current thread is a listener's thread.
+  /// Whether the current thread is one that runs a subscriber's callback for messages or events.
   public boolean isInListener() {
     return feeds.stream().anyMatch(Feed::isCalling);
   }

@@ -21,7 +21,8 @@ final class PluginClient implements io.relais.spi.Client {
   private static final int PROPERTIES_MAX = 64;
   private static final int CHARACTERS_MAX = 8_192;
 
-  /// The state that is attached to a connection. It is compared by identity.
+  /// The data that is kept with a connection for plugins: parts of its CONNECT packet, and the
+  /// attributes that plugins set. It is compared by identity.
   static final class Attachment {
     private final Connect connect;
     private final int characters;

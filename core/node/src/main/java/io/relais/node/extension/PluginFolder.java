@@ -90,7 +90,8 @@ final class PluginFolder {
         InstalledPlugin plugin =
             InstalledPlugin.of(instance, entry, Long.toHexString(digest.getValue()));
         for (var extension : plugin.extensions()) {
-          var unused = extension.settings().getRecordComponents(); // fails if a class is missing
+          // fail now, while loading, if the settings refer to a missing class
+          var unused = extension.settings().getRecordComponents();
         }
         found.add(plugin);
       }
@@ -125,7 +126,8 @@ final class PluginFolder {
                 .toList()) {
           Class.forName(name.strip(), true, loader);
         }
-      } catch (ClassNotFoundException | LinkageError e) { // the plugin may not need this driver
+      } catch (ClassNotFoundException | LinkageError e) {
+        // not fatal, because the plugin may not need this driver
         LOG.warn("A JDBC driver in {} cannot be loaded: {}", loader.getName(), e.toString());
       }
     }

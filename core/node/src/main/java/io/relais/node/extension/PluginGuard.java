@@ -136,7 +136,8 @@ public final class PluginGuard implements AutoCloseable {
     Thread.currentThread().setContextClassLoader(loader);
     try {
       answer.complete(Objects.requireNonNull(code.call(), "it returned null"));
-    } catch (Throwable e) { // includes a missing class or a stack overflow
+    } catch (Throwable e) {
+      // catch errors too, such as a missing class or a stack overflow in the plugin
       if (!answer.isDone()) {
         answer.completeExceptionally(expected.isInstance(e) ? e : onThrown(operation, e));
       }
@@ -160,8 +161,9 @@ public final class PluginGuard implements AutoCloseable {
     }
   }
 
-  /// Gets a string that a plugin's settings record can return immediately. Runs on the calling
-  /// thread.
+  /// Gets a descriptive string from a plugin's settings record, such as its address. Unlike other
+  /// calls to plugins, this runs on the calling thread, because the record must respond
+  /// immediately.
   String describe(String operation, Supplier<String> code) {
     try {
       return String.valueOf(code.get());
@@ -172,7 +174,8 @@ public final class PluginGuard implements AutoCloseable {
 
   /// Closes an extension, and waits up to a few seconds for it to close.
   void close(AutoCloseable extension) {
-    boolean wasInterrupted = Thread.interrupted(); // a sink is stopped by an interrupt
+    // A sink's thread is stopped by an interrupt. Clear it for now, so that the wait below works.
+    boolean wasInterrupted = Thread.interrupted();
     try {
       await(
           "close",
@@ -203,7 +206,8 @@ public final class PluginGuard implements AutoCloseable {
     lastError = now;
     counter.incrementAndGet();
     if (warnings.tryStart()) {
-      timer.execute(() -> LOG.warn(now.message(), cause)); // the caller may be an event loop
+      // log on another thread, because the caller may be an event loop
+      timer.execute(() -> LOG.warn(now.message(), cause));
     }
     return new PluginFailedException(now.message(), cause);
   }
@@ -236,7 +240,8 @@ public final class PluginGuard implements AutoCloseable {
     boolean wasInterrupted = Thread.currentThread().isInterrupted();
     threads.values().forEach(HookThreads::shutdownNow);
     if (!wasInterrupted) {
-      var unused = Thread.interrupted(); // the caller may be one of the interrupted threads
+      // clear the interrupt, in case the caller is one of the threads that were just interrupted
+      var unused = Thread.interrupted();
     }
   }
 }

@@ -23,7 +23,8 @@ public final class Plugins {
 
   /// Returns the plugins that the class loader of Relais finds.
   ///
-  /// @throws IllegalArgumentException if two plugins clash
+  /// @throws IllegalArgumentException if two plugins, or two extensions of the same kind, have the
+  ///   same name
   public static Plugins onClassPath() {
     Plugins found = NONE;
     for (Plugin plugin : ServiceLoader.load(Plugin.class, Plugins.class.getClassLoader())) {
@@ -32,7 +33,8 @@ public final class Plugins {
     return found;
   }
 
-  /// @throws IllegalArgumentException if the plugin clashes with an existing plugin
+  /// @throws IllegalArgumentException if the name of the plugin, or of one of its extensions, is
+  ///   already in use
   public Plugins with(Plugin plugin) {
     return with(InstalledPlugin.of(plugin, null, ""));
   }
@@ -40,7 +42,8 @@ public final class Plugins {
   /// Adds the plugins in a folder. See [PluginFolder].
   ///
   /// @throws IOException with a message that names the file at fault
-  /// @throws IllegalArgumentException if two plugins clash
+  /// @throws IllegalArgumentException if two plugins, or two extensions of the same kind, have the
+  ///   same name
   public Plugins withFolder(Path folder) throws IOException {
     Plugins found = this;
     for (InstalledPlugin plugin : PluginFolder.load(folder)) {

@@ -16,7 +16,8 @@ public record AlarmKind(String name, AlarmSeverity severity, int raiseAfter, int
     return new AlarmKind(name, AlarmSeverity.CRITICAL, 1, 1);
   }
 
-  /// Creates a warning about another server. A short outage does not raise it.
+  /// Creates a warning for an outage of another server. It is raised only after ten consecutive
+  /// failed checks, so that a short outage does not raise it.
   public static AlarmKind outage(String name) {
     return warning(name).after(10, 1);
   }

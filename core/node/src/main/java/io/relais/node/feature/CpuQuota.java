@@ -23,8 +23,9 @@ final class CpuQuota {
         String[] fields = line.split(":", 3); // hierarchy ID, controllers, path
         if (fields.length == 3 && fields[1].matches("|(.*,)?cpu(,.*)?")) {
           Path mount = root.resolve(fields[1].isEmpty() ? "sys/fs/cgroup" : "sys/fs/cgroup/cpu");
-          // The limits of parent cgroups apply too, and a container may see its own cgroup at the
-          // mount point.
+          // Walk up to the cgroup mount point and take the lowest limit. The limits of parent
+          // cgroups apply too, and in a container, the mount point itself may be the container's
+          // cgroup.
           Path group = mount.resolve("." + fields[2]).normalize();
           for (; group != null && group.startsWith(mount); group = group.getParent()) {
             lowest = Math.min(lowest, limitOf(group));

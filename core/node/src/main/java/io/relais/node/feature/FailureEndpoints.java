@@ -36,7 +36,8 @@ public record FailureEndpoints(
         .handler(call -> toApi(failures(call).last()));
   }
 
-  /// Adds the endpoint that lists failures, and the endpoint that skips a blocking message.
+  /// Adds the endpoint that lists failures, and the endpoint that drops an undeliverable message
+  /// that is holding up later ones.
   public void addTo(Operations operations, AuditLog audit) {
     addListTo(operations);
     operations

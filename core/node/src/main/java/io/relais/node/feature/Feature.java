@@ -4,8 +4,9 @@ import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.util.List;
 
-/// A running service that the kernel does not know by name. It can also implement the interfaces in
-/// [io.relais.node.feature], through which the kernel calls features. To add settings, use
+/// An optional service that runs in a node, such as webhooks. The kernel does not depend on its
+/// class, and calls it only through this interface and the other interfaces in
+/// [io.relais.node.feature] that it implements. To add settings, use
 /// [io.relais.server.config.FeatureKeys].
 public interface Feature extends AutoCloseable {
   /// Prepares a configuration change. It must not change anything yet, because another part of the

@@ -46,7 +46,8 @@ public final class Features {
     }
   }
 
-  /// See [Feature#reconfigure].
+  /// Prepares a configuration change in all features, and returns the action that applies it. See
+  /// [Feature#reconfigure].
   public Runnable reconfigure(Configuration next) throws IOException {
     List<Runnable> changes = new ArrayList<>();
     for (Feature feature : running.stream().sorted(comparing(Feature::isSource)).toList()) {

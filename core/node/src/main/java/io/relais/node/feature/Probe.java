@@ -5,7 +5,8 @@ import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/// The check that the Test button runs.
+/// Tests whether a sink, bridge, webhook or other configuration entry works. The dashboard's Test
+/// button runs it.
 public interface Probe {
   /// @return a description of what responded
   /// @throws IOException with a description of the problem

@@ -5,8 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A problem that should raise an alarm for as long as it lasts.
 ///
-/// @param subject what the problem concerns, or null if this kind of alarm has only one subject
-/// @param origin the user-defined condition that caused the problem, or null if there is none
+/// @param subject what the problem concerns, such as the name of a listener, or null if this kind
+///   of alarm has only one subject
+/// @param origin the alarm condition of a data rule that caused the problem, or null if there is
+///   none
 public record Trouble(
     AlarmKind kind,
     @Nullable String subject,
@@ -14,6 +16,8 @@ public record Trouble(
     double threshold,
     String message,
     @Nullable Origin origin) {
+  /// An alarm condition that a user has defined in a data rule.
+  ///
   /// @param tags the tags of the affected series, or null if the problem concerns the condition as
   ///   a whole
   public record Origin(String rule, String condition, @Nullable SortedMap<String, String> tags) {}

@@ -57,8 +57,8 @@ public final class Listeners {
   /// Runs [#followReadiness]. Only cluster nodes start this worker.
   public final Worker readiness = Worker.platform("readiness", this::followReadiness);
 
-  /// A cached result of [#clientAddress], with the inputs that it depends on. Other nodes request
-  /// the address continually.
+  /// A cached result of [#clientAddress], with the inputs that it depends on. It is cached because
+  /// other nodes request the address continually.
   private record ClientAddress(List<Open> listeners, Tenancy tenancy, String address) {}
 
   private final Interval errorLog;
@@ -102,9 +102,10 @@ public final class Listeners {
     return pause;
   }
 
-  /// Returns the address to which other nodes redirect their clients when they drain. It is empty
-  /// if there are only Unix sockets, or if a single address for all clients would put some of them
-  /// into another tenant.
+  /// Returns this node's address, to which a draining node can redirect its clients. It is empty if
+  /// this node has only Unix sockets. It is also empty if the listeners belong to different
+  /// tenants, because sending all clients to one listener would put some of them into the wrong
+  /// tenant.
   public String clientAddress(String node, ClusterConfiguration cluster) {
     List<Open> listeners = open;
     Tenancy tenancy = broker.administration().access().tenancy();
@@ -178,7 +179,8 @@ public final class Listeners {
       }
       for (int i = 0; i < next.length; i++) {
         if (next[i] == null) {
-          Listener.verify(desired.get(i).settings); // verify before disconnecting any clients
+          // check the new settings before the old listeners close and disconnect their clients
+          Listener.verify(desired.get(i).settings);
         }
       }
       for (Open old : left) {

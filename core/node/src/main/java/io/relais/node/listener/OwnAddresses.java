@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 
 /// The addresses at which devices on the network can reach this machine.
 public final class OwnAddresses {
-  /// Interfaces that lead only to containers and virtual machines. `br0` is usually a real network.
+  /// Matches the network interfaces that lead only to containers and virtual machines. It does not
+  /// match bridges like `br0`, because they usually lead to a real network.
   private static final Pattern VIRTUAL =
       Pattern.compile(
           "br-\\p{XDigit}{12}|(docker|veth|virbr|podman|cni|flannel|cali|lx[cd]br|incusbr|hassio|vmnet|vboxnet).*");

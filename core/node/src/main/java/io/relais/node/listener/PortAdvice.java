@@ -24,8 +24,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Explains a start that failed because a port is in use: names the likely cause, and the settings
-/// that select free ports. It checks the listeners, the API and the cluster together, so that one
-/// message covers them all. A feature explains its own ports.
+/// that select free ports. It checks the ports of the listeners, the API and the cluster together,
+/// so that one message covers them all. Ports that features open are not checked here, because each
+/// feature reports its own.
 ///
 /// Owner: the thread that starts the node, after it has closed the node's own ports.
 public final class PortAdvice {
@@ -181,8 +182,8 @@ public final class PortAdvice {
         : "another Relais, perhaps a service";
   }
 
-  /// Returns a reminder to pass `-p` to `relais sub` and `relais pub`, which would otherwise reach
-  /// the program on the old port.
+  /// Returns a reminder to pass the new port with `-p` to `relais sub` and `relais pub`. They would
+  /// otherwise connect to the other program that occupies the old port.
   private String clientNote() {
     List<ListenerConfiguration> listeners = configuration.listeners();
     return IntStream.range(0, listeners.size())

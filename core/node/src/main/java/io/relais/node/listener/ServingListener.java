@@ -46,7 +46,7 @@ public record ServingListener(
     try {
       return OwnAddresses.list().stream().map(InetAddress::getHostAddress).toList();
     } catch (SocketException e) {
-      return List.of(); // Java reports a machine without a network this way
+      return List.of(); // Java throws this exception on a machine that has no network
     }
   }
 }

@@ -16,7 +16,7 @@ import tools.jackson.core.JacksonException;
 ///   no passphrase
 public record BackupSecrets(
     Map<String, List<String>> namesByKey, String salt, @Nullable String keys) {
-  /// The value for a backup created before 1.1.0.
+  /// The metadata assumed for a backup that was created before 1.1.0, and therefore has none.
   public static final BackupSecrets NONE = new BackupSecrets(Map.of(), "", null);
 
   static BackupSecrets of(

@@ -14,14 +14,15 @@ record CurrentKey(Place place, @Nullable String id, @Nullable String key) {
   static final String COLLECTION = "secrets";
   static final String ID = "key";
 
-  /// The document of a new installation. `FIRST_TEXT` is its JSON as a literal, so that startup
-  /// need not load Jackson.
+  /// The document that a new installation starts with. `FIRST_TEXT` is the same document as a JSON
+  /// literal, so that startup need not load Jackson.
   static final CurrentKey FIRST = new CurrentKey(Place.OUTSIDE, null, null);
 
   static final String FIRST_TEXT = "{\"place\":\"OUTSIDE\",\"id\":null,\"key\":null}";
 
   enum Place {
-    /// The key is in the store, so backups and exports are self-contained.
+    /// The encryption key is in the store, so backups and exports contain it, and can be restored
+    /// without a separate key.
     STORE,
     /// The key was moved out of the store, but the store's files may still contain an earlier key
     /// or plaintext secrets.

@@ -101,7 +101,8 @@ final class EncryptionKey {
           cipher(Cipher.DECRYPT_MODE, both).doFinal(both, NONCE_BYTES, both.length - NONCE_BYTES),
           UTF_8);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      return value; // the secret counts as missing
+      // a value that is still encrypted is treated as a missing secret, and is not used
+      return value;
     }
   }
 

@@ -42,7 +42,7 @@ public final class Keyring {
   }
 
   /// @param data the data directory, or null if the store is in memory
-  /// @throws IOException with a message that names the file without valid keys
+  /// @throws IOException if a key file does not contain valid keys. The message names the file
   public static Keyring open(SecretsConfiguration keys, @Nullable Path data) throws IOException {
     List<String> configured = keys.keys();
     if (data == null) {
@@ -56,8 +56,9 @@ public final class Keyring {
           List.of(),
           others -> write(file, Stream.concat(configured.stream(), others.stream()).toList()));
     }
-    // A configured key can also be in this file: during a rolling restart, it arrives from the
-    // other nodes before this node's configuration has it.
+    // Remove keys from the key file that are now in the configuration. A key can be in both places
+    // after a rolling restart, because it arrives from the other nodes before this node's
+    // configuration has it.
     List<String> unconfigured = stored.stream().filter(key -> !configured.contains(key)).toList();
     if (!unconfigured.equals(stored)) {
       write(file, unconfigured);
@@ -89,7 +90,8 @@ public final class Keyring {
     }
   }
 
-  /// @param collections the documents of the store, which may contain one additional key
+  /// @param collections the documents of the store, which may contain an encryption key that is not
+  ///   in this keyring
   /// @return the plaintext, or `value` unchanged if it is not encrypted or its key is missing
   public String decrypt(String value, Function<String, NavigableMap<String, String>> collections) {
     String id = EncryptionKey.idIn(value);

@@ -57,7 +57,8 @@ public final class Secrets {
     }
   }
 
-  /// @param name see [SecretFields.Replacement]
+  /// @param name the name under which a person would re-enter the secret, or null if it never has
+  ///   to be re-entered
   private record StoredSecret(@Nullable String name, String value) {}
 
   private final DocumentStore store;
@@ -68,12 +69,13 @@ public final class Secrets {
   private final List<Protected<?>> collections = new CopyOnWriteArrayList<>();
   private volatile @Nullable CurrentKey initial;
 
-  /// Caches the secrets of each document, keyed by its JSON, so that unchanged documents need not
-  /// be parsed again.
+  /// Caches the secrets found in each document, keyed by the document's JSON, so that unchanged
+  /// documents need not be parsed again.
   private volatile Map<String, List<StoredSecret>> scanned = Map.of();
 
-  /// @param keyInBackups supplies the operator's choice of whether backups contain the key, or null
-  ///   to keep the current behavior
+  /// @param keyInBackups supplies the operator's choice of whether backups contain the encryption
+  ///   key. It supplies null if the operator has not chosen, in which case the key stays where it
+  ///   is
   public Secrets(
       DocumentStore store,
       Keyring keyring,
@@ -119,7 +121,7 @@ public final class Secrets {
     return keyring.decrypt(value, store::texts);
   }
 
-  /// Fetches or creates the key, as the next write would.
+  /// Fetches or creates the encryption key now, instead of when the next secret is stored.
   ///
   /// @throws ApiException if secrets cannot be stored at the moment
   public void prepare() {
@@ -152,8 +154,8 @@ public final class Secrets {
     return current.place() == Place.OUTSIDE ? Place.OUTSIDE : Place.MOVED_OUTSIDE;
   }
 
-  /// Switches to a new key. An existing key is never just moved, because a key that was once in a
-  /// backup would decrypt all later backups.
+  /// Switches to a new encryption key. This also happens when the key is to move out of the store,
+  /// because old backups contain the old key, which could otherwise decrypt all later backups.
   private EncryptionKey changeKey(CurrentKey current) {
     Place place = wantedPlace(current);
     EncryptionKey key =
@@ -221,7 +223,8 @@ public final class Secrets {
         store.hasQuorum());
   }
 
-  /// Fetches missing keys. On the leader, it also re-encrypts all secrets with the intended key.
+  /// Fetches missing encryption keys from the other nodes. On the leader, it also switches to the
+  /// key that the configuration calls for, and re-encrypts all secrets with it.
   ///
   /// @return false if a node that may have a missing key did not respond
   boolean maintain() {
@@ -260,7 +263,8 @@ public final class Secrets {
                       text, (unused, value) -> isCurrent(value) ? value : encrypt(decrypt(value)));
               if (next != null) {
                 var unused =
-                    replace(documents.collection, id, text, next); // a concurrent change wins
+                    // if the document has changed in the meantime, it keeps that change
+                    replace(documents.collection, id, text, next);
               }
             });
   }
@@ -281,8 +285,9 @@ public final class Secrets {
     for (Protected<?> documents : collections) {
       for (String text : store.texts(documents.collection).values()) {
         List<StoredSecret> found = known.get(text);
-        // Parse documents with named secrets again, because a secret loses its name when it is no
-        // longer in use.
+        // Do not trust the cache for a document with secrets that have a name, which means that
+        // they are in use. A secret can go out of use, and so lose its name, even if its document
+        // has not changed.
         next.put(
             text,
             found == null || found.stream().anyMatch(secret -> secret.name != null)
@@ -309,7 +314,8 @@ public final class Secrets {
             .toList());
   }
 
-  /// Whether the store's files may still contain old data that must not get into a backup.
+  /// Whether the store's files may still contain an earlier encryption key or plaintext secrets,
+  /// which must not get into a backup.
   public boolean needsPurge() {
     return current().place() == Place.MOVED_OUTSIDE;
   }

@@ -29,7 +29,8 @@ public final class SecretsWatch implements Worker.Task {
   private boolean hasWarned;
   private volatile List<String> missing = List.of();
 
-  /// @param refresh reloads the secrets, because their key may have arrived
+  /// @param refresh called when the node has gained an encryption key, to reload the secrets that
+  ///   it could not decrypt before
   public SecretsWatch(Secrets secrets, Runnable refresh) {
     this.secrets = secrets;
     this.refresh = refresh;

@@ -26,7 +26,7 @@ public final class ChangedDefaults {
 
   private ChangedDefaults() {}
 
-  /// Logs each old default that applies.
+  /// Logs each setting for which this installation still uses the default of an earlier release.
   public static void logOldValues(Loaded loaded, Store store) {
     for (ChangedDefault<?> changed : ALL) {
       if (isOld(changed, loaded, store)) {
@@ -39,8 +39,9 @@ public final class ChangedDefaults {
     }
   }
 
-  /// Returns the effective value of `log.refusals`. A released record declares it as a `boolean`,
-  /// so the configuration always holds the new default, and only the origin shows whether the
+  /// Returns the effective value of `log.refusals`. The setting is a `boolean` in a published
+  /// record, so it cannot be null for "not set". If it is not set, the configuration holds the new
+  /// default even in an old installation, so this checks the setting's origin to see whether the
   /// operator has set it.
   static boolean logsRefusals(Loaded loaded, Store store) {
     return loaded.configuration().log().refusals() && !isOld(LOG_REFUSALS, loaded, store);

@@ -116,10 +116,14 @@ public final class Settings {
         limits.sessions(),
         onDisk
             ? standard.heapBytes()
-            : standard.heapBytes() / 3); // the tables are on the heap, too
+            // a smaller share, because an in-memory store also keeps its tables on the heap
+            : standard.heapBytes() / 3);
   }
 
-  /// @param admin the configuration of the listener that serves the dashboard
+  /// Returns the settings of an MQTT listener.
+  ///
+  /// @param admin the configuration of the dashboard, whose pages are allowed to connect to a
+  ///   WebSocket listener
   public static ListenerSettings listener(
       ListenerConfiguration listener,
       Configuration configuration,

@@ -71,7 +71,9 @@ public final class Backups {
           history,
           () -> Json.MAPPER.writeValueAsBytes(secrets.forBackup(passphrase)),
           to);
-      if (store.hasQuorum()) { // without a quorum, the backup's data may be stale
+      // record the time of the last backup only with a quorum, because its data may otherwise be
+      // stale
+      if (store.hasQuorum()) {
         times().putLater(LAST, clock.instant().getEpochSecond());
       }
     } finally {

@@ -68,7 +68,8 @@ public final class ClusterCertificates {
         LOG.info("New connections to other nodes use the new {}", settings.certificate());
       }
     } catch (IOException e) {
-      if (files != null) { // null means that a file is in the middle of being replaced
+      // if the files could not be read at all, one of them is being replaced, so do not warn
+      if (files != null) {
         failed = files;
         LOG.warn(
             "The new cluster certificates do not work, so the old ones stay in use: {}",

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 public final class Stores {
   private static final Logger LOG = LoggerFactory.getLogger(Stores.class);
 
-  /// If the leader is silent for this long, the other nodes elect a new leader. It is longer than a
-  /// garbage collection pause.
+  /// If the leader is silent for this long, the other nodes elect a new leader. This timeout is
+  /// longer than a garbage collection pause, so that a pause causes no election.
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final long START_BYTES = 8 << 20;
@@ -122,8 +122,9 @@ public final class Stores {
     Tables tables = directory == null ? new HeapTables() : directory.openTables(cacheBytes);
     try {
       if (directory != null) {
-        // Raise the format only now, because the new format implies that the tables exist. A
-        // cluster raises the format when it is finalized.
+        // Raise the data directory's format version only after opening the tables, because the new
+        // format implies that they exist. A cluster instead raises the version when its upgrade is
+        // finalized.
         DataDirectory.raiseFormat(directory.path());
       }
       return log != null

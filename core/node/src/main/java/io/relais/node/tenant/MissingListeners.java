@@ -11,17 +11,21 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// Handles access rules that name a listener that this node does not have. An isolated copy of a
-/// backup usually has different listeners from the original node, and cannot know which listener a
-/// client used there. The copy therefore applies the deny rules of all listeners to each of its
-/// listeners.
+/// Handles access rules that name a listener that this node does not have. This matters most on an
+/// isolated copy of a backup, which usually has different listeners from the original node. The
+/// copy cannot know which of the original listeners a client would have used, so it applies the
+/// deny rules of all listeners to each of its own.
 public final class MissingListeners {
   private MissingListeners() {}
 
-  /// Returns the access rules for an isolated copy. If a listener is missing, every deny rule
-  /// applies to all listeners. That includes the rules of listeners that exist, because the missing
-  /// listener may have refused their clients. Nothing changes if every listener has its own rules,
-  /// because such listeners are not substitutes for the missing one.
+  /// Returns the access rules for an isolated copy of a backup. If the copy lacks a listener that
+  /// access rules or tenants refer to, the clients of that listener may connect through any other,
+  /// so every deny rule is extended to all listeners. That includes the deny rules of listeners
+  /// that the copy does have, because their clients may have been unable to use the missing
+  /// listener.
+  ///
+  /// The rules stay unchanged if each of the copy's listeners is named by an access rule, because
+  /// none of them is then a substitute for the missing listener.
   ///
   /// @param configuration the configuration of the copy
   public static List<Rule> restrict(

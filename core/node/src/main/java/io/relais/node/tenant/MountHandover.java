@@ -16,14 +16,14 @@ public final class MountHandover {
   private MountHandover() {}
 
   /// Checks the tenants of a new configuration. A renamed tenant counts as the same customer if it
-  /// keeps at least one member.
+  /// keeps at least one of its users, groups or listeners.
   ///
   /// @param withData the current tenants that have sessions, queues or stored messages
   /// @throws ApiException for the first tenant that would get the data of another customer
   public static void check(List<TenantSettings> withData, List<TenantSettings> next) {
     NavigableMap<String, TenantSettings> owners = byPrefix(withData);
     NavigableMap<String, TenantSettings> heirs = byPrefix(next);
-    // Either mount point can lie within the other.
+    // Check in both directions, because a new mount point can lie within an old one, or contain it.
     owners.forEach((prefix, owner) -> checkPair(owner, Mount.find(heirs, prefix)));
     heirs.forEach((prefix, heir) -> checkPair(Mount.find(owners, prefix), heir));
   }

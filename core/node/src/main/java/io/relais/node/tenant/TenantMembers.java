@@ -39,15 +39,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records every user, group and listener that is assigned to a tenant. A node refuses a recorded
-/// member for which it has no tenant, whatever the reason: a removal, a revert, an edited file, or
-/// a revision that the node cannot apply. A record is deleted only when the member is released.
+/// Records every user, group and listener that is assigned to a tenant, called its members. If a
+/// recorded member has no tenant on a node, the node refuses its clients, so that they cannot
+/// connect without the tenant's restrictions. The cause does not matter: a removal, a revert, an
+/// edited file, or a revision that the node cannot apply. A record is deleted only when an operator
+/// releases the member ([#release]).
 ///
 /// Owner: any thread. Limits: the memory limit of one document collection.
 public final class TenantMembers implements Tenancy.RecordedMembers {
   public static final String COLLECTION = "tenant-members";
 
-  /// The query parameter of the endpoints that can leave users without a tenant.
+  /// The query parameter with which a caller confirms a change that leaves users without a tenant.
   public static final String ALLOW_ORPHANS = "allowOrphans";
 
   public static final String ALLOW_ORPHANS_MEANING =
@@ -60,8 +62,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   public record KnownUsers(
       Supplier<Collection<String>> names, Function<String, List<String>> groups) {}
 
-  /// @param records the commands that record members. They must be stored together with the change,
-  ///   and before the change's users
+  /// @param records the commands that record the members of tenants. They must be stored together
+  ///   with the change, and before any users that the change stores
   public record Plan(List<Command> records, List<String> warnings) {}
 
   private record Entry(String tenant) {}
@@ -126,8 +128,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return members;
   }
 
-  /// Records the members of a configuration that did not come through this node's API. Does not
-  /// block.
+  /// Records the tenants' members in a configuration that did not come through this node's API,
+  /// such as one from the file. Does not block.
   public void record(Configuration configuration) {
     var unused = tryRecord(configuration).thenAccept(TenantMembers::logFailures);
   }
@@ -228,7 +230,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
           : "would leave a user without a tenant: " + refusal(Map.of(username, tenant));
     }
 
-    /// Call this after [#problem], and before the user is stored.
+    /// Records the last tenant of a user who is leaving that tenant's group, so that the user
+    /// cannot connect without a tenant. Call this after [#problem], and before the user is stored.
     public void recordIfOrphaned(String username) {
       TenantMember user = TenantMember.user(username);
       String tenant = change.unprotected.remove(user);
@@ -261,9 +264,9 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   private final class Change {
     final Map<TenantMember, String> before;
     final Map<TenantMember, String> after;
-    // users that cause the change to be refused
+    // users who would lose their tenant, so that the change is refused; each with that tenant
     final SortedMap<String, String> orphans = new TreeMap<>();
-    // users that need their own record
+    // users who leave a tenant's group, and so must be recorded individually; each with that tenant
     final Map<TenantMember, String> unprotected = new LinkedHashMap<>();
     private final boolean allowsOrphans;
 
@@ -284,7 +287,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
         orphans.put(username, lost);
         return;
       }
-      // A user who leaves a recorded group is no longer covered by the group's record.
+      // A user who leaves a tenant's group is no longer locked out by that group's record, so the
+      // user needs an individual record.
       String last = tenantOf(username, oldGroups, this::lastTenantOf);
       if (last != null && tenantOf(username, groups, this::lastTenantOf) == null) {
         unprotected.put(TenantMember.user(username), last);
@@ -327,7 +331,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
 
   // ---- former members
 
-  /// The recorded members that have no tenant in a configuration, by ID.
+  /// Returns the former members, keyed by ID: users, groups and listeners that are recorded as
+  /// belonging to a tenant, but have none in this configuration.
   public NavigableMap<String, FormerMember> former(Configuration current) {
     Map<TenantMember, String> members = membersIn(current);
     Set<String> lost = new HashSet<>(entries.ids());
@@ -347,7 +352,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return former;
   }
 
-  /// Lets former members connect without a tenant.
+  /// Deletes the records of the selected users, groups and listeners that have lost their tenant,
+  /// so that their clients may connect without one.
   ///
   /// @return the released members
   public List<FormerMember> release(Configuration current, Predicate<FormerMember> selected) {

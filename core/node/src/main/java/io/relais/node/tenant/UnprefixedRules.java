@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Finds deny rules that stop applying to a client when it gets a tenant. Rules see a topic with
-/// its mount point, so `deny firmware/#` before `allow #` lets a tenant use `firmware/`.
+/// Finds deny rules that stop applying to a client when it gets a tenant. Access rules are matched
+/// against the full topic, including the tenant's mount point. For example, `deny firmware/#` does
+/// not match `acme/firmware/x`, so a later `allow #` lets the tenant `acme` use its `firmware/`
+/// topics.
 public final class UnprefixedRules {
   private static final int FOUND_MAX = 20;
 
@@ -20,7 +22,9 @@ public final class UnprefixedRules {
   /// Returns a warning for each deny rule that does not apply to tenants, keyed by rule number.
   public static Map<Integer, String> warnings(List<Rule> rules, List<TenantSettings> tenants) {
     Set<String> firstLevels = new HashSet<>(Set.of("+", "#"));
-    Set<String> anyMountPoint = new TreeSet<>(); // such as `+/`, or `+/+/` for `eu/acme/`
+    // the tenants' mount points with each level as a wildcard: `+/` for `acme/`, `+/+/` for
+    // `eu/acme/`
+    Set<String> anyMountPoint = new TreeSet<>();
     for (TenantSettings tenant : tenants) {
       String prefix = tenant.mount().prefix();
       firstLevels.add(firstLevel(prefix));
@@ -39,7 +43,8 @@ public final class UnprefixedRules {
       String filter = rule.filter();
       if (rule.effect() != Rule.Effect.DENY
           || filter.isEmpty()
-          || filter.startsWith("$") // wildcards never give a tenant access to `$` topics
+          // no warning is needed, because wildcards never give a tenant access to `$` topics
+          || filter.startsWith("$")
           || firstLevels.contains(firstLevel(filter))) {
         continue;
       }

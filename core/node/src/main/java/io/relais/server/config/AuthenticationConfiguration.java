@@ -22,8 +22,8 @@ public record AuthenticationConfiguration(
         @Nullable Path passwordFile,
     @Key("Accepts signed tokens (JWT) from clients whose user name has no password in Relais.")
         @Nullable JwtConfiguration jwt,
-    // Not settable through the API, which could otherwise decide where a secret from the file is
-    // sent, or how it is used.
+    // Not settable through the API. Otherwise, an API caller could change where a secret from the
+    // configuration file is sent, or how it is used.
     @Embedded(fileOnly = true) Map<String, Directory.Settings> directories,
     @Embedded(fileOnly = true) Map<String, Authenticator.Settings> authenticators,
     @Key("Uses an HTTP service to authenticate clients that no other source knows.")

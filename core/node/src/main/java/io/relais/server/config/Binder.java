@@ -103,6 +103,8 @@ final class Binder {
     return complete ? construct(section, table, prefix, values) : null;
   }
 
+  /// Chooses among the variants of a section, such as the kinds of sink.
+  ///
   /// @return the variant that the `type` key selects, or null if the key is missing or names no
   ///   known variant
   private Schema.@Nullable Section variant(Schema.Section any, Value.Table table, String prefix) {
@@ -148,8 +150,8 @@ final class Binder {
     }
   }
 
-  /// Whether a value is just the default. Files and stored settings may contain keys of another
-  /// variant, as long as those keys have their default values.
+  /// Whether a value equals the default of its setting. A section may contain settings that belong
+  /// to a different `type` than its own, as long as they have their default values.
   private static boolean isDefaultValue(Schema.Entry entry, Value value) {
     return switch (value) {
       case Value.Text text -> !text.text().isEmpty() && text.text().equals(entry.defaultValue());
@@ -389,7 +391,8 @@ final class Binder {
     return parsed;
   }
 
-  /// Converts an entry of a member map into the equivalent list item, `name=address`.
+  /// Converts a cluster member that is written as the map entry `name: address` into the equivalent
+  /// list item, `name=address`.
   private static Value member(String name, Value address) {
     return address instanceof Value.Text text
         ? new Value.Text(name + "=" + text.text(), text.origin())
@@ -463,7 +466,8 @@ final class Binder {
     return constructor.newInstance(arguments.toArray());
   }
 
-  /// See [Embedded].
+  /// Builds the value of an [Embedded] record component, whose settings are written directly in the
+  /// enclosing section.
   private static Object embedded(
       RecordComponent component, @Nullable Extension chosen, Map<String, Object> values)
       throws ReflectiveOperationException {

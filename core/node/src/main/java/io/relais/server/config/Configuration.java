@@ -483,7 +483,8 @@ public record Configuration(
     for (int i = 0; i < listeners.size(); i++) {
       ListenerConfiguration listener = listeners.get(i);
       ListenerConfiguration other = byName.putIfAbsent(listener.name(), listener);
-      // Two unnamed listeners on port 0 get the same default name.
+      // Names must be unique, except for default names: two unnamed listeners on port 0 get the
+      // same one. That is allowed if they also have the same user sources and password file.
       violations.require(
           other == null
               || !Schema.Named.isName(listener.name())
@@ -538,8 +539,8 @@ public record Configuration(
         "is memory, but a cluster node must keep its state on disk");
   }
 
-  /// Limits the payload size in a cluster, because the nodes must agree on each message in one
-  /// piece.
+  /// Limits the payload size in a cluster, because each message must fit into a single entry of the
+  /// replicated log.
   private static void checkPayloads(
       ClusterConfiguration cluster,
       LimitsConfiguration limits,

@@ -101,8 +101,8 @@ public final class ConfigurationLoader {
     return load(sources, stored, written -> schema(sources, written, Plugins.onClassPath()));
   }
 
-  /// Reads all sources for a node that has these plugins, in addition to the plugins in the folder
-  /// that the `plugins` setting names.
+  /// Reads all sources. The available settings include those of `plugins`, and those of the plugins
+  /// in the folder that the configuration names in its `plugins` setting.
   ///
   /// @throws InvalidConfiguration with all problems found
   public static Loaded load(Sources sources, Plugins plugins) {
@@ -211,8 +211,9 @@ public final class ConfigurationLoader {
     List<Setting> settings = new ArrayList<>();
     var binder = new Binder(schema.root, problems, needsFiles);
     Object configuration = binder.bind(table, settings);
-    // A running isolated copy stays isolated, even if its marker file has been deleted for the next
-    // start.
+    // An isolated copy is a test node that was restored from a backup with `--isolated`. While it
+    // runs, it stays isolated, even if the `isolated` file has been deleted from its data directory
+    // for the next start.
     boolean isCopy =
         recorded.hasMembers()
             || configuration instanceof Configuration bound && bound.usesIsolatedCopy();
@@ -252,7 +253,7 @@ public final class ConfigurationLoader {
     return new Loaded(whole, settings, warnings, sources, schema, files);
   }
 
-  /// Parses one telemetry rule from the API. Does not check that its sinks exist.
+  /// Parses one data rule that was sent to the API. Does not check that the rule's sinks exist.
   ///
   /// @throws InvalidConfiguration with all problems found
   public static TelemetryRuleConfiguration rule(String name, JsonNode json) {
@@ -327,8 +328,8 @@ public final class ConfigurationLoader {
     return listener;
   }
 
-  /// Sorts problems in the file first, by position. All other problems keep the order in which they
-  /// were found.
+  /// Orders the origins of problems. Problems in the configuration file come first, by line and
+  /// column. All other problems keep the order in which they were found.
   private static int compare(Origin origin, Origin other) {
     if (origin instanceof Origin.InFile a && other instanceof Origin.InFile b) {
       int byLine = Integer.compare(a.line(), b.line());

@@ -65,8 +65,11 @@ public final class ConfigurationSchema {
     return key(key, unused -> null);
   }
 
-  /// @param values looks up the value of an enclosing section's `type` key, which can determine
-  ///   what the key means
+  /// Returns the metadata of a setting whose meaning may depend on the `type` of its section, as in
+  /// a sink.
+  ///
+  /// @param values returns the configured value of a key such as `telemetry.sinks.NAME.type`, or
+  ///   null
   public Optional<KnownKey> key(String key, Function<String, @Nullable String> values) {
     Schema schema = root;
     Schema.Entry entry = null;
@@ -138,10 +141,11 @@ public final class ConfigurationSchema {
     return null;
   }
 
-  /// Returns why the API cannot set a setting, as the end of a sentence that begins with the key.
-  /// The result does not depend on whether another source sets it.
+  /// Returns why the API cannot set a setting, as a phrase to append to the key, such as "is set by
+  /// PUT /api/v1/rewrite". Does not check whether the file, the environment or an option already
+  /// sets the setting.
   ///
-  /// @return null if the API can set it
+  /// @return null if the API can set the setting
   public @Nullable String problemWithSetting(String key) {
     String endpoint = dedicatedEndpoint(key);
     if (endpoint != null) {
@@ -177,8 +181,9 @@ public final class ConfigurationSchema {
         : "can only be set in the file, in the environment or with an option";
   }
 
-  /// Returns why the API cannot set a setting in a cluster, as the end of a sentence that begins
-  /// with the key.
+  /// Returns why the API cannot set a setting in a cluster, where all nodes share the values set
+  /// through the API. The result is a phrase to append to the key, such as "is specific to one
+  /// node".
   ///
   /// @return null if the setting can have the same value on all nodes
   public @Nullable String problemWithSharing(String key) {
@@ -231,9 +236,10 @@ public final class ConfigurationSchema {
     return any.variant(value.path(Schema.Section.TYPE).asString(null));
   }
 
-  /// Returns the first key in a value from the API that is a [NewKey] for the given format, or
-  /// whose type is. The API stores a list or a named entry as one value, so this method checks
-  /// every nested key.
+  /// Returns the first key in a value from the API that needs a newer cluster format than `format`.
+  /// A key needs a newer format if [NewKey] says so for the key itself, or for the extension that
+  /// its section selects with `type`. The API stores a whole list, or a section such as
+  /// `telemetry.sinks.NAME`, as one value, so this method checks every nested key.
   ///
   /// @param format the format that the cluster has enabled
   public Optional<String> newKeyIn(String key, JsonNode value, int format) {
@@ -300,8 +306,9 @@ public final class ConfigurationSchema {
         entry.meaning());
   }
 
-  /// Returns a value that was set through the API, in a form that anybody may see. Secrets, which
-  /// the API could set in the past, are hidden, and URLs of services are shortened.
+  /// Returns a value that was set through the API, in a form that anybody may see. Secrets are
+  /// masked, including those that only earlier versions allowed the API to set. HTTP URLs are
+  /// shortened, because their paths can contain secrets.
   public JsonNode shown(String key, JsonNode value) {
     return problemWithSetting(key) == null ? shown(schema(key), value) : HIDDEN;
   }
@@ -333,6 +340,8 @@ public final class ConfigurationSchema {
     return value.isString() ? new StringNode(WebService.shown(value.stringValue())) : value;
   }
 
+  /// Returns the schema of a setting or section.
+  ///
   /// @param key a key that is not inside a list entry
   Schema schema(String key) {
     Schema schema = root;

@@ -6,7 +6,8 @@ import io.relais.spi.Violations;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Finds the nodes by a DNS name, like the headless service of a StatefulSet in Kubernetes.
+/// Settings for finding the nodes of a cluster through a DNS name, such as the name of a
+/// StatefulSet's headless service in Kubernetes.
 public record DiscoveryConfiguration(
     @Key(
             value =
@@ -37,8 +38,8 @@ public record DiscoveryConfiguration(
     return node.matches(".+-(0|[1-9]\\d*)");
   }
 
-  /// Returns the names of the nodes that create the cluster. They differ from `node` only in their
-  /// numeric suffix.
+  /// Returns the names of the nodes that create the cluster. For example, if `node` is `relais-4`
+  /// and `nodes` is 3, they are `relais-0`, `relais-1` and `relais-2`.
   public List<String> founders(String node) {
     String stem = node.substring(0, node.lastIndexOf('-') + 1);
     return IntStream.range(0, nodes).mapToObj(number -> stem + number).toList();

@@ -4,8 +4,8 @@ import io.relais.spi.Units;
 import java.io.File;
 import java.util.Map;
 
-/// Lowers the defaults of the disk reserve and of the free space alarm on a volume smaller than 4
-/// GiB.
+/// Lowers the defaults of `limits.disk-reserve-bytes` and `alarms.disk-free-bytes` if the data
+/// directory is on a volume smaller than 4 GiB.
 final class DiskDefaults {
   private static final long LARGE_BYTES = 4L << 30;
 
@@ -18,7 +18,8 @@ final class DiskDefaults {
     while (!folder.exists() && folder.getParentFile() != null) {
       folder = folder.getParentFile();
     }
-    // Rounded, because the size that some file systems report changes from minute to minute.
+    // Round to a power of two so that the defaults stay stable, because the size that some file
+    // systems report changes from minute to minute.
     long total = Long.highestOneBit(folder.getTotalSpace() / 4 * 5);
     if (total == 0 || total >= LARGE_BYTES) {
       return;

@@ -70,8 +70,8 @@ public final class EntrySchema {
     return keys;
   }
 
-  /// Parses an entry from the API. Nothing is inherited from a saved entry of the same name, so a
-  /// saved secret cannot be sent to another address.
+  /// Parses an entry that was sent to the API. Omitted settings are not taken from a saved entry of
+  /// the same name, so a caller cannot make Relais send a saved secret to another address.
   ///
   /// @return the settings record of the entry
   /// @throws InvalidConfiguration if the entry is invalid, or contains a setting that only the file

@@ -5,12 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The metadata of a setting, independent of its value.
 ///
-/// @param list the list or named entry that the setting is or belongs to, which the API sets as a
-///   whole; null if there is none
+/// @param list the key of the list or user-named section that the setting belongs to, such as
+///   `listeners` for `listeners.0.bind`. The API sets such a list or section as a whole. For the
+///   list or section itself, this is its own key. Null for all other settings
 /// @param type the type, as shown in `docs/configuration.md`
 /// @param unit the unit of a plain number, `bytes` or `seconds`; null if there is none
 /// @param standard the default, as a value or as a description; null if there is none
-/// @param format see [NewKey]
+/// @param format the first cluster format that supports the setting, see [NewKey]
 public record KnownKey(
     String key,
     @Nullable String list,

@@ -206,10 +206,11 @@ public record LimitsConfiguration(
   /// 3.1.2.11.2].
   public static final Duration NEVER = Units.NEVER;
 
-  /// The largest Remaining Length.
+  /// The largest value that the Remaining Length field of an MQTT packet can hold.
   private static final int REMAINING_LENGTH_MAX = 268_435_455;
 
-  /// The largest Remaining Length, rounded up by one byte so that users can write `256MiB`.
+  /// The upper limit for `limits.payload-bytes`. It is one byte more than MQTT's largest Remaining
+  /// Length, so that users can write `256MiB`.
   static final int PAYLOAD_BYTES_MAX = 256 << 20;
 
   private static final int HEADROOM_BYTES = 192 * 1024;
@@ -223,7 +224,8 @@ public record LimitsConfiguration(
     violations.size("queue-bytes", queueBytes, 1024, 1L << 50);
     violations.range("subscriptions", subscriptions, 1, MANY);
     violations.range("sessions", sessions, 1, MANY);
-    violations.size("client-id-bytes", clientIdBytes, 23, 65_535); // v3: [MQTT-3.1.3-5]
+    // v3: [MQTT-3.1.3-5] requires a server to accept client IDs of up to 23 bytes
+    violations.size("client-id-bytes", clientIdBytes, 23, 65_535);
     violations.range("topic-levels", topicLevels, 8, 1024);
     violations.range("topic-alias", topicAlias, 0, 65_535);
     if (topicAliasOutbound != null) {

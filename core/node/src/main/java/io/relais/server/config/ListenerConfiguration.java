@@ -146,7 +146,7 @@ public record ListenerConfiguration(
 
   static final String ALL = "all";
 
-  /// The name of the source that consists of the users in the store and in
+  /// The name by which `user-sources` refers to the users in the store and in
   /// `authentication.password-file`.
   static final String USERS = "users";
 
@@ -541,7 +541,8 @@ public record ListenerConfiguration(
     return payloadBytes == 0 ? limits.payloadBytes() : payloadBytes;
   }
 
-  /// Whether a value of `user-sources` includes a source.
+  /// Whether a listener whose `user-sources` setting is `userSources` looks up users in `source`.
+  /// The value `all` includes every source.
   public static boolean asks(List<String> userSources, String source) {
     return userSources.contains(ALL) || userSources.contains(source);
   }

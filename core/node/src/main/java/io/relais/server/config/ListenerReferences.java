@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 /// Finds settings that name a nonexistent listener. A misspelled listener name would let a tenant's
 /// clients see all tenants, and would make a deny rule ineffective.
 ///
-/// [Configuration] does not check this itself, because an isolated copy of a backup must start
-/// without the listeners of the original node.
+/// [Configuration] does not check this itself, because a test node that was restored from a backup
+/// with `--isolated` must be able to start without the listeners of the original node.
 final class ListenerReferences {
   private ListenerReferences() {}
 
@@ -45,9 +45,12 @@ final class ListenerReferences {
     return unknown;
   }
 
-  /// Returns the `tenants-only` settings that default to true on an isolated copy, because the
-  /// copy's listeners may be substitutes. On the original node, a client may have got its tenant
-  /// from a listener that is now missing, or may have been refused by that listener.
+  /// Returns the keys of the listeners' `tenants-only` settings that must default to true on a test
+  /// node that was restored with `--isolated`.
+  ///
+  /// Such a copy may lack listeners of the original node. A missing listener may have assigned its
+  /// clients to a tenant, or refused clients without a tenant. Without `tenants-only`, these
+  /// clients could connect to another listener of the copy and see the topics of all tenants.
   ///
   /// @param settings the settings of the copy, with their origins
   static List<String> tenantsOnlyByDefault(

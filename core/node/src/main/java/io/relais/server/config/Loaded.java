@@ -20,7 +20,8 @@ public record Loaded(
   public Loaded {
     settings = List.copyOf(settings);
     warnings = List.copyOf(warnings);
-    // The loader has already run this check, but a program can create its own configuration.
+    // `ConfigurationLoader` has already checked the listener names if `files` is set. Check them
+    // here for a configuration that a program has created itself.
     if (files == null && !configuration.usesIsolatedCopy()) {
       var violations = new Violations();
       ListenerReferences.unknownIn(configuration)
@@ -64,7 +65,9 @@ public record Loaded(
     return withStored(stored, RecordedTenants.NONE);
   }
 
-  /// Like `withStored(stored)`, but for a node that may be an isolated copy.
+  /// Like `withStored(stored)`, but for a node that may have been restored from a backup with
+  /// `--isolated`. Such a node uses `recorded` to decide whether its listeners refuse clients
+  /// without a tenant by default.
   public Loaded withStored(Stored stored, RecordedTenants recorded) {
     return ConfigurationLoader.load(sources, files, stored, recorded, true, unused -> schema);
   }

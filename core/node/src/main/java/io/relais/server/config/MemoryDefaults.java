@@ -18,9 +18,11 @@ final class MemoryDefaults {
     }
   }
 
-  /// @return null if the usual default applies
+  /// Returns the reduced default for `limits.store-cache-bytes`, such as `16MiB`, or null if the
+  /// heap is large enough for the usual default.
   static @Nullable String storeCache(long heapBytes) {
-    // Rounded, because the JVM reports a little less than -Xmx.
+    // The JVM reports a little less than -Xmx, so add an eighth before rounding down to a power of
+    // two.
     long heap = Long.highestOneBit(heapBytes / 8 * 9);
     return heap < LARGE_HEAP_BYTES ? Units.size(Math.max(1 << 20, heap / 16)) : null;
   }

@@ -5,9 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Marks a setting, or the settings of an extension, that nodes with an earlier cluster format do
-/// not know. An unknown setting would make such a node ignore all values set through the API. The
-/// API therefore refuses the setting until the cluster is finalized.
+/// Marks a setting, or the settings record of an extension, that was introduced with a new cluster
+/// format. Nodes that support only earlier formats do not know the setting, and would ignore all
+/// values set through the API if it were among them. The API therefore refuses the setting until an
+/// operator enables the new format with `relais ctl cluster finalize`.
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface NewKey {

@@ -129,8 +129,8 @@ public record OidcConfiguration(
 
   /// Returns the highest role that any of these groups has, or null if none of them has a role.
   public @Nullable Role roleOf(List<String> given) {
-    // Keycloak sends group paths. Strip only the leading slash, because a subgroup with the same
-    // name is a different group.
+    // Keycloak sends groups as paths, such as `/admins`. Strip only the leading slash, so that the
+    // subgroup `/team/admins` does not count as `admins`.
     List<String> groups =
         given.stream().flatMap(group -> Stream.of(group, group.replaceFirst("^/", ""))).toList();
     if (groups.stream().anyMatch(administrators::contains)) {

@@ -29,8 +29,9 @@ public sealed interface Origin {
 
   /// A value that was set through the API, and is kept in the store.
   ///
-  /// @param revision the number of the current revision
-  /// @param key the key that was set, such as `listeners` for `listeners.0.bind`
+  /// @param revision the current revision number of the values set through the API
+  /// @param key the key under which the API stored the value. A list is stored as a whole, so for
+  ///   `listeners.0.bind` this is `listeners`
   record Api(long revision, String key) implements Origin {
     @Override
     public String toString() {

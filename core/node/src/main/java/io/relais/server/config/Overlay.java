@@ -93,16 +93,21 @@ final class Overlay {
             });
   }
 
-  /// Whether a key belongs to a tenant. Environment variables and options can change individual
-  /// settings of a tenant that was set through the API. They replace any other named entry as a
-  /// whole, because they must supply all its required settings anyway, and the API must not choose
-  /// where their secrets are sent.
+  /// Whether a key is in the `tenants` section, whose entries are merged differently from other
+  /// user-named entries.
+  ///
+  /// If a tenant was created through the API, environment variables and options can override its
+  /// settings one by one. If they set part of any other entry, such as a sink, the API's version of
+  /// that entry is ignored completely. They must supply all required settings of such an entry
+  /// anyway, and merging would let an API caller choose the address to which a secret from the
+  /// environment is sent.
   static boolean isTenant(String key) {
     return key.startsWith("tenants.");
   }
 
-  /// Adds the named entries that were set through the API, unless an entry with the same name
-  /// already exists.
+  /// Adds the user-named entries, such as `telemetry.rules.plant`, that were set through the API
+  /// and whose keys match `selected`. If another source has already defined an entry, the API's
+  /// version is skipped with a warning.
   void storedEntries(Stored stored, Predicate<String> selected, List<String> warnings) {
     new TreeMap<>(stored.values())
         .forEach(
@@ -389,8 +394,9 @@ final class Overlay {
     };
   }
 
-  /// Resolves the path within a named entry, preferring an existing name. A new name is converted
-  /// to lower case, with `-` in place of `_`.
+  /// Converts the rest of an environment variable's name into a path that begins with a user-chosen
+  /// name, such as the name of a sink. An existing entry with a matching name is preferred.
+  /// Otherwise, the name is derived from the variable: `MY_SINK` becomes `my-sink`.
   private static Optional<List<String>> namedPath(
       Schema.Named named, @Nullable Value present, String rest) {
     List<String> names = new ArrayList<>();
@@ -466,8 +472,9 @@ final class Overlay {
     }
   }
 
-  /// Returns the value set for a key so far, or null. If an enclosing section has a value that is
-  /// not a table, returns that value instead.
+  /// Returns the value that the sources have set for a key so far, or null. If the path to the key
+  /// runs into a scalar or a list, returns that value instead: for `a.b` and the YAML `a: 5`, the
+  /// result is `5`.
   @Nullable Value written(String key) {
     Value found = table;
     for (String step : ConfigurationSchema.path(key)) {

@@ -27,8 +27,11 @@ public record ProxyConfiguration(
     violations.throwIfAny();
   }
 
-  /// @throws IllegalArgumentException if the URL is invalid. The message is the end of a sentence,
-  ///   and never quotes a password
+  /// Parses the URL of a proxy.
+  ///
+  /// @throws IllegalArgumentException if the URL is invalid. The message is a phrase to append to
+  ///   the setting's name, such as "must be a URL with a port", and never contains a password from
+  ///   the URL
   public static InetSocketAddress address(String url) {
     if (url.contains("@")) {
       throw new IllegalArgumentException(

@@ -53,8 +53,8 @@ final class ReleasedKeys {
     return Map.copyOf(all);
   }
 
-  /// Creates the settings of an extension from the components of `keys`, using defaults for all
-  /// other components.
+  /// Creates the settings record of the extension `name`. Each component is copied from the
+  /// component with the same name in the record `keys`, or gets its default if there is none.
   static <T> T ofPlugin(Class<T> point, String name, Object keys) {
     Extension extension =
         Plugins.onClassPath().extensions(point).stream()

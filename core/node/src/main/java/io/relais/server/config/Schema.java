@@ -17,15 +17,16 @@ import org.jspecify.annotations.Nullable;
 /// Describes what a configuration may contain. It is derived from the configuration records.
 sealed interface Schema {
 
-  /// A table whose keys are the components of a record.
+  /// A section of the configuration, whose keys are the components of a record. In some sections,
+  /// such as a sink, the `type` key selects an extension that adds its own keys. Such a section has
+  /// one variant for each extension.
   ///
-  /// @param entries the section's keys. If there are variants, this includes the keys of all
-  ///   variants
-  /// @param hasVariants whether the `type` key selects an extension. True even if no plugin
-  ///   provides one
+  /// @param entries the section's keys, including the keys of all variants
+  /// @param hasVariants whether the `type` key selects an extension. True even if no such extension
+  ///   is installed
   /// @param variants the schema of this section for each value of the `type` key
-  /// @param chosen the extension whose keys this section has, if it is a variant or is named after
-  ///   an extension
+  /// @param chosen the extension whose keys this section contains, if the section is a variant or
+  ///   has the extension's name as its key; otherwise null
   record Section(
       Class<? extends Record> type,
       List<Entry> entries,
@@ -43,7 +44,8 @@ sealed interface Schema {
       return entries.stream().map(Entry::name).toList();
     }
 
-    /// @return the variant with this name, or this section if there is none
+    /// Returns the schema that this section has if its `type` key is `name`, or this section itself
+    /// if that type is unknown.
     Section variant(@Nullable String name) {
       return name == null ? this : variants.getOrDefault(name, this);
     }
@@ -75,8 +77,8 @@ sealed interface Schema {
 
     /// Parses a value.
     ///
-    /// @throws IllegalArgumentException with a message that completes a sentence beginning with the
-    ///   key
+    /// @throws IllegalArgumentException if the value is invalid. The message is a phrase to append
+    ///   to the setting's key
     Object parse(String text) {
       return switch (type.getSimpleName()) {
         case "String" -> text;
@@ -188,7 +190,7 @@ sealed interface Schema {
   /// @param derived a description of the default that [DerivedDefaults] computes, or empty if there
   ///   is none
   /// @param setBy who may set the key through the API
-  /// @param format see [NewKey]
+  /// @param format the first cluster format that supports the key, see [NewKey]
   /// @param optional whether the value is null if the key is not set
   record Entry(
       String name,

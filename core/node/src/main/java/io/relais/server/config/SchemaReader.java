@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the [Schema] from the configuration records of the kernel and the plugins.
 ///
-/// A component whose type is an interface is an extension point for plugins. Unless it is marked
-/// [Embedded], it is filled by the single extension that implements the interface.
+/// A record component whose type is an interface is an extension point for plugins. The component
+/// becomes a section with the settings of the single extension that implements the interface. If
+/// the component is marked [Embedded], the `type` key of the enclosing section selects the
+/// extension instead.
 final class SchemaReader {
   private static final Set<Class<?>> SINGLE_VALUES =
       Set.of(
@@ -100,7 +102,10 @@ final class SchemaReader {
     return new Schema.Section(type, List.copyOf(all.values()), point != null, variants, null);
   }
 
-  /// @param chosen the extension whose keys to embed, or null for none
+  /// Returns the keys of the record `type`.
+  ///
+  /// @param chosen the extension whose keys take the place of the record's [Embedded] interface
+  ///   component, or null to add no extension's keys
   private List<Schema.Entry> entries(Class<?> type, Around around, @Nullable Extension chosen) {
     List<Schema.Entry> entries = new ArrayList<>();
     collect(type, around, chosen, false, entries);
@@ -186,7 +191,8 @@ final class SchemaReader {
     String name = Spelling.kebab(component.getName());
     Derived derived = component.getAnnotation(Derived.class);
     Schema schema = schema(component, component.getGenericType(), name.endsWith("-bytes"), here);
-    // A component with an interface type is null only if no plugin implements the interface.
+    // If a plugin implements the component's interface, its section is always present. The
+    // component is `@Nullable` only for nodes without such a plugin.
     boolean isOptional =
         component.getAnnotatedType().isAnnotationPresent(Nullable.class)
             && !(component.getType().isInterface() && schema instanceof Schema.Section);

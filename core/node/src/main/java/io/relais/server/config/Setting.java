@@ -2,8 +2,10 @@ package io.relais.server.config;
 
 /// The effective value of one setting, and where it came from.
 ///
-/// @param value the value as a string, with secrets masked and URLs of services shortened
-/// @param written like `value`, but with complete URLs, for callers who may change them
+/// @param value the value as a string. Secrets are masked, and HTTP URLs are shortened, because
+///   their paths can contain secrets
+/// @param written like `value`, but with complete URLs. It is shown to API callers who may change
+///   the setting
 public record Setting(String key, String value, String written, Origin origin) {
   public static final String SECRET = "********";
 

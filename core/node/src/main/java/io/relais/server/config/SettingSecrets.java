@@ -21,7 +21,8 @@ import tools.jackson.databind.node.StringNode;
 ///
 /// Owner: immutable.
 public final class SettingSecrets {
-  /// Matches the keys of an entry that determine where its secrets are sent.
+  /// Matches the names of the settings that determine which server receives the secrets of an
+  /// entry, such as a webhook or a sink.
   private static final Pattern ADDRESS =
       Pattern.compile("type|(.*-)?(url|ca)|insecure|check-host-name");
 
@@ -53,8 +54,8 @@ public final class SettingSecrets {
     return visit(values, secret -> replacement.of(secret.name, secret.text));
   }
 
-  /// Replaces missing secrets with valid placeholders, so that their entries stay configured and
-  /// keep their backlogs.
+  /// Replaces each secret that this node could not decrypt with a placeholder that passes
+  /// validation. The sink or bridge with that secret then stays configured, and keeps its backlog.
   public Map<String, JsonNode> usable(Map<String, JsonNode> values) {
     return visit(
         values, secret -> SecretFields.isMissing(secret.text) ? Secret.MISSING : secret.text);
@@ -66,8 +67,9 @@ public final class SettingSecrets {
     return visit(values, Found::masked);
   }
 
-  /// Replaces masked secrets with the stored secrets. A masked secret is dropped if the address of
-  /// its entry has changed.
+  /// Replaces each masked secret in `given` with the real secret from `stored`. If the settings
+  /// that determine the secret's destination have changed, such as the entry's `url`, the secret is
+  /// removed instead, so that it cannot be sent to another server.
   public Map<String, JsonNode> unmasked(Map<String, JsonNode> given, Map<String, JsonNode> stored) {
     Map<String, Found> before = byName(stored);
     return visit(
@@ -132,7 +134,9 @@ public final class SettingSecrets {
   private static void visit(
       Schema schema, JsonNode value, String name, Map<String, String> address, Visitor visitor) {
     if (schema instanceof Schema.Many many && value.isArray()) {
-      Map<String, Integer> seen = new HashMap<>(); // two headers can have the same name
+      // numbers list items that have the same name, such as two HTTP headers, so that each secret
+      // gets a unique name
+      Map<String, Integer> seen = new HashMap<>();
       for (JsonNode item : value) {
         String step = item.path("name").asString("");
         int count = seen.merge(step, 1, Integer::sum);

@@ -9,8 +9,8 @@ import io.relais.spi.toolkit.Template;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The settings that sources had in release ee8dce79. A setting that does not apply to the source's
-/// type is null.
+/// The settings that an entry of `telemetry.sources` had in release ee8dce79. A setting that does
+/// not apply to the source's type is null.
 public interface SourceConfiguration {
   enum Start {
     EARLIEST,

@@ -6,9 +6,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A snapshot of the configuration file, and of the files that `_FILE` variables name, taken at a
-/// start or reload. Changes through the API use this snapshot, so that they never apply an
-/// unfinished edit.
+/// A snapshot of the configuration file, and of the files that `RELAIS_*_FILE` environment
+/// variables name, taken at startup or on a reload. A change through the API is merged with this
+/// snapshot instead of the files on disk, so it never activates a file that somebody is still
+/// editing.
 ///
 /// Owner: any thread.
 public final class SourceFiles {
@@ -24,7 +25,8 @@ public final class SourceFiles {
     return yaml.copy();
   }
 
-  /// Reads the file only the first time.
+  /// Returns the secret in a file. The file is read on the first call, and later calls return the
+  /// cached value.
   String secretIn(Path file) throws IOException {
     String secret = secrets.get(file);
     if (secret == null) {

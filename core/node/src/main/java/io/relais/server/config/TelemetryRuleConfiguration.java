@@ -154,8 +154,8 @@ public record TelemetryRuleConfiguration(
     violations.throwIfAny();
   }
 
-  /// Creates a rule that reads MQTT messages, as opposed to a database rule, which InfluxDB clients
-  /// write to.
+  /// Creates a data rule that reads MQTT messages. Its `database` setting is false, so InfluxDB
+  /// clients cannot write to it.
   public TelemetryRuleConfiguration(
       String filter,
       List<String> to,
@@ -216,7 +216,8 @@ public record TelemetryRuleConfiguration(
         null);
   }
 
-  /// Returns the topic filter. It is empty for a database rule, which reads no MQTT messages.
+  /// Returns the topic filter. It is empty if the rule has `database: true`, because such a rule
+  /// gets its points from InfluxDB clients instead of from MQTT messages.
   @Override
   public String filter() {
     return requireNonNull(filter);
@@ -365,8 +366,9 @@ public record TelemetryRuleConfiguration(
       this(from, name, scale, offset, type, map, unit, null);
     }
 
-    /// Returns the value that must be unique among the fields. Fields with templates can share
-    /// their topic or their name, but not both.
+    /// Returns the value to compare when checking a rule's fields for duplicates. Normally this is
+    /// `key`, which is the field's `from` or its stored name. A field with a template is a
+    /// duplicate only if both its `from` and its `name` are the same as another field's.
     private String unique(String key) {
       return template == null ? key : name + " of " + from;
     }

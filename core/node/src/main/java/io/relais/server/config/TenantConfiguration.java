@@ -71,7 +71,10 @@ public record TenantConfiguration(
     return settings(name, false);
   }
 
-  /// @param evicts see [TenantSettings#evicts]
+  /// Converts this section to the broker's settings for the tenant `name`.
+  ///
+  /// @param evicts whether messages of the tenant's offline sessions are dropped when the tenant
+  ///   reaches its limit of stored bytes
   public TenantSettings settings(String name, boolean evicts) {
     return new TenantSettings(
         name,
@@ -121,8 +124,10 @@ public record TenantConfiguration(
     }
   }
 
-  /// Returns a warning if tenants are assigned by login, but no listener requires a tenant. A user
-  /// who was left out, or a user name that is never verified, would then see all tenants.
+  /// Returns a warning if clients are assigned to tenants by user or group, but no listener sets
+  /// `tenants-only`. A client that belongs to no tenant could then connect and see the topics of
+  /// all tenants. This happens if its user is not listed in any tenant, or if its user name is
+  /// never verified.
   static Optional<String> warning(
       Map<String, TenantConfiguration> all, List<ListenerConfiguration> listeners) {
     boolean assignsByLogin =

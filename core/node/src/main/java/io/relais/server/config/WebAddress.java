@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 public final class WebAddress {
   private WebAddress() {}
 
-  /// Returns what is wrong with a URL, as the end of a sentence, or null if it is valid. Plain
-  /// `http` is allowed only to this machine, unless `insecure` is set.
+  /// Returns what is wrong with a URL, as a phrase such as "is not a URL like
+  /// https://example.com/path", or null if the URL is valid. Plain `http` is allowed only to this
+  /// machine, unless `insecure` is set.
   public static @Nullable String problem(String text, boolean insecure) {
     URI url;
     try {

@@ -42,9 +42,10 @@ public final class YamlReader {
     }
   }
 
-  /// Converts the parser's error message into a problem. The message first says what the parser was
-  /// doing, and then what it found. Each of these lines is followed by an indented position and an
-  /// excerpt of the file.
+  /// Converts the YAML parser's error message into a [Problem] with a line and a column. The
+  /// message has two unindented lines: what the parser was doing, and what it found. Each is
+  /// followed by an indented position and an excerpt of the file. The result uses the last
+  /// unindented line and the last position.
   public static Problem notYaml(String file, String message) {
     Origin at = new Origin.InFile(file, 1, 1);
     String found = "no reason given";

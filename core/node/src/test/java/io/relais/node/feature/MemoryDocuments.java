@@ -53,8 +53,8 @@ public final class MemoryDocuments implements DocumentStore {
     this.collections = collections;
   }
 
-  /// Returns the secrets of a new installation, with a key that all nodes have in their
-  /// configuration.
+  /// Returns the `Secrets` of a new installation, which encrypts with a fixed key, as if that key
+  /// were in the configuration of all nodes.
   public Secrets secrets() {
     return secrets("a");
   }

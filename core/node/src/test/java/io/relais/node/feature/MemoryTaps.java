@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// In-memory message routing for testing features. Taps receive messages on the publisher's thread.
+/// In-memory message routing for testing features. Each `Tap`, a subscriber that is not a client,
+/// receives messages on the publisher's thread.
 public final class MemoryTaps implements Taps {
   private record Tapped(String filter, Tap tap) {}
 
@@ -34,7 +35,7 @@ public final class MemoryTaps implements Taps {
     return taps.stream().map(Tapped::filter).toList();
   }
 
-  /// Removes a retained message without notifying any tap.
+  /// Removes a retained message without notifying any subscriber, as if the message had expired.
   public void expire(String topic) {
     retained.remove(topic);
   }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// With the Serial collector, the JVM reports 247 MiB for `-Xmx256m`, and 494 MiB for `-Xmx512m`.
+/// Tests the defaults that depend on the number of cores and the heap size. The odd heap sizes are
+/// what the JVM reports with the Serial collector: 247 MiB for `-Xmx256m`, and 494 MiB for
+/// `-Xmx512m`.
 class MachineDefaultsTest {
   @ParameterizedTest
   @CsvSource({

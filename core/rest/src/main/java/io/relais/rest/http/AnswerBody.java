@@ -26,7 +26,8 @@ final class AnswerBody extends OutputStream {
     this.left = length;
   }
 
-  /// Whether the body is complete.
+  /// Whether the whole body has been written, so that another response can follow on the
+  /// connection. Always false if closing the connection signals the end of the body.
   boolean isComplete() {
     return switch (kind) {
       case NONE -> true;

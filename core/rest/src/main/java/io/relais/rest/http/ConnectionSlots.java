@@ -9,16 +9,18 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the number of connections. At the limit, a new connection evicts the connection that has
-/// waited longest. Normal requests complete long before they would be evicted, and incomplete
-/// requests cannot lock out other clients.
+/// Limits the number of HTTP connections. At the limit, a new connection evicts the connection that
+/// has waited longest for a complete, authenticated request. Normal requests arrive long before
+/// their connection would be evicted, and clients that leave their requests incomplete cannot lock
+/// out other clients.
 ///
 /// Owner: any thread; the state is guarded by this object's lock.
 final class ConnectionSlots {
   private final int max;
   private final int maxPerAddress;
   private final Set<HttpConnection> all = new HashSet<>();
-  private final Set<HttpConnection> replaceable = new LinkedHashSet<>(); // oldest first
+  // the connections that may be evicted, oldest first
+  private final Set<HttpConnection> replaceable = new LinkedHashSet<>();
   private final Map<String, Integer> countByAddress = new HashMap<>();
 
   public ConnectionSlots(int max, int maxPerAddress) {
@@ -53,7 +55,8 @@ final class ConnectionSlots {
 
   /// Returns the oldest connection that may be evicted, or `otherwise` if there is none.
   ///
-  /// @param address the address block to search, or null for all addresses
+  /// @param address the [AddressBlock] whose connections to consider, or null to consider all
+  ///   connections
   private HttpConnection oldest(@Nullable String address, HttpConnection otherwise) {
     Iterator<HttpConnection> iterator = replaceable.iterator();
     while (iterator.hasNext()) {

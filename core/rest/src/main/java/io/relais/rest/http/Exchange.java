@@ -69,7 +69,8 @@ public final class Exchange {
     return (InetSocketAddress) connection.socket().getLocalSocketAddress();
   }
 
-  /// The address block whose limits apply to this client.
+  /// Returns the client's [AddressBlock]: its IPv4 address or its IPv6 /64 network. Per-address
+  /// limits apply to the whole block.
   public String addressBlock() {
     return connection.address();
   }

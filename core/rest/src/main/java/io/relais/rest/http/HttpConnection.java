@@ -50,7 +50,8 @@ final class HttpConnection implements Runnable {
   private volatile boolean hasDeadline;
   private volatile @Nullable Reason timeoutReason;
 
-  /// @param address the address block whose limits apply
+  /// @param address the client's [AddressBlock] (its IPv4 address or IPv6 /64 network), to which
+  ///   per-address limits apply
   HttpConnection(WebServer server, Socket socket, ConnectionSlots slots, String address) {
     this.server = server;
     this.socket = socket;
@@ -59,7 +60,8 @@ final class HttpConnection implements Runnable {
     this.address = address;
   }
 
-  /// The address block whose limits apply.
+  /// Returns the client's [AddressBlock] (its IPv4 address or IPv6 /64 network), to which
+  /// per-address limits apply.
   String address() {
     return address;
   }
@@ -253,8 +255,9 @@ final class HttpConnection implements Runnable {
     return from == to && !fill() ? -1 : buffer[from++] & 0xFF;
   }
 
-  /// Reads and discards what the client is still sending, for a short time. Otherwise, the
-  /// operating system would reset the connection, and the client would not receive the response.
+  /// Reads and discards what the client is still sending, for a short time before the connection is
+  /// closed. Closing with unread input would make the operating system reset the connection, and
+  /// the client would not receive the response.
   private void drain() throws IOException {
     out.flush();
     shutdownOutput();
@@ -306,9 +309,10 @@ final class HttpConnection implements Runnable {
 
   // ---- timeouts and closing
 
-  /// Starts a timeout for the client.
+  /// Starts a timeout, after which the connection is closed.
   ///
-  /// @param reason the reason to count if the timeout expires, or null to count nothing
+  /// @param reason the reason under which [Refusals] counts the timeout if it expires, or null to
+  ///   not count it
   private void startTimeout(long seconds, @Nullable Reason reason) {
     timeoutReason = reason;
     deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -321,8 +325,8 @@ final class HttpConnection implements Runnable {
     startTimeout(REQUEST_SECONDS, Reason.TIME);
   }
 
-  /// Cancels the timeout because the request has arrived. From now on, the client is waiting for
-  /// the node.
+  /// Cancels the timeout because the request has arrived. Any further delay is caused by the node,
+  /// not by the client.
   void arrived() {
     hasDeadline = false;
   }

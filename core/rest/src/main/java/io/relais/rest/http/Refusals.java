@@ -20,7 +20,7 @@ public final class Refusals {
     TIME,
     /// The request is not HTTP.
     MALFORMED,
-    /// The head of the request is too large.
+    /// The request line and headers are too large.
     HEAD,
     /// The body of the request is too large.
     BODY,

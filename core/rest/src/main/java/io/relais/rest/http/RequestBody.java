@@ -10,8 +10,8 @@ final class RequestBody extends InputStream {
   private static final int TRAILERS_MAX = 100;
   private static final int HEX_DIGITS_MAX = 15;
 
-  /// The request timeout restarts each time this many bytes have been read. Only a file upload can
-  /// be that large.
+  /// The request timeout restarts each time this many bytes have been read, so that a long file
+  /// upload does not time out. No other request body can be that large.
   private static final int TIMEOUT_RESTART_BYTES = 2 << 20;
 
   private final HttpConnection connection;

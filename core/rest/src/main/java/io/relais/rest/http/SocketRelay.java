@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies bytes in both directions between the connection of a request and a target socket. The
-/// target also writes the HTTP response.
+/// Copies bytes in both directions between the connection of an HTTP request and a target socket.
+/// The HTTP response to the request also comes from the target, as part of the relayed bytes.
 ///
 /// Owner: the thread of the connection. A second thread reads from the client. Limits:
 /// [#BUFFER_BYTES] in each direction. A side that does not read slows the other side down.
@@ -35,7 +35,9 @@ public final class SocketRelay {
     try (target) {
       target.setSoTimeout(CHECK_MILLIS);
       if (copyToClient(target.getInputStream(), connection.out(), clock, mayContinue)) {
-        // Closing with unread input would reset the connection, and could drop the last bytes.
+        // Close only the output, and give the client time to finish sending. Closing the socket
+        // with unread input would reset the connection, and the client could lose the last bytes
+        // sent to it.
         connection.shutdownOutput();
         upstream.join(CHECK_MILLIS);
       }
@@ -45,7 +47,9 @@ public final class SocketRelay {
     }
   }
 
-  /// @return true if the input has ended, false if the client may not continue
+  /// Copies the target's output to the client.
+  ///
+  /// @return true if `in` has ended, or false if `mayContinue` has returned false
   private static boolean copyToClient(
       InputStream in, OutputStream out, Clock clock, BooleanSupplier mayContinue)
       throws IOException {

@@ -103,7 +103,7 @@ public final class WebServer implements AutoCloseable {
   }
 
   /// Backs off after a failed accept. The connection stays in the operating system's queue, so
-  /// without a pause, the loop would retry immediately.
+  /// without a pause, the accepting thread would spin on the same failure.
   private static void pause() {
     try {
       Thread.sleep(PAUSE_MILLIS);

@@ -45,7 +45,7 @@ class ConnectionSlotsTest {
     assertThat(slots.enter(third)).isEqualTo(new Leaving(first, Reason.ADDRESS));
     assertThat(slots.enter(fourth)).isNull();
     assertThat(slots.enter(last)).isEqualTo(new Leaving(oldest, Reason.CONNECTIONS));
-    slots.leave(oldest); // as the connection's thread does when it notices the eviction
+    slots.leave(oldest); // in a real server, the evicted connection's thread makes this call
     assertThat(slots.all()).containsExactlyInAnyOrder(second, third, fourth, last);
   }
 

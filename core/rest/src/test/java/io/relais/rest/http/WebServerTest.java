@@ -54,8 +54,9 @@ class WebServerTest {
     }
   }
 
-  /// Echoes the request's method and body, except on the special paths `/deaf`, `/stream` and
-  /// `/large`.
+  /// Echoes the request's method and body, except on three paths. `/deaf` responds with 401 without
+  /// reading the body, `/stream` pauses its response until `streamEnds` is released, and `/large`
+  /// sends 8 MiB.
   private void respond(Exchange exchange) throws IOException {
     switch (exchange.getRequestURI().getPath()) {
       case "/deaf" -> exchange.sendResponseHeaders(401, -1);

@@ -22,13 +22,16 @@ public record Aggregate(Kind kind, double argument) {
     SPREAD,
     /// The sample standard deviation, which is NaN for a single value.
     STDDEV,
-    /// The value at the nearest rank, or null if that rank is 0.
+    /// The percentile by the nearest-rank method: the value at rank `count * percentage / 100`,
+    /// rounded, in ascending order. Ranks start at 1, so the result is null if the rank rounds to
+    /// 0.
     PERCENTILE,
     /// The most frequent value. In a tie, the value that occurs first wins. If no value is
     /// repeated, the smallest value wins.
     MODE,
-    /// The area under the lines that connect the points. These lines cross bucket boundaries, so
-    /// the result is computed from [Snapshot#areas].
+    /// The area under the lines that connect the points. A line can join points in different time
+    /// buckets, so a bucket cannot be aggregated on its own, and the result is computed from
+    /// [Snapshot#areas] instead.
     INTEGRAL,
     /// The number of distinct values.
     COUNT_DISTINCT,
@@ -43,8 +46,8 @@ public record Aggregate(Kind kind, double argument) {
       return this == COUNT_DISTINCT ? "distinct" : name().toLowerCase(Locale.ROOT);
     }
 
-    /// Whether the result is the value of a particular point, whose other values can be selected
-    /// too.
+    /// Whether the function picks an existing point, as `MAX` does, instead of computing a new
+    /// value. A query can then also return the other fields of that point.
     public boolean isSelector() {
       return this == MIN
           || this == MAX
@@ -55,8 +58,8 @@ public record Aggregate(Kind kind, double argument) {
           || this == BOTTOM;
     }
 
-    /// Whether the function returns several results per bucket. Only [Snapshot#select] computes
-    /// such functions.
+    /// Whether the function returns several results per time bucket. Only [Snapshot#select]
+    /// computes such functions.
     public boolean choosesSeveral() {
       return this == DISTINCT || this == TOP || this == BOTTOM;
     }

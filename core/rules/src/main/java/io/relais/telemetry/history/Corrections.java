@@ -4,8 +4,8 @@ import io.relais.spi.Batch;
 import io.relais.spi.Sink;
 import java.io.IOException;
 
-/// Changes values that a [History] has stored. Each change also updates the summaries and latest
-/// values, and can be retried after a failure.
+/// Changes values that a [History] has stored. Each change also updates the precomputed aggregates
+/// (summaries) and the latest value of each field, and can be retried after a failure.
 ///
 /// Owner: any thread that may block.
 public interface Corrections {
@@ -15,6 +15,7 @@ public interface Corrections {
   void delete(String measurement, Deletion deletion) throws IOException;
 
   /// Writes a batch whose values replace the stored values with the same series, time and field. If
-  /// a replaced value survives only in a summary, that summary is deleted.
+  /// the stored value has expired and remains only as part of a 15-minute summary, the whole
+  /// summary is deleted.
   void overwrite(Batch batch, Sink.Rejections rejections) throws IOException;
 }

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Describes which messages a history contains. The nodes of a cluster compare their coverages.
+/// Describes which messages a history contains. The nodes of a cluster compare their coverages, so
+/// that a node with gaps can copy a more complete history.
 ///
 /// @param parts the coverage of each measurement, by measurement name
 public record Coverage(Map<String, Part> parts) {
@@ -19,7 +20,8 @@ public record Coverage(Map<String, Part> parts) {
   /// @param offset the stream offset up to which the history contains all messages, except for the
   ///   gaps
   public record Part(long stream, long offset, List<Curves.Gap> gaps) {
-    /// Whether this part, up to its own offset, contains everything that `other` contains.
+    /// Whether each gap of this part lies within a gap of `other`. If so, up to its own stream
+    /// offset, this part contains every message that `other` contains.
     private boolean includes(Part other) {
       return gaps.stream()
           .allMatch(
@@ -32,8 +34,8 @@ public record Coverage(Map<String, Part> parts) {
     }
   }
 
-  /// Whether this coverage has all measurements of `other`, and has no gap in them that `other`
-  /// does not have too.
+  /// Whether this coverage has every measurement of `other`, and each of its gaps in those
+  /// measurements lies within a gap of `other`.
   public boolean includes(Coverage other) {
     return other.parts.entrySet().stream()
         .allMatch(

@@ -4,9 +4,11 @@ import java.nio.file.Path;
 
 /// Damage in the files of a history.
 ///
-/// @param subject identifies this damage among several
+/// @param subject the name of the damaged file, folder or table, which distinguishes this damage
+///   from others
 /// @param message explains what happened, and what the operator can do
-/// @param isInUse whether the damage is in the files that a backup would copy
+/// @param isInUse whether the damaged files are still in use, so that a backup would copy them.
+///   False for files that have been moved aside
 public record Damage(String subject, String message, boolean isInUse) {
   /// @param folder the folder with the files of a history that could not be opened
   public static Damage ofFilesSetAside(Path folder) {

@@ -10,15 +10,16 @@ public record Deletion(TagFilter tags, @Nullable String field, long fromMillis, 
   /// A time later than any point. Nanoseconds since 1970 fit into 64 bits only until 2262.
   public static final long END_MILLIS = Long.MAX_VALUE / 1_000_000;
 
-  /// What a deletion removes.
+  /// What a deletion removes. After points have expired, their values may remain as 15-minute
+  /// summaries. A summary cannot be deleted in part, so the deleted time range can be wider than
+  /// requested.
   ///
   /// @param points the number of points that lose at least one value
-  /// @param summaries the number of affected summaries whose points have already expired. These
-  ///   summaries are deleted completely
-  /// @param fromMillis the start of the range, or the start of the first of these summaries if that
-  ///   is earlier
-  /// @param belowMillis the end of the range, or the end of the last of these summaries if that is
-  ///   later
+  /// @param summaries the number of summaries of expired points that are deleted
+  /// @param fromMillis the start of the requested range, or the start of the first deleted summary
+  ///   if that is earlier
+  /// @param belowMillis the end of the requested range, or the end of the last deleted summary if
+  ///   that is later
   public record Extent(long points, long summaries, long fromMillis, long belowMillis) {}
 
   public static Deletion ofSeries(TagFilter tags) {

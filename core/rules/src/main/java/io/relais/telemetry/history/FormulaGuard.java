@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// Prevents spreadsheets from interpreting a CSV string as a formula, by inserting a `'` wherever a
-/// cell with a formula could start. Some spreadsheets also split cells at semicolons or tabs. A
-/// string that already looks escaped is escaped again, so that the escaping is reversible.
+/// cell with a formula could start: `=1+1` becomes `'=1+1`. This includes positions after a
+/// semicolon or a tab, because some spreadsheets split cells there. A string that already looks
+/// escaped is escaped again, so that the escaping is reversible.
 public final class FormulaGuard {
-  /// Regular expressions for the places to escape. The `'` goes between the two groups. Java and
-  /// DuckDB interpret these expressions identically.
+  /// Regular expressions that find the places to escape. Each has two capturing groups, and the `'`
+  /// is inserted between them. Java and DuckDB interpret these expressions identically.
   public static final List<String> PLACES =
       List.of("(^|[;\\t\\r\\n])(['\" ]*[=+\\-@])", "(^)('*[\\t\\r\\n])");
 

@@ -40,19 +40,21 @@ public interface History extends Sink {
     }
   }
 
-  /// Fills an empty folder with the files that another history provides through `lend`.
+  /// Downloads the files of another node's history into an empty folder. The other node provides
+  /// them through [History#lend].
   interface Download {
     void into(Path folder) throws IOException;
   }
 
-  /// Applies new settings and rules.
+  /// Applies new settings and data rules.
   ///
   /// @param settings the new settings, of the same class as the settings that opened the history
-  /// @param rules the rules that write to the history
+  /// @param rules the data rules that write to the history
   void change(Settings settings, List<Rule> rules);
 
-  /// Declares which rules belong to a single device each. There can be thousands of these rules, so
-  /// their measurements should need few resources. Call this before [#change].
+  /// Names the data rules that record only one device each. There can be thousands of these rules,
+  /// so the history should use few resources for each of their measurements. Call this before
+  /// [#change].
   default void expectSmall(Set<String> rules) {}
 
   /// A batch, and the callback that is notified of its rejected points.
@@ -72,8 +74,10 @@ public interface History extends Sink {
     return false;
   }
 
-  /// Starts a check of points that are to be written to a [database][Rule#isDatabase].
+  /// Returns a check that predicts whether the history would accept the points of one InfluxDB
+  /// write request.
   ///
+  /// @param database the name of the data rule that the InfluxDB client writes to
   /// @param allowsMixedTypes whether a field of a measurement may have both numbers and strings
   default WriteCheck checkWrite(String database, boolean allowsMixedTypes) throws IOException {
     throw new IOException("This history does not support databases");
@@ -88,19 +92,20 @@ public interface History extends Sink {
     throw new QueryException(NoHistory.MISSING);
   }
 
-  /// Returns how long the history keeps the points of a rule, or at least their summaries.
+  /// Returns how long the history keeps any data of a data rule, either as points or as the
+  /// 15-minute summaries that can outlive them.
   long keptMillis(String rule);
 
-  /// Returns how long the history keeps the points of a rule before it reduces them to summaries or
-  /// deletes them.
+  /// Returns how long the history keeps the individual points of a data rule. After that, the
+  /// points are deleted, and at most their 15-minute summaries remain.
   default long keptPointsMillis(String rule) {
     return keptMillis(rule);
   }
 
-  /// Whether a rule writes to the history, or has done so before.
+  /// Whether any data rule writes to the history, or has done so before.
   boolean isUsed();
 
-  /// The folders with damaged files that were set aside.
+  /// Returns the folders to which damaged history files were moved when a new history was started.
   List<Path> damaged() throws IOException;
 
   /// Returns all damage that an operator should know about. Does not block.
@@ -108,8 +113,9 @@ public interface History extends Sink {
     return damaged().stream().map(Damage::ofFilesSetAside).toList();
   }
 
-  /// Reports that the history is missing messages that it had confirmed before this start, and that
-  /// are no longer in the stream. The history then records the gap.
+  /// Makes the history record a gap, because it has lost messages that it confirmed as stored
+  /// before the node restarted. The stream has already deleted these messages, so they cannot be
+  /// written again.
   ///
   /// @param emptyBatch an empty batch at the offset from which the stream continues
   default void reportLoss(Batch emptyBatch) throws IOException {}
@@ -118,22 +124,27 @@ public interface History extends Sink {
   /// before [#change].
   default void keepOldFormatWhile(BooleanSupplier condition) {}
 
-  /// Returns the pending deletions as of the last maintenance run. Does not block.
+  /// Returns the expired data whose deletion is being delayed, as found by the last background
+  /// maintenance run. Unlike [#pendingDeletions], this does not block.
   default List<PendingDeletion> knownPendingDeletions() {
     return List.of();
   }
 
-  /// Returns the pending deletions under the current rules.
+  /// Returns the data that has expired under the current retention settings, but whose deletion is
+  /// being delayed in case the cause is a mistake. See [PendingDeletion].
   default List<PendingDeletion> pendingDeletions() throws IOException {
     return List.of();
   }
 
-  /// Applies a shortened retention immediately.
+  /// Applies a shortened retention immediately. Normally, the deletion is delayed in case the
+  /// change was a mistake.
   ///
   /// @param measurement the name of the measurement, or null for all measurements
   default void applyRetention(@Nullable String measurement) throws IOException {}
 
-  /// Makes retention follow the system clock, no matter how far the clock has jumped.
+  /// Confirms that the system clock is correct, so that points expire by its time from now on.
+  /// Otherwise, the history distrusts a clock that has jumped ahead, because a wrong time would
+  /// delete data.
   default void trustClock() throws IOException {}
 
   /// Returns the interface for changing stored values, or null if this history can delete only
@@ -144,8 +155,8 @@ public interface History extends Sink {
 
   Coverage coverage() throws IOException;
 
-  /// Lets a reader read the history's files. Writes of new points wait until the reader has
-  /// finished.
+  /// Gives `to` access to the history's files, for a backup or for a copy to another node. Writes
+  /// of new points wait until `to` has finished.
   void lend(Backup.Reader to) throws IOException;
 
   /// Replaces all data with the history of another node. Only this history's follower may call this

@@ -15,7 +15,7 @@ public interface Queries {
     Path file();
   }
 
-  /// The uploaded file of an import. It occupies the same slot as an export.
+  /// The uploaded file of an import. Only one upload or export can be open at a time.
   interface Upload extends Export {
     /// Whether the file was uploaded as Parquet, and has been converted to one JSON object per
     /// line.
@@ -40,7 +40,8 @@ public interface Queries {
 
   Upload receive(InputStream file) throws IOException;
 
-  /// Like [#receive], but only the free disk space limits the size, and Parquet is not converted.
+  /// Saves an uploaded file for an import, like [#receive]. Unlike that method, it limits the size
+  /// only by the free disk space, and does not convert a Parquet file to JSON.
   default Upload receiveLarge(InputStream file) throws IOException {
     return receive(file);
   }

@@ -8,9 +8,10 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// A query for the values of a field over time.
+/// A query for the values of a field over time. The time range is divided into steps, and the
+/// values in each step are aggregated.
 ///
-/// @param field the field, or null for all fields without aggregation, which only exports allow
+/// @param field the field to read. An export may pass null to read all fields without aggregation
 /// @param belowMillis the end of the time range, exclusive
 /// @param stepMillis the length of a step, which is ignored for the aggregate `none`. A multiple of
 ///   [#MONTH_MILLIS] means calendar months
@@ -33,16 +34,16 @@ public record Query(
   /// The aggregate that weights each value by the time until the next one.
   public static final String TIME_WEIGHTED_MEAN = "time-weighted-mean";
 
-  /// Used instead of an aggregate to select the points at which the value changes. The step limits
-  /// the number of these points.
+  /// Used instead of an aggregate to select the points at which the value changes. Only a limited
+  /// number of changes is returned for each interval of `stepMillis`.
   public static final String CHANGES = "changes";
 
   private static final Pattern AGGREGATE =
       Pattern.compile("mean|time-weighted-mean|min|max|last|count|sum|increase|none|p[1-9]\\d?");
   private static final int POINTS = 600;
 
-  /// The steps to choose from. Where possible, they are whole minutes, quarter hours or hours, so
-  /// that queries can be served from summaries.
+  /// The step lengths that [#stepFor] chooses from. Where possible, they are whole minutes, quarter
+  /// hours or hours, because the history precomputes aggregates for these periods.
   private static final int[] STEP_SECONDS = {
     1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 14_400,
     21_600, 43_200
@@ -70,7 +71,8 @@ public record Query(
     return AGGREGATE.matcher(name).matches();
   }
 
-  /// Returns a round step that divides the range into about 600 points.
+  /// Returns a round step length in milliseconds, such as 5 minutes, that divides the time range
+  /// into about 600 steps.
   public static long stepFor(long rangeMillis) {
     long minStepMillis = rangeMillis / (POINTS + POINTS / 4);
     return LongStream.concat(

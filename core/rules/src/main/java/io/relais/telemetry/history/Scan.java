@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The points of one measurement that a [Snapshot] should read.
 ///
-/// @param groups the series, grouped by the result to which they contribute. No series is in two
-///   groups
+/// @param groups the series to read, in groups that each produce one result, as with `GROUP BY`. No
+///   series is in two groups
 /// @param toNanos the end of the time range, inclusive
 /// @param filter the condition on points, or null for all points of these series
 /// @param budget the budget that is charged for every value that the scan returns

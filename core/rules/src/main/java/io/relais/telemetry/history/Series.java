@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 /// A series: the points that have the same tags. Provides the tags and the newest value of each
 /// field.
 public interface Series {
-  /// @param text the beginning of a string value, or null if the value is `number`
+  /// The newest value of a field.
+  ///
+  /// @param text the value of a string field, truncated if it is long, or null if the field is
+  ///   numeric and its value is in `number`
   record Value(Column column, long timeNanos, double number, @Nullable String text) {}
 
   /// The key that identifies the series within its measurement, and defines its order in lists.

@@ -28,9 +28,11 @@ public interface Snapshot {
     void accept(int group, int bucket, @Nullable Object[] values);
   }
 
-  /// The first and the last point of a group in a time bucket.
+  /// The area under the curve of one group of series within one time bucket, with the first and the
+  /// last point of that bucket.
   ///
-  /// @param valueNanos the area under the lines between the points of this bucket
+  /// @param valueNanos the area under the lines between the points of this bucket, as value times
+  ///   nanoseconds
   record Area(
       int bucket,
       long firstNanos,
@@ -43,12 +45,15 @@ public interface Snapshot {
     void accept(int group, Area area);
   }
 
-  /// The measurements of all rules that are not databases.
+  /// Returns the measurements of all data rules that read MQTT messages. For the rules that
+  /// InfluxDB clients write to, use [#measurementsOf].
   List<Measurement> measurements();
 
-  /// Returns the InfluxDB measurements of a database, each with only its own series, tags and
-  /// fields. The series still have the tag [io.relais.telemetry.rule.Rule#MEASUREMENT_TAG], but
-  /// there is no column for it.
+  /// Returns the measurements that InfluxDB clients have written to the data rule named `database`.
+  /// The history stores them together, distinguished by the tag
+  /// [io.relais.telemetry.rule.Rule#MEASUREMENT_TAG]. Each returned measurement has only its own
+  /// series, tags and fields. Its series still have that tag, but the tag is not listed as a
+  /// column.
   default List<Measurement> measurementsOf(String database) {
     return List.of();
   }
@@ -58,9 +63,10 @@ public interface Snapshot {
   /// Whether the integers 1 and 0 of a field stand for `true` and `false`.
   boolean isBoolean(Measurement measurement, Column field);
 
-  /// Reads the points that have a value in at least one of the fields.
+  /// Reads the points that have a value in at least one of the fields. The points of each group of
+  /// series are counted from the oldest, or from the newest if `newest` is true.
   ///
-  /// @param offset how many of the oldest or newest points of each group to skip
+  /// @param offset how many points of each group to skip
   /// @param end the index after the last point of each group to read, or [#NO_LIMIT]
   void points(
       Scan scan,
@@ -70,16 +76,18 @@ public interface Snapshot {
       boolean newest,
       PointConsumer consumer);
 
-  /// Fails if some values of the fields remain only as summaries.
+  /// Fails if points of these fields in the scan's range have expired and remain only as 15-minute
+  /// summaries.
   ///
   /// @param purpose the part of the query that needs the individual points, for the error message
   void requirePoints(Scan scan, List<Column> fields, String purpose);
 
-  /// Whether a summary of expired points would have to be split, because it has values in two of
-  /// the buckets.
+  /// Whether a 15-minute summary, which has replaced expired points, has values in two of the time
+  /// buckets. Such a summary cannot be divided between the buckets.
   boolean splitsSummary(Scan scan, long[] bucketStarts, Column field);
 
-  /// Finds the new points that would not be stored in full, because a summary covers their time.
+  /// Finds the new points that would lose values when they are written, because their time falls
+  /// within a 15-minute summary that has replaced expired points.
   ///
   /// @return the indexes of these points in `points`
   BitSet findSummarized(String measurement, List<Point> points);

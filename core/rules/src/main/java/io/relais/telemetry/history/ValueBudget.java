@@ -2,8 +2,8 @@ package io.relais.telemetry.history;
 
 import org.jspecify.annotations.Nullable;
 
-/// Limits the memory that the rows of one query take. A timestamp counts as a value, and a string
-/// counts as one more value for every [#CHARS_PER_VALUE] characters.
+/// Limits the memory that the rows of one query take, by counting their values. A timestamp counts
+/// as one value. A string counts as one value, plus one for every [#CHARS_PER_VALUE] characters.
 ///
 /// Owner: the query thread.
 public final class ValueBudget {

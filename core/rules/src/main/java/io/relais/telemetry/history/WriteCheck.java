@@ -3,8 +3,9 @@ package io.relais.telemetry.history;
 import io.relais.spi.Point;
 import org.jspecify.annotations.Nullable;
 
-/// Predicts whether a database can store the points of one request. It remembers the series and
-/// fields that the accepted points add. This interface is internal.
+/// Predicts whether the history can store the points of one InfluxDB write request. It remembers
+/// the series and fields that the accepted points add, so that they count when later points are
+/// checked. This interface is internal.
 ///
 /// Owner: the thread of the request.
 public interface WriteCheck {

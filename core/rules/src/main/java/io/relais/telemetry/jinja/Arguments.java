@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The arguments of a filter, test, method or function.
+/// The arguments of a call to a Jinja filter, test, method or function.
 record Arguments(List<Object> listed, Map<String, Object> named, Scope scope) {
   @Nullable Object find(int position, String name) {
     return position < listed.size() ? listed.get(position) : named.get(name);

@@ -64,7 +64,8 @@ final class Dates {
           ? local.atOffset(ZoneOffset.UTC)
           : (OffsetDateTime) time;
     } catch (DateTimeParseException e) {
-      return null; // the caller then uses its default, or fails
+      // the template function then returns its `default` argument, or fails if it has none
+      return null;
     }
   }
 

@@ -17,7 +17,8 @@ final class ExpressionParser {
       List.of(Set.of("+", "-"), Set.of("~"), Set.of("*", "/", "//", "%"), Set.of("**"));
   private static final Set<String> AFTER_TEST = Set.of("else", "or", "and", "if");
 
-  /// One operation in a chain, which is applied to the value on its left.
+  /// One operation in a left-to-right chain, such as `+ b` in `a + b - c`. It is applied to the
+  /// result of everything on its left.
   private interface Step {
     Object after(Object left, Scope scope);
   }

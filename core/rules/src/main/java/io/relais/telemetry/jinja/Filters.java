@@ -11,9 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The filters and tests. Where Home Assistant overrides a Jinja filter or test, this class follows
-/// Home Assistant. None of them takes a regular expression, because the running time of Java's
-/// regular expressions cannot be bounded.
+/// The Jinja filters (`x | round`) and tests (`x is number`) that templates can use. Where Home
+/// Assistant overrides a Jinja filter or test, this class follows Home Assistant. No filter or test
+/// takes a regular expression, because the running time of Java's regular expressions cannot be
+/// bounded.
 final class Filters {
   private static final Pattern WORD = Pattern.compile("[^-\\s({\\[<]++");
 

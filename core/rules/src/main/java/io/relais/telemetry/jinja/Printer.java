@@ -35,8 +35,8 @@ final class Printer {
 
   private Printer() {}
 
-  /// Converts a value to a string. Charges the length of the result to the scope's budget, which
-  /// covers one pass over the string.
+  /// Converts a value to a string. Charges the length of the result to the template's work budget
+  /// in `scope`, so the caller can make one pass over the string without a further charge.
   static String text(Object value, Scope scope) {
     String text =
         switch (value) {
@@ -120,7 +120,7 @@ final class Printer {
     return out.append('"').toString();
   }
 
-  /// Like `'%.1f' % value`.
+  /// Implements Python's `%` formatting, as in `'%.1f' % value`.
   static String percent(String format, List<Object> values, Scope scope) {
     Iterator<Object> next = values.iterator();
     String text =
@@ -133,7 +133,7 @@ final class Printer {
     return text;
   }
 
-  /// Like `'{:.1f}'.format(value)`.
+  /// Implements Python's `str.format`, as in `'{:.1f}'.format(value)`.
   static String braces(String format, Arguments values) {
     if (BRACES.matcher(format).replaceAll("").contains("{")) {
       throw TemplateException.unknown("a type of format placeholder");

@@ -23,7 +23,7 @@ final class Python {
 
   record Undefined(String name) {}
 
-  /// The only kind of value that a template can modify.
+  /// A Jinja `namespace()` object, which is the only kind of value that a template can modify.
   ///
   /// Owner: the [Scope] of the rendering.
   static final class Namespace {

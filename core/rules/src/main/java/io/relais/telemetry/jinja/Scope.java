@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The variables of one rendering of a template, and its remaining work budget.
 ///
-/// Owner: the rendering thread. Limits: [#UNITS_MAX] units of work. A character costs one unit, and
-/// any other step costs [#STEP] units.
+/// Owner: the rendering thread. Limits: [#UNITS_MAX] units of work. Processing one character of a
+/// string costs one unit, and any other evaluation step costs [#STEP] units.
 final class Scope {
   static final long STEP = 40;
   private static final long UNITS_MAX = 1_000_000;

@@ -27,7 +27,8 @@ public final class TemplateException extends IllegalArgumentException {
     return new TemplateException("uses " + feature + ", which Relais does not support");
   }
 
-  /// Whether the template used an undefined value. This is normal if several values share a topic.
+  /// Whether the template used an undefined value. This is normal if a device publishes different
+  /// values in separate messages on one topic, because each message then lacks some of them.
   public boolean lacksValue() {
     return lacksValue;
   }

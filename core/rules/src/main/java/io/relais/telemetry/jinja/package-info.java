@@ -1,4 +1,5 @@
-/// Evaluates the subset of Jinja that discovery messages use. Start with [Template].
+/// Evaluates the subset of Jinja that Home Assistant's MQTT discovery messages use. Start with
+/// [Template].
 @NullMarked
 package io.relais.telemetry.jinja;
 

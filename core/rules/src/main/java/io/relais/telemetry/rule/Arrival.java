@@ -10,16 +10,18 @@ import io.relais.storage.StreamBlock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A message as a rule receives it.
+/// A message as a data rule receives it.
 ///
 /// @param nanos the arrival time, in nanoseconds since 1970
-/// @param births returns the summary of the Sparkplug birth message that applied to a topic at the
-///   time of arrival, or an empty string
+/// @param births takes the topic of a Sparkplug birth message, and returns the metric definitions
+///   from the birth that was current when this message arrived, or an empty string if they are
+///   unknown
 public record Arrival(Message message, long nanos, UnaryOperator<String> births) {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   public static Arrival of(StreamBlock.Entry entry, long stream, Births births) {
-    // Adding the offset makes the time unique, while keeping it the same for every attempt and on
+    // Use the stream offset as the sub-millisecond part, so that messages from the same millisecond
+    // get different times. Unlike a clock, the offset gives the same time on every retry and on
     // every node.
     long nanos = entry.arrivalMillis() * NANOS_PER_MILLI + entry.offset() % NANOS_PER_MILLI;
     return new Arrival(entry.message(), nanos, topic -> births.at(topic, stream, entry.offset()));

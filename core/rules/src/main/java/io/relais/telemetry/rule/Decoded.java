@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 /// The result of decoding a payload with a [Decoder].
 ///
 /// @param format the format of the payload, or [Format#AUTO] for a plain value
-/// @param tree the whole decoded payload, see [Trees]
-/// @param readings the readings that the format itself defines, or null if the rule has to specify
-///   where they are
-/// @param problem why a part of the payload is missing from the readings
+/// @param tree the whole decoded payload as nested maps, lists and scalar values, see [Trees]
+/// @param readings the parts of the payload that become points, if the format itself defines them,
+///   as line protocol does. Null if the data rule has to locate them in `tree`
+/// @param problem why a part of the payload is missing from the readings, or null
 public record Decoded(
     Format format,
     @Nullable Object tree,

@@ -8,8 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes payloads for rules, the dashboard and `relais sub`. The format comes from the rule, the
-/// content type or the topic, in this order.
+/// Decodes payloads for data rules, the dashboard and `relais sub`. The format is taken from the
+/// data rule if the rule specifies one, otherwise from the message's content type, and otherwise
+/// from its topic.
 ///
 /// Owner: one thread at a time.
 public final class Decoder {
@@ -68,7 +69,7 @@ public final class Decoder {
           ? decoded
           : null;
     } catch (Unreadable e) {
-      return null; // the payload is in another format
+      return null; // the payload is not in the format that was tried
     }
   }
 
@@ -99,8 +100,9 @@ public final class Decoder {
 
   private Decoded decode(Format as, Arrival arrival) throws Unreadable {
     byte[] payload = arrival.message().payload();
-    // An empty Protobuf payload is valid: it means that all values are 0. If it is retained,
-    // however, it deletes the retained message.
+    // An empty payload has no value, except in Protobuf, where it means that all values are 0. An
+    // empty retained payload has no value even in Protobuf, because its purpose is to delete the
+    // retained message.
     if (payload.length == 0 && (as != Format.PROTOBUF || arrival.message().retain())) {
       return new Decoded(Format.AUTO, null);
     }

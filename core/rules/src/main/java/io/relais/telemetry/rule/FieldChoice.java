@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which values of a reading a rule keeps, and under which names. Nested values get names
-/// like `a.b.0`, as on the dashboard's Topics page. Immutable.
+/// Decides which values of a [Reading] a data rule keeps, and under which field names. Nested
+/// values get names like `a.b.0`, as on the dashboard's Topics page. Immutable.
 public final class FieldChoice {
   private static final int DEPTH_MAX = 8;
 
@@ -23,7 +23,8 @@ public final class FieldChoice {
   private final boolean keepsOthers;
   private final Map<String, Mapping> listed = new HashMap<>();
 
-  /// The names under which the listed fields are stored. An unlisted field must not overwrite them.
+  /// The names under which the fields in the rule's `fields` list are stored. A field that is not
+  /// in the list must not overwrite them.
   private final Set<String> targets = new HashSet<>();
 
   /// The paths that supply the time, the tags and the name of a reading, and are not stored as
@@ -98,7 +99,10 @@ public final class FieldChoice {
       this.taker = taker;
     }
 
-    /// @param outer the mapping of the listed object that contains this value, or null
+    /// Chooses the fields to keep from a value and everything nested in it.
+    ///
+    /// @param outer if the rule's `fields` list names an object that contains this value, the
+    ///   mapping of that object; otherwise null
     void visit(String path, @Nullable Object value, @Nullable Mapping outer, int depth)
         throws Unreadable {
       String full = Trees.join(prefix, path);
@@ -148,7 +152,9 @@ public final class FieldChoice {
           ? new Mapping(source, source, 1, 0)
           : null;
     }
-    // If the rule also keeps all other fields, short names could clash with them.
+    // If a rule lists the object `a` without renaming it, `a.b` gets the short name `b`. If the
+    // rule also keeps all other fields, the full name stays, because `b` could clash with one of
+    // those fields.
     boolean isShort = !keepsOthers && outer.name().equals(outer.from());
     String rest = source.substring(Math.min(source.length(), outer.from().length() + 1));
     String name = Trees.join(isShort ? "" : outer.name(), rest);

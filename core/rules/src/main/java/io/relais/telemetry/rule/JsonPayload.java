@@ -33,8 +33,8 @@ public final class JsonPayload {
   private static final Pattern NOT_A_NUMBER =
       Pattern.compile("(?i)[-+]?(nan|infinity|inf|ovf|none|undefined)(?=\\s*+[,}\\]])");
 
-  /// The factory caches field names. That cache must stay small, and an overflow of it must not
-  /// make a payload unreadable.
+  /// Jackson's factory caches field names. Names are limited in length to keep that cache small,
+  /// and a hash overflow in the cache must not make a payload unreadable.
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)

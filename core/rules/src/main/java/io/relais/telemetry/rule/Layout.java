@@ -4,12 +4,15 @@ import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a rule finds the parts of a payload. Paths have the form `a.b.0`.
+/// Where a data rule finds the parts of a payload. Paths have the form `a.b.0`. A [Reading] is a
+/// part of the payload that yields one point, or some fields of a point.
 ///
 /// @param proto the content of a `.proto` file
 /// @param readings the path of an array whose elements are separate readings
-/// @param nameField the path of a string that names the values of a reading
-/// @param valueField the path of the only part of a reading that contains values
+/// @param nameField the path of a string that becomes the field name, like `k` in
+///   `{"k":"temp","v":21}`
+/// @param valueField the path of the only part of a reading that contains values, like `v` in that
+///   example
 /// @param tags the paths of values that distinguish devices
 /// @param ignore the paths of parts that are left out
 /// @param timeZone the time zone for times without an offset, or null for UTC
@@ -57,7 +60,8 @@ public record Layout(
         format, proto, protoMessage, null, null, null, List.of(), List.of(), null, null);
   }
 
-  /// Whether the rule specifies the path to the readings of a batch.
+  /// Whether the data rule says where to find the individual readings in a payload that contains
+  /// several.
   public boolean hasReadings() {
     return readings != null || readingPath != null;
   }

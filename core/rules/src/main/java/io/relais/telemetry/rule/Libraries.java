@@ -3,12 +3,14 @@ package io.relais.telemetry.rule;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The functions that rules need from third-party libraries. A plugin provides the implementation,
-/// together with the `telemetry.payloads` settings. All values are [Trees].
+/// The functions that data rules need from third-party libraries. A plugin provides the
+/// implementation, together with the `telemetry.payloads` settings. Decoded values are maps, lists
+/// and scalars, as described in [Trees].
 ///
 /// The methods that take a string throw an `IllegalArgumentException` if the string is invalid. The
-/// exception message completes a sentence that begins with the name of the setting. The objects
-/// that these methods return must be used by only one thread.
+/// caller puts the name of the setting in front of the exception message, so the message has no
+/// subject. The parsers, expressions and schemas that these methods return must be used by only one
+/// thread.
 public interface Libraries {
   interface Parser {
     @Nullable Object parse(byte[] payload) throws Unreadable;
@@ -29,8 +31,10 @@ public interface Libraries {
 
   @Nullable Object messagePack(byte[] payload) throws Unreadable;
 
-  /// @param message the name of the message type, or null for the only type that no other type
-  ///   contains
+  /// Creates a Protobuf parser from the content of a `.proto` file.
+  ///
+  /// @param message the name of the message type. If null, the parser uses the only type that no
+  ///   other type contains
   Parser protobuf(String proto, @Nullable String message);
 
   Expression expression(String jsonata);

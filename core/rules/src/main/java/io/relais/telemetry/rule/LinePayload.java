@@ -19,8 +19,8 @@ public final class LinePayload {
   private final Trees.Budget budget = new Trees.Budget();
   private int at;
 
-  /// @param ruleName the name of the rule. A measurement with a different name is stored in the
-  ///   `measurement` tag
+  /// @param ruleName the name of the data rule. If a line's measurement differs from this name, the
+  ///   line's measurement is stored in the `measurement` tag
   public LinePayload(String text, String ruleName) {
     this.text = text;
     this.ruleName = ruleName;
@@ -71,8 +71,8 @@ public final class LinePayload {
 
   private Reading line() throws Unreadable {
     String measurement = word(" ,");
-    // Reject "=" in the measurement. Otherwise, in `temp=21 hum=40`, each temperature would become
-    // a separate series.
+    // Reject "=" in the measurement. Otherwise, `temp=21` in the payload `temp=21 hum=40` would be
+    // read as the measurement, and each temperature would create a separate series.
     expect(
         !measurement.isEmpty() && measurement.indexOf('=') < 0,
         "a measurement before the fields, like air temp=21,hum=40, or the pairs format in the rule");

@@ -33,13 +33,16 @@ public final class NamedFilter {
   /// @param field the value of the `{field}` level, or an empty string if there is none
   public record Match(SortedMap<String, String> tags, String field) {}
 
-  /// @param text the level as it is written in an MQTT filter
+  /// One level of the filter.
+  ///
+  /// @param text the level in MQTT syntax, so `+` for a named level like `{site}`
   private record Level(String text, @Nullable String name) {}
 
   private final List<Level> levels = new ArrayList<>();
   private final boolean tagsTopic;
 
-  /// The topic endings that [#FIELD_LEVELS] may match. If the set is empty, any ending matches.
+  /// The allowed values for the last part of a topic, which the `{field...}` placeholder matches.
+  /// If the set is empty, any value is allowed.
   private final SortedSet<String> endings = new TreeSet<>();
 
   /// Creates the filter of a rule. If the filter ends with [#FIELD_LEVELS] and the rule lists its
@@ -51,7 +54,8 @@ public final class NamedFilter {
         if (field.template() != null) {
           continue;
         }
-        String from = field.from() + "."; // the topic may end at any dot in the field's path
+        // For the field `a.b.c`, the topic may end in `a`, `a.b` or `a.b.c`.
+        String from = field.from() + ".";
         for (int dot = from.indexOf('.'); dot >= 0; dot = from.indexOf('.', dot + 1)) {
           filter.endings.add(from.substring(0, dot));
         }
@@ -105,7 +109,8 @@ public final class NamedFilter {
     return both.toString();
   }
 
-  /// @param filter the filter. An empty filter, which a database has, matches no topic
+  /// @param filter the filter. An empty filter matches no topic, and is used by data rules that get
+  ///   their points from InfluxDB clients
   /// @throws IllegalArgumentException if the filter is invalid. The message describes the problem
   public NamedFilter(String filter) {
     require(
@@ -169,8 +174,8 @@ public final class NamedFilter {
             .anyMatch(level -> tag.equalsIgnoreCase(level.name) && !FIELD.equals(level.name));
   }
 
-  /// Whether a series with these tags can come from this filter, rather than only from an earlier
-  /// filter of the rule.
+  /// Whether this filter can produce a series with these tags. If not, the series was recorded
+  /// before the data rule's filter was changed.
   public boolean fits(Map<String, String> tags) {
     if (levels.isEmpty()) {
       return tags.containsKey(Rule.MEASUREMENT_TAG);

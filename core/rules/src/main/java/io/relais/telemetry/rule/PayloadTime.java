@@ -59,8 +59,10 @@ public final class PayloadTime {
     }
   }
 
-  /// @throws IllegalArgumentException if the zone is invalid. The message completes a sentence that
-  ///   begins with the name of the setting
+  /// Parses the name of a time zone.
+  ///
+  /// @throws IllegalArgumentException if the zone is invalid. The caller puts the name of the
+  ///   setting in front of the message
   public static ZoneId zone(String name) {
     try {
       return ZoneId.of(name);

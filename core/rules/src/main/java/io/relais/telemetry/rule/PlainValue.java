@@ -24,7 +24,8 @@ public record PlainValue(String text) {
     };
   }
 
-  /// Returns the value for use in a tree, where values like `007` and `1.10` keep their spelling.
+  /// Returns the value for use in a decoded payload (see [Trees]). Unlike [#value], this keeps the
+  /// spelling of numbers like `007` and `1.10`.
   @Nullable Object inTree() {
     if (!Texts.isNumber(text)) {
       return value();

@@ -54,8 +54,8 @@ public final class PointReader {
     }
     hasOnlyTemplates =
         !templates.isEmpty() && templates.size() == rule.fields().size() && !rule.otherFields();
-    // Templates parse the payload text themselves, whatever its format, so a rule with only
-    // templates needs no tree.
+    // Jinja templates parse the payload themselves, so if all fields of the rule are templates, the
+    // payload usually need not be parsed into a tree.
     boolean needsTree =
         !hasOnlyTemplates
             || !rule.layout().equals(Layout.of(Format.AUTO, null, null))
@@ -133,8 +133,10 @@ public final class PointReader {
         arrival.millis());
   }
 
-  /// @param asSent whether to keep values as they were sent, unless the rule explicitly converts
-  ///   them
+  /// Converts a decoded payload into points.
+  ///
+  /// @param asSent whether to keep values as the device sent them, unless the data rule explicitly
+  ///   converts them
   public Points read(Arrival arrival, Decoded payload, boolean asSent) throws Unreadable {
     return new Pass(arrival, payload, asSent).read();
   }
@@ -153,8 +155,8 @@ public final class PointReader {
       this.arrival = arrival;
       this.payload = payload;
       this.asSent = asSent;
-      // A Sparkplug birth message contains the first values of the series that its data messages
-      // continue, so use the data topic.
+      // A Sparkplug birth message carries the device's first values. Take the tags from the
+      // device's DATA topic, so that these values go into the same series as later ones.
       String data =
           payload.format() == Format.SPARKPLUG && Sparkplug.isBirth(arrival.topic())
               ? Sparkplug.topicOf("DATA", arrival.topic())
@@ -199,8 +201,8 @@ public final class PointReader {
       return points.finish();
     }
 
-    /// Renders the templates. They read the whole message, so their values are added to its last
-    /// point.
+    /// Renders the data rule's Jinja templates. A template reads the whole message, which may yield
+    /// several points, so the results are added only to the last point.
     private void render() throws Unreadable {
       var input = TemplateInput.of(arrival.message().payload(), arrival.millis());
       Map<String, Object> values =
@@ -242,9 +244,10 @@ public final class PointReader {
       }
     }
 
-    /// Adds the values that belong to the whole message to its newest point, so that they are
-    /// stored only once. The values get a separate point if there is no other point, or if the
-    /// newest point has different numbers under the same names.
+    /// Stores the values that belong to the whole message rather than to one reading, such as a
+    /// battery level next to an array of readings. They are added to the message's newest point, so
+    /// that they are stored only once. They get a separate point if there is no other point, or if
+    /// the newest point has different numbers under the same names.
     private void completeNewest(boolean areNamed) throws Unreadable {
       Points.Row newest =
           points.rows().stream().max(Comparator.comparingLong(Points.Row::timeNanos)).orElse(null);
@@ -268,9 +271,11 @@ public final class PointReader {
       }
     }
 
-    /// Whether the values around the readings belong to another series than `row`. A gateway's own
-    /// numbers do not belong to one of its devices. Rules that use `readings` are exempt: they have
-    /// always stored these numbers with a device, and must continue their series.
+    /// Whether the payload's values outside its readings belong to a different series than `row`.
+    /// For example, a gateway's own numbers must not be stored with one of the devices that it
+    /// reports on. This applies only to data rules with `reading-path`. Rules with the `readings`
+    /// setting have always stored such numbers with a device, and their existing series must
+    /// continue.
     private boolean isOtherSeries(Map<String, Object> around, Reading whole, Points.Row row) {
       return rule.layout().readingPath() != null
           && around.values().stream().anyMatch(Number.class::isInstance)
@@ -297,8 +302,8 @@ public final class PointReader {
               points.put(values, field.name(), converted(field, value, payload.isTyped())));
     }
 
-    /// Adds the computed fields. Once an expression has reached a limit, later readings get no
-    /// computed fields.
+    /// Adds the data rule's computed fields. Once an expression has failed with `too-large`, the
+    /// remaining readings of the message get no computed fields.
     private void compute(@Nullable Object tree, Map<String, Object> values) throws Unreadable {
       if (!computes || tree == null) {
         return;
@@ -337,7 +342,7 @@ public final class PointReader {
                   .formatted(field.name()));
         }
         Object result = Values.convert(value, field, isTyped, fields.hasThreshold(field.name()));
-        // Round, so that subscribers get 0.3 instead of 0.30000000000000004.
+        // Round, so that a republished message contains 0.3 instead of 0.30000000000000004.
         return asSent && result instanceof Double number && Double.isFinite(number)
             ? (Object) new BigDecimal(number, new MathContext(15)).doubleValue()
             : result;

@@ -23,7 +23,7 @@ public final class Points {
   private static final int POINTS_MAX = 5_000;
   private static final int CHARACTERS_MAX = 2_000_000;
 
-  /// A point whose values have the types that [Trees] describes.
+  /// A point under construction, whose values can still be maps, lists or any scalar (see [Trees]).
   public record Row(long timeNanos, SortedMap<String, String> tags, Map<String, Object> values) {
     /// Converts the row to a point. All values must have been converted by [Values].
     Point point() {
@@ -67,8 +67,8 @@ public final class Points {
     return problem;
   }
 
-  /// Like [#problem], but for a cause that does not count as a failure of the message, even if no
-  /// point is left.
+  /// Why something was left out or truncated, or null if nothing was. Unlike a [#problem], a notice
+  /// does not make the message count as failed, even if the message yields no point.
   public @Nullable Unreadable notice() {
     return notice;
   }
@@ -121,7 +121,9 @@ public final class Points {
     return key.toString();
   }
 
-  /// @throws Unreadable if everything was left out
+  /// Returns this object after all points have been added.
+  ///
+  /// @throws Unreadable if there is no point because values were left out as invalid
   Points finish() throws Unreadable {
     if (rows.isEmpty() && problem != null) {
       throw problem;

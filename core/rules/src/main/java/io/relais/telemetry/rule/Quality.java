@@ -40,7 +40,8 @@ public final class Quality {
     return key.equals("v") || key.equals("val") || key.equalsIgnoreCase("value");
   }
 
-  /// Whether the rule ignores an object because of its quality code.
+  /// Whether an object of the payload has a quality code that the data rule lists in `ignore`, such
+  /// as `q=0`.
   boolean isIgnored(@Nullable Object reading) {
     for (Map.Entry<String, String> code : badCodes) {
       if (code.getValue().equals(Trees.textAt(reading, code.getKey()))) {

@@ -49,7 +49,7 @@ public final class Quantities {
   }
 
   /// Like [#parse], but for a string that may be something other than a number. Only common units
-  /// are accepted, so `0Y` is a code, not 0 with a unit.
+  /// are accepted, so a status code like `0Y` is not read as the number 0 with the unit `Y`.
   public static @Nullable BigDecimal guess(String text) {
     return read(text, false);
   }

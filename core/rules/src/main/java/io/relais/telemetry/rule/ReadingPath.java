@@ -10,26 +10,30 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The path to the readings of a batch, like `sites.*.devices.{device}.log.*`. A `*` stands for
-/// each element of an array. A `{name}` stands for each member of an object, whose key becomes the
-/// field `name`. Immutable.
+/// The path to the readings in a payload that contains several, like
+/// `sites.*.devices.{device}.log.*`. A `*` stands for each element of an array. A name in braces
+/// stands for each member of an object: with `{device}`, the member's key is stored in the field
+/// `device`. Immutable.
 public record ReadingPath(List<Step> steps) {
-  /// The prefix of a path that refers to a value in the enclosing element, one step further out.
+  /// The path prefix that refers to the element around a reading. For example, `parent.id` is the
+  /// `id` of that element.
   public static final String PARENT = "parent.";
 
-  /// The name of the key field that accepts only keys that could be times.
+  /// The placeholder `{time}` is special: it matches only object keys that could be times, because
+  /// they contain four consecutive digits.
   private static final String TIME = "time";
 
   private static final Pattern WITH_YEAR = Pattern.compile("\\d{4}");
   private static final Pattern WILDCARD = Pattern.compile("\\*|\\[\\*]|\\{([A-Za-z][\\w-]{0,63})}");
 
-  /// A step of the path, which leads to each element or member of one container.
+  /// A step of the path, which iterates over one array or object.
   ///
-  /// @param path the path of the container, relative to the previous step; empty if the previous
-  ///   step leads to the container itself
-  /// @param keyField the field that receives the key or position, or null if the step is `*`
-  /// @param isRows whether the step is `[*]`, which leads to each row of an object whose arrays are
-  ///   columns
+  /// @param path the path of the array or object, relative to the previous step; empty if the
+  ///   previous step leads directly to it
+  /// @param keyField for a step like `{device}`, the name of the field that receives each key or
+  ///   array index; otherwise null
+  /// @param isRows whether the step is `[*]`, which reads an object like `{"t":[1,2],"v":[5,6]}` as
+  ///   a table, and iterates over its rows
   public record Step(String path, @Nullable String keyField, boolean isRows) {
     public Step(String path, @Nullable String keyField) {
       this(path, keyField, false);
@@ -46,12 +50,12 @@ public record ReadingPath(List<Step> steps) {
     }
   }
 
-  /// One reading.
+  /// One reading that the path has found in a payload.
   ///
   /// @param values the reading's own values, and the values of the enclosing elements. If a name
   ///   occurs at several levels, the innermost value wins
-  /// @param levels the payload, followed by the element to which each step has led, or null for a
-  ///   step that found nothing
+  /// @param levels the nesting around the reading: first the whole payload, then one element for
+  ///   each step of the path. The element is null if its step found nothing
   public record Element(@Nullable Object values, List<@Nullable Object> levels) {
     /// Returns the value at a path like `parent.id`, or null if there is no value or the path does
     /// not start with [ReadingPath#PARENT].
@@ -70,7 +74,9 @@ public record ReadingPath(List<Step> steps) {
     steps = List.copyOf(steps);
   }
 
-  /// @return null if the rule specifies no path
+  /// Parses a data rule's `reading-path` or `readings` setting.
+  ///
+  /// @return null if the rule has neither
   static @Nullable ReadingPath of(Layout layout) {
     if (layout.readingPath() != null) {
       return parse(layout.readingPath());
@@ -106,7 +112,8 @@ public record ReadingPath(List<Step> steps) {
     return new ReadingPath(steps);
   }
 
-  /// Parses the `readings` setting, which leads only through arrays and has no final `*`.
+  /// Parses the `readings` setting, like `sites.*.log`. Unlike `reading-path`, it iterates only
+  /// over arrays, and omits the final `*`.
   private static ReadingPath ofArrays(String text) {
     List<Step> steps = new ArrayList<>();
     for (String path : text.split("(?<![^.])\\*\\.", -1)) {
@@ -121,8 +128,8 @@ public record ReadingPath(List<Step> steps) {
     return container(tree, steps.getFirst());
   }
 
-  /// Returns the readings of a payload. An element in which a later step finds nothing is itself a
-  /// reading.
+  /// Returns the readings of a payload. If the path ends early, the last element that it reached
+  /// becomes a reading. For example, with `sites.*.log.*`, a site without a `log` is one reading.
   ///
   /// @throws Unreadable if the readings have too many values in total
   public List<Element> elements(@Nullable Object tree) throws Unreadable {
@@ -181,9 +188,10 @@ public record ReadingPath(List<Step> steps) {
     return joined;
   }
 
-  /// Returns the children to which a step leads, by key or position. In an object that contains
-  /// objects or arrays, the single values are not readings. If the next step is `*`, only members
-  /// that are arrays of readings are returned.
+  /// Returns the elements or members that a step of the path iterates over, by position or key. If
+  /// an object has both scalar and nested members, the scalars are skipped, because they are not
+  /// readings. If the next step is `*`, only members that are arrays of objects or arrays are
+  /// returned.
   private Map<?, ?> children(@Nullable Object tree, int index) {
     Object container = container(tree, steps.get(index));
     if (container instanceof List) {

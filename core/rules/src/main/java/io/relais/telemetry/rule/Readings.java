@@ -67,8 +67,8 @@ final class Readings {
     return readings;
   }
 
-  /// Whether the readings are nested inside the payload, which may then have other values around
-  /// them.
+  /// Whether the data rule's path finds the readings nested inside the payload. If so, the payload
+  /// may have other values outside the readings.
   boolean areInside(Decoded payload) {
     if (payload.readings() != null || path == null) {
       return false;
@@ -83,13 +83,14 @@ final class Readings {
     return path == null ? null : path.surroundings(payload.tree());
   }
 
-  /// Returns the whole payload as one reading. It provides the time and tags for the values around
-  /// the readings.
+  /// Returns the whole payload as one [Reading]. Values that are outside the individual readings
+  /// get their time and tags from the result.
   Reading ofWhole(Decoded payload) {
     Object tree = payload.tree();
     List<@Nullable Object> levels = new ArrayList<>();
     if (layout.readingPath() != null && path != null) {
-      levels.add(tree); // so that a tag like parent.id is found
+      // Make the payload the outermost level, so that a tag path like `parent.id` can refer to it.
+      levels.add(tree);
       path.steps().forEach(unused -> levels.add(null));
     }
     return completed(new Reading(null, Map.of(), "", tree), new Element(tree, levels), null);
@@ -127,8 +128,8 @@ final class Readings {
     return new Element(values, List.of());
   }
 
-  /// Adds the time and the tags to a reading. If the element lacks one of them, it is looked up in
-  /// the whole payload.
+  /// Returns a reading with its time and tags filled in from `element`. A time or tag that
+  /// `element` lacks is looked up in the whole payload.
   private Reading completed(Reading reading, Element element, @Nullable Object whole) {
     Map<String, String> tags =
         layout.tags().isEmpty() ? reading.tags() : new HashMap<>(reading.tags());

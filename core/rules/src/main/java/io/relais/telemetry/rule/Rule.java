@@ -38,11 +38,12 @@ public record Rule(
     @Nullable Republish republish) {
   public static final String HISTORY = "history";
 
-  /// In a [database][#isDatabase], the tag that holds the InfluxDB measurement of a point.
+  /// In a rule that gets its points from InfluxDB clients (see [#isDatabase]), the tag that holds
+  /// the measurement name that the client wrote.
   public static final String MEASUREMENT_TAG = "_measurement";
 
-  /// The name of the database in which InfluxDB clients see all rules that are not databases
-  /// themselves.
+  /// The name of the InfluxDB database in which InfluxDB clients find the points of all rules that
+  /// read MQTT messages. Any other rule is a database of its own, see [#isDatabase].
   public static final String DEFAULT_DATABASE = "relais";
 
   /// The maximum number of fields in a point.
@@ -51,10 +52,11 @@ public record Rule(
   /// The maximum number of characters in the name of a field or tag.
   public static final int NAME_MAX = 200;
 
-  /// Stores the field `from` under `name`. A number becomes `number * scale + offset`.
+  /// Stores the payload field `from` under `name`. A number becomes `number * scale + offset`.
   ///
   /// @param map maps strings to the numbers that they stand for
-  /// @param template a template that computes the value. If it is set, `from` is a topic filter
+  /// @param template a Jinja template that computes the value. If it is set, `from` is a topic
+  ///   filter that selects the messages for the template
   public record Mapping(
       String from,
       String name,
@@ -100,8 +102,8 @@ public record Rule(
   /// A field whose value is the result of an expression.
   public record Computed(String name, String expression) {}
 
-  /// The `republish` settings of a rule; see the configuration reference. A null value means the
-  /// same as in the original message.
+  /// How a data rule publishes its results as new messages; see `republish` in the configuration
+  /// reference. If `expiry`, `qos` or `retain` is null, the value of the original message is used.
   public record Republish(
       String topic,
       boolean split,
@@ -114,11 +116,11 @@ public record Rule(
       @Nullable Integer qos,
       @Nullable Boolean retain) {}
 
-  /// The condition under which a series raises an alarm. It has either thresholds or a silence
-  /// period.
+  /// The condition under which a series raises an alarm: either a value crosses a threshold, or no
+  /// value arrives for the `silence` period.
   ///
-  /// @param field the field to watch, or null for any field, which is allowed only with a silence
-  ///   period
+  /// @param field the field to watch, or null for any field. Null is allowed only together with
+  ///   `silence`
   /// @param tags restricts the alarm to series that have these tags
   /// @param duration how long the value must be beyond a threshold
   /// @param hysteresis how far the value must move back from the threshold before the alarm clears
@@ -190,8 +192,9 @@ public record Rule(
     return new Rule(name, filter, List.of(to), null, List.of(), false, null, null, List.of());
   }
 
-  /// Whether the rule gets its points from InfluxDB clients instead of from messages. In a
-  /// database, a point is identified by its series and time.
+  /// Whether the rule acts as an InfluxDB database, which gets its points from InfluxDB clients
+  /// instead of from MQTT messages. As in InfluxDB, a point of such a rule is identified by its
+  /// series and time.
   public boolean isDatabase() {
     return filter.isEmpty();
   }

@@ -37,7 +37,8 @@ public final class TimeSpellings {
           .map(regex -> Pattern.compile(regex + " ?(?<zone>.*)", Pattern.CASE_INSENSITIVE))
           .toList();
 
-  /// A UTC offset. Go, Java and JavaScript write the name of the time zone after the offset.
+  /// Matches a UTC offset. Text after the offset is allowed, because Go, Java and JavaScript write
+  /// the name of the time zone there.
   private static final Pattern OFFSET =
       Pattern.compile("(?:UTC|GMT)?([-+]\\d\\d?(?::?\\d\\d){0,2}|Z)(?:[ \\[].*)?");
 

@@ -12,7 +12,10 @@ public final class Values {
 
   private Values() {}
 
-  /// @param isTyped see [Decoded#isTyped]
+  /// Converts a value to the type of its field.
+  ///
+  /// @param isTyped whether the payload format declares which values are strings, so that `"21"` is
+  ///   not automatically read as a number
   /// @param prefersNumber whether a string like `9,5 °C` is read as a number even if the field has
   ///   no explicit type
   /// @return a `Double`, a `Long` for the integer type, a `String`, or null if there is no value

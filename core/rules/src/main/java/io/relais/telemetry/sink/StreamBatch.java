@@ -22,7 +22,8 @@ public record StreamBatch(
     boolean isOfDatabase)
     implements Batch {
 
-  /// Creates a batch for a rule that is not a database.
+  /// Creates a batch for a data rule that gets its points from MQTT messages, not from InfluxDB
+  /// clients.
   public StreamBatch(
       String measurement,
       long stream,
@@ -44,7 +45,9 @@ public record StreamBatch(
         false);
   }
 
-  /// @param filter the filter of the rule
+  /// A message from the stream, with the points that were read from it.
+  ///
+  /// @param filter the data rule's topic filter, which gives names to the levels of the topic
   public record Recorded(StreamBlock.Entry stored, NamedFilter filter, List<Point> points)
       implements Batch.Entry {
     @Override

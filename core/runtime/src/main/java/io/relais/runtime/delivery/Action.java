@@ -17,8 +17,9 @@ public sealed interface Action {
       return new Send(from, from + Math.min(items, below - from), purpose);
     }
 
-    /// Marks the attempt as a last try. Use this if the sender knows that the server accepted later
-    /// items before the [DeliveryMachine] was created.
+    /// Marks the attempt as a last try, so that a refusal is final. Use this if the sender knows
+    /// something that the [DeliveryMachine] cannot know: that the server accepted later items
+    /// before the machine was created.
     public Send asLastTry() {
       return new Send(from, below, Purpose.LAST_TRY);
     }

@@ -19,7 +19,8 @@ public sealed interface Answer {
     String reason();
   }
 
-  /// The server permanently refused every item. The cause can also be a misconfigured permission.
+  /// The server refused every item with a permanent error. The items may still be valid, because a
+  /// misconfigured permission causes the same response.
   record Refused(String reason) implements Failure {}
 
   /// A temporary failure.

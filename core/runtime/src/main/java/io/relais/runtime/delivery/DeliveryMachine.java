@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// sender calls [#next] to get an action, does the I/O, and reports back through [#onSent] and
 /// [#onAnswer]. The sender may have several attempts in flight.
 ///
-/// A refusal is final only if the server accepts another item of the same attempt, or a later item.
-/// While the server refuses everything, the first few items are retried, and each later item is
-/// tried once. After any other failure, all items wait.
+/// A refusal can mean a bad item or a misconfigured server. So a refused item is given up only if
+/// the server accepts another item of the same attempt, or a later item. While the server refuses
+/// everything, the first few items are retried, and each later item is tried once. After a failure
+/// that is not a refusal, such as a timeout, all items wait.
 ///
 /// Owner: one thread, or callers that hold the same lock. Any thread may call [#outage].
 public final class DeliveryMachine {
-  /// How long refusals may last before they count as an outage. A single bad item is usually
-  /// followed by a good item within this time.
+  /// How long a server may refuse items before this counts as an outage. If only one item is bad,
+  /// the server usually accepts another item within this time.
   private static final Duration REFUSAL_GRACE = Duration.ofSeconds(3);
 
   private static final int REPEATED_ITEMS = 8;
@@ -49,11 +50,13 @@ public final class DeliveryMachine {
   private final TreeSet<Long> inFlight = new TreeSet<>(); // the first item of each attempt
   private State state = State.FLOWING;
   private long end;
-  private long refusedBelow; // the end of the items that were refused since the last progress
+  // the sequence number after the last refused item; reset when delivery resumes
+  private long refusedBelow;
   private long overtakenBelow;
   private long postponedBelow;
   private long skippableBelow;
-  // the batch size for PROBE and ISOLATE, because one item can make a whole batch fail
+  // The number of items in a PROBE or ISOLATE attempt. It restarts at 1 and then doubles, because
+  // one bad item can make a whole attempt fail.
   private long width = WIDTH_MAX;
   private int failures;
   private long retryNanos;
@@ -61,8 +64,8 @@ public final class DeliveryMachine {
   private volatile long outageNanos;
   private volatile @Nullable String problem;
 
-  /// @param probePause the longest pause after a refusal, as long as some items have not been tried
-  ///   yet
+  /// @param probePause the longest pause after a refusal while there are items that were never
+  ///   sent, because the server may accept those items
   public DeliveryMachine(
       Clock clock, Backoff backoff, Duration probePause, RandomGenerator random) {
     this(clock, unused -> backoff, probePause, random);
@@ -122,8 +125,8 @@ public final class DeliveryMachine {
     return new Send(from, unsent.endOf(from), purpose).limit(items);
   }
 
-  /// Holds back later items while a postponed item is in flight. Otherwise, each retry of a
-  /// postponed item would let more items overtake it.
+  /// Holds back later items while an item is being retried after a temporary failure. Otherwise,
+  /// each retry would let more items overtake that item.
   private Action unlessOvertaking(Send send) {
     boolean overtakes = send.from() >= postponedBelow && inFlight.lower(postponedBelow) != null;
     return overtakes ? Action.IDLE : send;
@@ -147,16 +150,17 @@ public final class DeliveryMachine {
 
   // ---- events
 
-  /// Adds a range of items to send. Numbers up to the highest number that was queued before are
+  /// Adds a range of items to send. Items at or below the highest sequence number queued so far are
   /// ignored.
   public void onQueued(long from, long below) {
     unsent.add(Math.max(from, end), below);
     end = Math.max(end, below);
   }
 
-  /// Reports that the sender has dropped and counted the oldest items itself, for example because
-  /// they expired. An attempt in flight must be removed completely, and its response must not be
-  /// reported.
+  /// Reports that the sender has dropped the items below a sequence number, for example because
+  /// they expired. The sender counts these drops itself. If the range includes part of an attempt
+  /// in flight, it must include the whole attempt, and the sender must not call [#onAnswer] for
+  /// that attempt.
   public void onRemoved(long below) {
     onRemoved(0, below);
   }
@@ -218,7 +222,8 @@ public final class DeliveryMachine {
   }
 
   private Verdict settle() {
-    if (state != State.PAUSED) { // if paused, another attempt in the same window has failed
+    // If paused, another concurrent attempt has failed, so the pause must continue.
+    if (state != State.PAUSED) {
       resume();
     }
     return Verdict.SETTLE;
@@ -262,7 +267,7 @@ public final class DeliveryMachine {
     }
     retryNanos = now + pause;
     if (send.purpose() != Purpose.REPEAT) {
-      // these items have not had a conclusive attempt yet, so they do not count as refused
+      // The attempt failed without a refusal, so its items still count as untried.
       refusedBelow = Math.min(refusedBelow, send.from());
     }
     postponedBelow = Math.max(postponedBelow, send.below());
@@ -296,8 +301,8 @@ public final class DeliveryMachine {
     return Math.min(unsent.ceiling(0), inFlight.isEmpty() ? end : inFlight.first());
   }
 
-  /// Whether an item can be skipped. A skip applies only to items that were waiting at the time of
-  /// the last failure.
+  /// Whether an operator can skip the first unfinished item. This is allowed only if the item was
+  /// already queued when an attempt last failed.
   public boolean canSkip() {
     return first() < skippableBelow;
   }

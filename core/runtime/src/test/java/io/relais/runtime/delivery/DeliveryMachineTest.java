@@ -25,7 +25,8 @@ class DeliveryMachineTest {
   private static final Answer REFUSED = new Answer.Refused("bad");
   private static final Answer NO_RESPONSE = new Answer.NoAnswer("silent");
 
-  /// Picks the shortest pause, which is half of the limit.
+  /// A random generator that makes `Backoff` always pick the shortest pause, which is half of the
+  /// longest possible pause.
   private static final RandomGenerator SHORTEST = () -> 0;
 
   private final ManualClock clock = new ManualClock();

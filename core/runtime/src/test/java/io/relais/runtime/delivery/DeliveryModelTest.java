@@ -51,7 +51,8 @@ class DeliveryModelTest {
 
   /// A request in flight.
   ///
-  /// @param highestTaken the value of `History.highestTaken` when the request was sent
+  /// @param highestTaken the first item of the furthest attempt that the server had accepted when
+  ///   this request was sent, or -1 if there was none
   private record Attempt(Send send, List<Long> items, long highestTaken) {}
 
   private static final class History {
@@ -63,7 +64,7 @@ class DeliveryModelTest {
     final List<Server> conditions = new ArrayList<>(List.of(Server.values()));
     final TreeSet<Long> waiting = new TreeSet<>();
     final Set<Long> bad = new HashSet<>();
-    // items refused since the last other kind of response
+    // items that the server has refused since its last response that was not a refusal
     final Set<Long> refused = new HashSet<>();
     final List<Attempt> inFlight = new ArrayList<>();
     Server server = Server.WORKING;
@@ -99,7 +100,8 @@ class DeliveryModelTest {
       server = Server.WORKING;
       skips = 0;
       drain();
-      // A good item that was refused looks like a bad item until the server accepts a later one.
+      // If the server has refused everything at some point, good items may still be waiting,
+      // because they look like bad items until the server accepts a later one.
       check(
           conditions.contains(Server.DENYING) || bad.containsAll(waiting),
           "a good item is blocked");

@@ -20,18 +20,21 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/// Writes a batch in parts, and isolates the invalid items if the destination refuses a part as a
-/// whole. The bisector repeatedly splits a refused part in half, so that the valid items are still
-/// stored. If the destination acknowledges each item separately, use [Receipts] instead.
+/// Helps a [Sink] to write the items of a batch, such as points, in several requests (*parts*), and
+/// isolates the invalid items if the destination refuses a part as a whole. The bisector repeatedly
+/// splits a refused part in half, so that the valid items are still stored. If the destination
+/// acknowledges each item separately, use [Receipts] instead.
 ///
 /// Keep one bisector for the lifetime of a sink, because it remembers its progress. When Relais
-/// retries a failed batch, the bisector skips the stored items and resumes the search. The search
-/// therefore finishes even if the destination has a rate limit.
+/// retries a failed batch, the bisector skips the stored items and resumes the search for the
+/// invalid ones. The search therefore finishes even if the destination's rate limit keeps
+/// interrupting it.
 ///
-/// The bisector first separates items with different *shapes*, such as the points of different
-/// devices. After 64 consecutive refusals, it stops splitting a part whose items all have the same
-/// shape, and reports the whole part as refused. A device that sends only invalid points therefore
-/// causes few requests, and other devices lose no points.
+/// Items have the same *shape* if the destination will probably treat them alike, such as the
+/// points of one device. The bisector first separates items with different shapes. After 64
+/// consecutive refusals, it stops splitting a part whose items all have the same shape, and reports
+/// the whole part as refused. A device that sends only invalid points therefore causes few
+/// requests, and other devices lose no points.
 ///
 /// This class is not thread-safe. Use it only within the calls of one sink.
 ///
@@ -39,15 +42,15 @@ import java.util.stream.Collectors;
 public final class Bisector<T> {
   private static final int REFUSALS_MAX = 64;
 
-  /// Sends one request to the destination. The bisector calls it on the thread that called
-  /// [Bisector#write], one request at a time, and it may block.
+  /// Sends one request to the destination. The bisector calls this callback on the thread that
+  /// called [Bisector#write], one request at a time. The callback may block.
   ///
   /// @param <T> The type of the items.
   public interface Attempt<T> {
     /// Sends items in one request, and waits for the response.
     ///
-    /// @param items The items to send. The list is empty when the bisector checks a
-    ///   [Fault#PERMISSION] refusal.
+    /// @param items The items to send. After a [Fault#PERMISSION] refusal, the bisector passes an
+    ///   empty list to find out whether the credentials are refused regardless of the items.
     /// @return Whether the destination stored or refused the items.
     /// @throws IOException If another attempt may succeed. The bisector keeps its progress and
     ///   rethrows the exception, so that Relais retries the batch.
@@ -90,18 +93,22 @@ public final class Bisector<T> {
     SIZE,
     /// Either some items are forbidden, or the credentials lack a permission. To tell these cases
     /// apart, the bisector sends a request without items. If that request gets the same fault, the
-    /// bisector throws an [IOException], so that all items stay in the backlog. Otherwise, it
-    /// splits the refused request.
+    /// credentials are the cause, and the bisector throws an [IOException], so that Relais keeps
+    /// all items and retries them later. Otherwise, the bisector splits the refused request.
     PERMISSION
   }
 
+  /// An item that the destination has refused, with the reason.
+  ///
   /// @param isEarly Whether the item was refused before the destination had stored any item of the
-  ///   batch.
+  ///   batch. The destination itself may have been at fault then, so a resumed search sends the
+  ///   item again once another item has been stored.
   private record Refusal<T>(T item, String reason, boolean isEarly) {}
 
-  /// The progress of one batch. It is kept after a failed attempt, so that the retry can resume.
+  /// The progress of the search for the invalid items of one batch. It is kept after a failed
+  /// attempt to write the batch, so that the retry can resume the search.
   private static final class Search<T> {
-    final Deque<List<T>> unsent = new ArrayDeque<>(); // halves of refused parts
+    final Deque<List<T>> unsent = new ArrayDeque<>(); // halves of refused requests, to send next
     final List<Refusal<T>> refused = new ArrayList<>();
     Stored rejected = Stored.ALL;
     int refusalsInRow;
@@ -112,8 +119,8 @@ public final class Bisector<T> {
   private final ToLongFunction<T> size;
   private final Function<T, Object> shape;
   private final Receipts<T> receipts = new Receipts<>(item -> item);
-  private final Map<Long, Search<T>> searches = new HashMap<>(); // by stream
-  private Search<T> search = new Search<>(); // this and the next two fields: current attempt
+  private final Map<Long, Search<T>> searches = new HashMap<>(); // by Batch.stream()
+  private Search<T> search = new Search<>(); // this and the next two fields: reset by write()
   private boolean hasBegun;
   private boolean isLoginChecked;
 
@@ -122,15 +129,17 @@ public final class Bisector<T> {
   /// @param partBytes The approximate maximum size of a request, in bytes. A larger item is sent on
   ///   its own.
   /// @param size Estimates the size of an item, in bytes.
-  /// @param shape Returns equal values for items that the destination will probably treat alike.
+  /// @param shape Returns a grouping key that is equal for items that the destination will probably
+  ///   treat alike, such as the items of one device. A refused request is split between these
+  ///   groups first.
   public Bisector(int partBytes, ToLongFunction<T> size, Function<T, Object> shape) {
     this.partBytes = partBytes;
     this.size = size;
     this.shape = shape;
   }
 
-  /// Creates a bisector for [#writePoints]. Two points have the same shape if they have the same
-  /// tags, and fields with the same names and types.
+  /// Creates a bisector for [#writePoints]. When it splits a refused request, it first separates
+  /// points that differ in their tags, or in the names or types (string or number) of their fields.
   ///
   /// @param partBytes The approximate maximum size of a request in bytes, such as
   ///   [HttpSender#BODY_BYTES].
@@ -139,12 +148,14 @@ public final class Bisector<T> {
   }
 
   /// Implements [Sink#write] for a sink that writes points. It sends the points of a batch, and
-  /// reports refused and rejected points to Relais.
+  /// reports to `rejections` what the destination did not store: both the points that the bisector
+  /// isolated after a [Refused] response, and the number of points that [Stored] responses reported
+  /// as not stored.
   ///
   /// @param bisector The sink's bisector, from [#ofPoints].
   /// @param batch The batch that was passed to the sink.
   /// @param attempt Sends one request.
-  /// @param rejections The rejections that were passed to the sink.
+  /// @param rejections The `rejections` argument of [Sink#write].
   /// @throws IOException If a request fails. Let it propagate, so that Relais retries the batch.
   /// @throws InterruptedException If the thread is interrupted.
   public static void writePoints(
@@ -158,16 +169,18 @@ public final class Bisector<T> {
     }
   }
 
-  /// Sends the items of a batch that no earlier attempt has stored, and isolates the refused items.
-  /// Refusals are confirmed as described for [Receipts#write].
+  /// Sends the items of a batch that no earlier attempt has stored, and isolates the items that the
+  /// destination refuses. If other items were stored, refused items are sent again as described for
+  /// [Receipts#write], in case the cause was fixed in the middle of the batch.
   ///
   /// @param stream The batch's [Batch#stream].
   /// @param nextOffset The batch's [Batch#nextOffset].
   /// @param items All items of the batch.
   /// @param attempt Sends one request.
   /// @param refused Receives each refused item with the reason, after all requests have completed.
-  /// @return The total number of rejected items in all [Stored] outcomes for this batch, including
-  ///   those of earlier attempts that failed partway, with the most recent reason.
+  /// @return The sum of the `rejected` counts of all [Stored] responses for this batch, together
+  ///   with the most recent reason. The sum includes earlier attempts that failed partway, but not
+  ///   the items that are passed to `refused`.
   /// @throws IOException If a request fails. Let it propagate, so that Relais retries the batch.
   /// @throws InterruptedException If the thread is interrupted.
   public Stored write(
@@ -185,8 +198,9 @@ public final class Bisector<T> {
     return search.rejected;
   }
 
-  /// Called by `receipts`. The first call of an attempt gets all items that are not stored yet.
-  /// Later calls get refused items that `receipts` sends again to confirm the refusal.
+  /// Sends items on behalf of [Receipts#write], and reports the result for each item to `receipts`.
+  /// Within one call of [#write], the first call of this method gets all items that are not stored
+  /// yet. Later calls get refused items, which are sent again in case the cause has been fixed.
   private void send(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
     boolean isResumed = !hasBegun && !(search.unsent.isEmpty() && search.refused.isEmpty());
     hasBegun = true;
@@ -209,9 +223,12 @@ public final class Bisector<T> {
     }
   }
 
-  /// Continues the search of a failed attempt. The retried batch may contain different items.
+  /// Continues the search for invalid items where a failed attempt to write the batch left off. The
+  /// retried batch may contain different items, so items that are no longer in it are forgotten,
+  /// and new items are sent as usual.
   private void resume(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
-    // A retried batch consists of equal but new objects, and the caller must get those back.
+    // A retried batch consists of equal but new objects. Replace the remembered items with the new
+    // objects, because Sink.Rejections recognizes a refused point by its identity.
     Map<T, T> retried = new HashMap<>();
     items.forEach(item -> retried.putIfAbsent(item, item));
     UnaryOperator<T> current = item -> retried.getOrDefault(item, item);
@@ -229,7 +246,7 @@ public final class Bisector<T> {
 
     sendHalves(attempt);
     sendInParts(items.stream().filter(item -> !known.contains(item)).toList(), attempt);
-    if (search.hasStored) { // the destination may have been fixed since the last attempt
+    if (search.hasStored) { // the destination works now, so retry the early refusals
       List<T> early = search.refused.stream().filter(Refusal::isEarly).map(Refusal::item).toList();
       forgetRefusalsOf(early);
       sendInParts(early, attempt);
@@ -275,7 +292,7 @@ public final class Bisector<T> {
   }
 
   private static long size(Point point) {
-    long bytes = 90; // the time, the measurement and punctuation
+    long bytes = 90; // estimate for the timestamp, measurement name and punctuation
     for (var tag : point.tags().entrySet()) {
       bytes += tag.getKey().length() + tag.getValue().length() + 6;
     }
@@ -306,8 +323,8 @@ public final class Bisector<T> {
     }
   }
 
-  /// Counts a refusal, and splits the refused items: by shape if they differ, otherwise in the
-  /// middle.
+  /// Counts a refusal, and splits the refused items in two. If `shape` puts the items into several
+  /// groups, each half gets whole groups. Otherwise, the list is split in the middle.
   ///
   /// @return The two halves, or an empty list if the items are not split any further.
   private List<List<T>> split(List<T> items, Fault fault) {

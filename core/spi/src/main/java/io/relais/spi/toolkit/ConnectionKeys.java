@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The standard login and TLS settings for a connection to another server. Include them in a
 /// settings record with [io.relais.spi.Embedded], and call [#check] from that record's constructor.
 ///
-/// The enclosing record must declare `url`, `username` and `timeout` itself, because their
+/// Your settings record must declare `url`, `username` and `timeout` itself, because their
 /// descriptions and defaults differ between servers. The constants of this class are descriptions
 /// for use in [Key] annotations.
 ///
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// @param passwordFile A file that contains the password, or null. It is an alternative to
 ///   `password`.
 /// @param ca A PEM file with the CA certificates to trust, or null to use the JDK's trust store.
-/// @param certificate A PEM file with a client certificate, or null for none.
-/// @param certificateKey A PEM file with the private key of the client certificate, or null for
-///   none.
+/// @param certificate A PEM file with a client certificate, or null to connect without one.
+/// @param certificateKey A PEM file with the private key of the client certificate, or null if
+///   there is no client certificate.
 /// @param insecure Whether a connection to another machine may be unencrypted. The default is
 ///   false.
 /// @param timeout How long to wait for a response, from 100 ms to 5 minutes.
@@ -57,10 +57,14 @@ public record ConnectionKeys(
   public static final String INSECURE =
       "Allows a connection to another machine without TLS. Anyone on the network path can then read the data.";
 
-  /// A description for the `timeout` setting of the enclosing record.
+  /// A ready-made description of the `timeout` setting. A settings record that embeds
+  /// `ConnectionKeys` must declare that setting itself, and can use this string in the setting's
+  /// [Key] annotation.
   public static final String TIMEOUT = "How long Relais waits for a response, 100 ms to 5 minutes.";
 
-  /// A description for the `username` setting of the enclosing record.
+  /// A ready-made description of the `username` setting. A settings record that embeds
+  /// `ConnectionKeys` must declare that setting itself, and can use this string in the setting's
+  /// [Key] annotation.
   public static final String USERNAME = "User name for logging in to the server.";
 
   /// Validates the URL, and runs the checks of [#checkWithoutUrl]. A URL that points to another

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param ca A PEM file with the CA certificates to trust, or null to use the JDK's trust store.
 /// @param timeout The time limit for a whole request, from connecting to the end of the response.
 public record Endpoint(URI url, List<Header> headers, @Nullable Path ca, Duration timeout) {
-  /// A header that is sent with every request. Its secret is read again for each request.
+  /// An HTTP header that is sent with every request. Its value contains a [Secret], such as a
+  /// token, which is read again for each request so that it can be rotated.
   public sealed interface Header {
     /// Returns the confidential part of the header's value.
     Secret secret();

@@ -14,7 +14,8 @@ import java.util.function.Function;
 /// A sender is not thread-safe. Use it within the calls of one sink, for one request at a time.
 public interface HttpSender extends AutoCloseable {
   /// A request body size, in bytes, that common proxies accept in their default configuration. The
-  /// sender does not enforce it. Pass it to a [Bisector] as the size of a part.
+  /// sender does not enforce it. Pass it to [Bisector#ofPoints] to limit each request to about this
+  /// size.
   int BODY_BYTES = 1_000_000;
 
   /// An HTTP response. The server can echo secrets in it, so pass its strings through
@@ -29,8 +30,9 @@ public interface HttpSender extends AutoCloseable {
     /// Returns whether the status code is 2xx.
     boolean isSuccess();
 
-    /// Returns whether the content of the request may have caused the error. This is true for the
-    /// status codes 400, 403, 406, 409, 413, 415, 422 and 451.
+    /// Returns whether the status code is an error that the content of the request may have caused,
+    /// so that resending the same content would probably fail again. This is true for the status
+    /// codes 400, 403, 406, 409, 413, 415, 422 and 451.
     boolean isRefusal();
 
     /// Returns the `message` or `error` property of a JSON body, or an empty string if there is
@@ -58,11 +60,11 @@ public interface HttpSender extends AutoCloseable {
 
     /// Converts this response to the result of a [Bisector.Attempt].
     ///
-    /// @param words Describes an unsuccessful response for operators, such as
-    ///   [HttpSender#describe].
+    /// @param words A function, such as [HttpSender#describe], that turns an unsuccessful response
+    ///   into a message for operators.
     /// @return [Bisector.Stored#ALL] for a success, or a [Bisector.Refused] for a
-    ///   [refusal][#isRefusal]. The fault is `PERMISSION` for status 403, `SIZE` for 413, and
-    ///   otherwise `SOME_ITEMS`.
+    ///   [refusal][#isRefusal]. The refusal's [Bisector.Fault] is `PERMISSION` for status 403,
+    ///   `SIZE` for 413, and otherwise `SOME_ITEMS`.
     /// @throws IOException For any other status, because another attempt may succeed. The exception
     ///   comes from [#failure].
     Bisector.Outcome outcome(Function<Response, String> words) throws IOException;
@@ -84,8 +86,9 @@ public interface HttpSender extends AutoCloseable {
   /// the status code, the server's error message, and advice for common errors.
   String describe(Response response);
 
-  /// Makes a string from the server safe to show or log. It removes the secrets of the most recent
-  /// request, and shortens the string with [Toolkit#oneLine].
+  /// Makes a string from the server safe to show or log. The server may echo credentials, so this
+  /// method removes the secrets that were sent in the most recent request, and shortens the string
+  /// with [Toolkit#oneLine].
   ///
   /// @param serverText A string from a response.
   String quote(String serverText);

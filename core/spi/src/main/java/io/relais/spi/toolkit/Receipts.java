@@ -12,22 +12,23 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Tracks which items of a batch the destination has stored or refused, for destinations that
-/// acknowledge each item separately. If the destination accepts or refuses a request as a whole,
-/// use a [Bisector] instead.
+/// Helps a [io.relais.spi.Sink] to track which items of a batch the destination has stored or
+/// refused, for destinations that acknowledge each item separately. If the destination accepts or
+/// refuses a request as a whole, use a [Bisector] instead.
 ///
 /// If a batch fails partway, the retry skips the items that are already stored. Without this, a
 /// destination that accepts only a few items per attempt would receive the start of the batch
-/// forever. Keep one instance for the lifetime of a sink. It remembers one unfinished batch per
-/// stream, in memory.
+/// forever. Keep one instance for the lifetime of a sink. It remembers, in memory, one unfinished
+/// batch for each [stream][io.relais.spi.Batch#stream] of messages that the sink receives.
 ///
 /// [#onStored] and [#onRefused] are thread-safe, so the callbacks of a client library can call
 /// them. [#write] is not thread-safe, and must be called only from the sink's `write` method.
 ///
 /// @param <T> The type of the items.
 public final class Receipts<T> {
-  /// Sends items to the destination. [Receipts#write] calls it on the caller's thread, up to three
-  /// times per attempt.
+  /// Sends items to the destination. Each call of [Receipts#write] invokes the sender up to three
+  /// times, on the calling thread: once with the items that are not stored yet, and at most twice
+  /// more to retry refused items.
   ///
   /// @param <T> The type of the items.
   public interface Sender<T> {
@@ -46,11 +47,11 @@ public final class Receipts<T> {
   private record Unfinished(long nextOffset, Set<Object> stored) {}
 
   private final Function<T, Object> id;
-  private final Map<Long, Unfinished> unfinished = new HashMap<>(); // by stream
+  private final Map<Long, Unfinished> unfinished = new HashMap<>(); // by Batch.stream()
   private final Queue<T> stored = new ConcurrentLinkedQueue<>();
   private final Queue<Refusal<T>> refused = new ConcurrentLinkedQueue<>();
 
-  /// Creates an instance without any receipts.
+  /// Creates an instance that has not recorded any item as stored or refused yet.
   ///
   /// @param id Returns the identity of an item, such as [SinkRecord#id]. The value must be equal
   ///   for the same item in every attempt.

@@ -9,8 +9,8 @@ import java.io.IOException;
 public enum RecordFormat {
   /// One record per message, as JSON with the topic, the payload and the properties.
   MESSAGE,
-  /// One record per point that the rule has extracted, as JSON. This is the only format for which
-  /// [Sink#needsPoints] must return true.
+  /// One record per time series point that Relais has extracted from a message, as JSON. This is
+  /// the only format for which [Sink#needsPoints] must return true.
   POINT,
   /// One record per message, whose body is the unchanged payload.
   PAYLOAD;
@@ -19,13 +19,15 @@ public enum RecordFormat {
   public static final String MEANING =
       "What Relais sends to the server: the `message` as JSON, each `point` as JSON, or only the `payload`.";
 
-  /// Implements [Sink#write] for a sink that sends records. It converts a batch to records in this
-  /// format, sends those that no earlier attempt has stored, and reports refused records to Relais.
+  /// Implements [Sink#write] for a sink that sends records. It converts a batch to
+  /// [records][SinkRecord] in this format, sends those that no earlier attempt has stored, and
+  /// reports refused records to Relais.
   ///
   /// @param batch The batch that was passed to the sink.
-  /// @param receipts The sink's receipts, usually created with `new Receipts<>(SinkRecord::id)`.
+  /// @param receipts Remembers which records the destination has already stored. Keep one instance
+  ///   per sink, usually created with `new Receipts<>(SinkRecord::id)`.
   /// @param sender Sends records, and reports the result for each record to `receipts`.
-  /// @param rejections The rejections that were passed to the sink.
+  /// @param rejections The `rejections` argument of [Sink#write].
   /// @throws IOException If the sender fails. Let it propagate, so that Relais retries the batch.
   /// @throws InterruptedException If the thread is interrupted.
   public void write(

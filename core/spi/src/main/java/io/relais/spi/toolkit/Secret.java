@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// @param value The secret itself, or null.
 /// @param file A file that contains the secret, or null. It takes precedence over `value`.
 public record Secret(@Nullable String value, @Nullable Path file) {
-  /// The placeholder that Relais substitutes for a stored secret that the node cannot decrypt. It
-  /// is also a well-formed URL that does not resolve, so it can replace a secret URL.
+  /// The placeholder that Relais substitutes for a secret that is stored encrypted, if this node
+  /// lacks the key to decrypt it. Some secrets are URLs, so the placeholder is a well-formed URL,
+  /// with a host name that does not resolve.
   public static final String MISSING = "https://secret-is-missing.invalid";
 
   private static final int BYTES_MAX = 64 << 10;
@@ -24,7 +25,8 @@ public record Secret(@Nullable String value, @Nullable Path file) {
   /// Returns the current secret. From a file, this method reads at most 64 KiB, decodes it with
   /// [Toolkit#text], and strips leading and trailing whitespace.
   ///
-  /// @throws IOException If the file cannot be read, or the value is [#MISSING].
+  /// @throws IOException If the file cannot be read, or Relais could not decrypt the stored secret,
+  ///   so that the value is [#MISSING].
   public String read() throws IOException {
     if (MISSING.equals(value)) {
       throw new IOException(

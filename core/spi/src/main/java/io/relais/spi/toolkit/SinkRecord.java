@@ -15,11 +15,13 @@ public interface SinkRecord {
   /// Returns the batch entry that this record was created from.
   Batch.Entry origin();
 
-  /// Returns the MQTT message of the [#origin].
+  /// Returns the MQTT message that this record was created from, which is the message of the
+  /// [#origin].
   Message message();
 
-  /// Returns the headers, such as `relais-id`. Send all of them to the destination, because sources
-  /// use them to detect message loops.
+  /// Returns the headers of this record, such as `relais-id`. Send all of them to the destination.
+  /// If a [io.relais.spi.Source] later reads the record back, Relais uses the headers to keep it
+  /// from circulating forever.
   List<Message.UserProperty> headers();
 
   /// Returns the content type of the body. It is `application/json`, except with
@@ -38,8 +40,9 @@ public interface SinkRecord {
 
   /// Returns the value of a [Template] placeholder for this record.
   ///
-  /// @param name A named level of the rule's filter, or one of [Template#RECORD_NAMES]. A named
-  ///   level takes precedence.
+  /// @param name The name of a wildcard in the topic filter that selected the message, such as
+  ///   `site` for `plant/{site}/#`, or one of [Template#RECORD_NAMES]. If both apply, the wildcard
+  ///   takes precedence.
   /// @return The value, or an empty string if the record has no value for this name.
   String value(String name);
 }

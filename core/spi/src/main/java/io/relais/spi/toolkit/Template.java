@@ -16,17 +16,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param text The string with its placeholders.
 public record Template(String text) {
-  /// The placeholders that [SinkRecord#value] supports in addition to the rule's named levels:
-  /// `topic` for the MQTT topic, `rule` for the rule's name, and `client` for the publisher's
-  /// client ID.
+  /// The placeholders that [SinkRecord#value] supports for every record: `topic` for the MQTT
+  /// topic, `client` for the publisher's client ID, and `rule` for the name of the [data
+  /// rule][io.relais.spi.Batch] that selected the message. All other placeholders refer to named
+  /// wildcards in that rule's topic filter, such as `{site}` in `plant/{site}/#`.
   public static final List<String> RECORD_NAMES = List.of("topic", "rule", "client");
 
   private static final Pattern NAME = Pattern.compile("\\{([\\w.-]{1,64})}");
 
   /// Creates a template.
   ///
-  /// @throws IllegalArgumentException If a brace is not part of a valid placeholder. The message is
-  ///   suitable for [Violations#parses].
+  /// @throws IllegalArgumentException If a brace is not part of a valid placeholder. The
+  ///   exception's message is written to follow the name of a setting, so you can call this
+  ///   constructor from [Violations#parses].
   public Template {
     if (!NAME.matcher(text).replaceAll("").matches("[^{}]*")) {
       throw new IllegalArgumentException("has a brace that is not part of a name like {site}");
@@ -59,9 +61,10 @@ public record Template(String text) {
     violations.parses(key, () -> new Template(Objects.requireNonNullElse(text, "")));
   }
 
-  /// Returns the named levels that a rule's filter needs to fill the given templates. These are all
-  /// placeholders except [#RECORD_NAMES]. Use this method to implement
-  /// [io.relais.spi.Sink.Settings#levels].
+  /// Returns the names of the placeholders that must be filled from levels of the message's topic.
+  /// These are all placeholders in the templates except [#RECORD_NAMES]. For example,
+  /// `{site}.{client}` yields `site`, which requires a topic filter such as `plant/{site}/#`. Use
+  /// this method to implement [io.relais.spi.Sink.Settings#levels].
   ///
   /// @param templates The templates. Null elements are ignored.
   /// @throws IllegalArgumentException If a template is invalid.

@@ -8,11 +8,12 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Gives plugins access to HTTP, TLS and JSON functions that depend on Relais's own libraries,
-/// which a plugin's class loader cannot see. Only Relais implements this interface.
+/// Gives plugins access to HTTP, TLS and JSON functions. They are built on Relais's own libraries,
+/// which a plugin cannot call directly because its class loader does not see them. Only Relais
+/// implements this interface.
 ///
 /// The toolkit is thread-safe. It needs no running node, so it can also be used in the constructor
-/// of a settings record.
+/// of a plugin's settings record, for example to validate a URL.
 public interface Toolkit {
   /// Returns the shared instance.
   ///
@@ -46,8 +47,8 @@ public interface Toolkit {
   ///
   /// @param url The URL to check.
   /// @param insecure Whether to allow unencrypted `http` to another machine.
-  /// @return The error, as the rest of a sentence that starts with the setting's name, or null if
-  ///   the URL is valid.
+  /// @return An error message that is written to follow the name of the setting that holds the URL,
+  ///   or null if the URL is valid.
   @Nullable String httpUrlProblem(String url, boolean insecure);
 
   /// Parses the URL of a server. The URL can list several hosts, separated by commas, and must not
@@ -58,8 +59,8 @@ public interface Toolkit {
   ///   TLS.
   /// @param port The default port without TLS.
   /// @param tlsPort The default port with TLS.
-  /// @throws IllegalArgumentException If the URL is invalid. The message is the rest of a sentence
-  ///   that starts with the setting's name.
+  /// @throws IllegalArgumentException If the URL is invalid. The exception's message is written to
+  ///   follow the name of the setting that holds the URL.
   ServerAddress address(String url, String scheme, int port, int tlsPort);
 
   /// Creates a TLS context from the `ca`, `certificate` and `certificate-key` settings. The context
@@ -68,9 +69,8 @@ public interface Toolkit {
   /// @throws IOException If a file cannot be read, or its content is invalid.
   SSLContext tls(ConnectionKeys keys) throws IOException;
 
-  /// Converts a batch to records, in the order of its messages.
-  ///
-  /// @see RecordFormat#write
+  /// Converts a batch to the [records][SinkRecord] that a sink sends, in the order of the batch's
+  /// messages. To convert and send a batch in one step, use [RecordFormat#write].
   List<SinkRecord> records(Batch batch, RecordFormat format);
 
   /// Formats points as a JSON array. Each element is an object with the properties `time` (ISO

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The items in these tests are numbers. Even and odd numbers count as two different shapes.
+/// The items in these tests are numbers. The bisector first splits refused items by *shape*, a key
+/// that is equal for similar items. Here, even numbers have one shape and odd numbers another.
 class BisectorTest {
   private static final Refused BAD = new Refused("bad", Fault.SOME_ITEMS);
 
@@ -182,7 +183,8 @@ class BisectorTest {
     assertThat(write(4, _ -> Stored.ALL)).isEqualTo(Stored.ALL);
   }
 
-  /// Relais reads a retried batch again, and recognizes a refused point by its identity.
+  /// When Relais retries a batch, it reads the points again, so they are new objects. It recognizes
+  /// a refused point by object identity, so the bisector must report the new objects.
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 5})
   void a_resumed_search_reports_the_objects_of_the_retried_batch(int failingRequest)

@@ -7,8 +7,9 @@ import java.util.Arrays;
 public final class ByteWriter {
   private static final int RESERVE_BYTES_MAX = 256 * 1024;
 
-  /// A single write larger than this does not double the array, because a writer gets only a few
-  /// such writes.
+  /// If a single write is larger than this, the array grows only by about the size of that write
+  /// instead of doubling. Doubling would waste memory, because a writer gets only a few such
+  /// writes.
   private static final int HUGE_BYTES = 2 << 20;
 
   private byte[] array;
@@ -50,7 +51,8 @@ public final class ByteWriter {
 
   private void ensureCapacity(int extraBytes) {
     if (array.length - length < extraBytes) {
-      // Add a reserve, so that the few bytes after a large payload do not double the array.
+      // Allocate a little extra space. Otherwise, a large payload would fill the array exactly, and
+      // the next few bytes would double the array.
       int reserve = Math.min(extraBytes / 16, RESERVE_BYTES_MAX);
       int doubled = extraBytes > HUGE_BYTES ? 0 : array.length * 2;
       array = Arrays.copyOf(array, Math.max(doubled, length + extraBytes + reserve));

@@ -6,9 +6,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A view of the tables that includes the changes of the current batch. A batch is written as a
-/// whole, so a command may need to read data that is not written yet. Sorting these changes takes
-/// time, so it happens only when a command calls [#see].
+/// A view of the tables that includes the changes of the current batch. A batch is written only
+/// after its last command, so a command may need to read changes that are not in the tables yet.
+/// Sorting these changes by key takes time, so they become visible only when a command calls
+/// [#see].
 ///
 /// Owner: the applier. Limits: the size of the batch.
 public final class Overlay {
@@ -44,7 +45,8 @@ public final class Overlay {
     return changed == DELETED ? null : changed;
   }
 
-  /// Like [Tables#cursor].
+  /// Opens a cursor for the keys from `from` (inclusive) to `below` (exclusive). Unlike
+  /// [Tables#cursor], it includes the changes that [#see] has made visible.
   public Cursor cursor(byte[] from, byte[] below) {
     Cursor written = tables.cursor(from, below);
     return changes.isEmpty() ? written : new MergedCursor(written, from, below);

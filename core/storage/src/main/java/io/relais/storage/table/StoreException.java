@@ -34,7 +34,7 @@ public final class StoreException extends RuntimeException {
     return new StoreException(message, cause, Kind.CORRUPTION);
   }
 
-  /// See [#isReadError].
+  /// Creates an exception for a read that the disk has failed; see [#isReadError].
   public static StoreException readError(String message, @Nullable Throwable cause) {
     return new StoreException(message, cause, Kind.READ_ERROR);
   }

@@ -40,7 +40,9 @@ public interface TableEngine {
     }
   }
 
-  /// @throws StoreException if the list is not empty; the message describes the first damage
+  /// Fails if a check has found a damaged record in a write-ahead log.
+  ///
+  /// @throws StoreException if `damages` is not empty; the message describes its first element
   static void requireNone(List<Damage> damages) {
     if (!damages.isEmpty()) {
       Damage first = damages.getFirst();
@@ -54,8 +56,8 @@ public interface TableEngine {
   /// @throws StoreException with the name of a damaged file
   void checkCheckpoint(Path folder) throws IOException;
 
-  /// Like [#checkCheckpoint], but for tables that a node has written to. Detects lost data that
-  /// [#open] would overlook.
+  /// Checks that a node's working tables have not lost files or writes, which [#open] would
+  /// overlook. For a checkpoint, use [#checkCheckpoint] instead.
   void checkFiles(Path folder) throws IOException;
 
   /// Checks the write-ahead logs of closed tables.

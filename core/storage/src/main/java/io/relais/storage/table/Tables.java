@@ -59,8 +59,9 @@ public interface Tables extends AutoCloseable {
   /// Verifies the checksums of one file after another, while the tables are in use. May be called
   /// from any thread, but not while the tables are being closed.
   ///
-  /// @param afterFile receives the size of each verified file or group of huge values, and returns
-  ///   whether to continue
+  /// @param afterFile receives the number of bytes verified in each step, and returns whether to
+  ///   continue. A step covers one table file, or part of the huge values that are stored in
+  ///   separate files
   /// @throws StoreException with the name of a damaged file
   default void scrub(LongPredicate afterFile) {}
 

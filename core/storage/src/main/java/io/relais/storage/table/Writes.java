@@ -3,14 +3,15 @@ package io.relais.storage.table;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of one batch, in the format that RocksDB expects: eight bytes for its sequence
-/// number, four for the number of records (little-endian), then the records. Each record has a tag
-/// and a key, and a value unless it deletes the key. Keys and values are prefixed with their
-/// lengths.
+/// The changes of one batch, in the format that RocksDB expects: eight bytes for the batch's
+/// sequence number, four for the number of records (little-endian), then the records. Each record
+/// has a tag and a key, and a value unless it deletes the key. Keys and values are prefixed with
+/// their lengths.
 ///
 /// The first record is the *head*, which has the key [#HEAD_KEY]. It contains the position of the
-/// batch, the last position that was synced, and other numbers. The log check uses the two
-/// positions to distinguish an incomplete tail of the write-ahead log from a damaged one.
+/// batch, the last position that was synced, and the state's timestamps and counts. When the
+/// write-ahead log is checked after a crash, the two positions show whether an unreadable part had
+/// already been synced. If so, the log is damaged; otherwise only its tail is incomplete.
 ///
 /// Owner: the applier.
 public final class Writes {
@@ -20,13 +21,14 @@ public final class Writes {
   static final int DELETE_ONCE = 7;
   private static final int KEPT_MAX = 4 << 20;
 
-  /// The key of the head.
+  /// The key of the head, which is the first record of every batch and contains the store's
+  /// metadata.
   public static final byte HEAD_KEY = 'm';
 
-  /// The number of values in the head.
+  /// The number of `long` values in the head, which is the first record of every batch.
   public static final int HEAD_NUMBERS = 10;
 
-  /// The byte offset of the head's value.
+  /// The byte offset in the batch at which the value of the first record (the head) begins.
   public static final int HEAD_AT = HEADER + 4;
 
   /// The byte offset of the first record after the head.
@@ -83,8 +85,8 @@ public final class Writes {
     bytes.u1(DELETE).variable(key.length()).bytes(key.array(), 0, key.length());
   }
 
-  /// Deletes a key that was written exactly once since its last deletion. RocksDB then removes both
-  /// records early, so later reads need not skip them.
+  /// Deletes a key that was written exactly once since its last deletion. RocksDB can then discard
+  /// the value together with its deletion marker early, so later reads need not skip them.
   public void deleteOnce(ByteWriter key) {
     count++;
     bytes.u1(DELETE_ONCE).variable(key.length()).bytes(key.array(), 0, key.length());

@@ -1,4 +1,5 @@
-/// See ARCHITECTURE.md.
+/// The sorted key-value store that holds the state: its interfaces, an implementation on the heap,
+/// and helpers that encode keys and values. See ARCHITECTURE.md.
 @NullMarked
 package io.relais.storage.table;
 

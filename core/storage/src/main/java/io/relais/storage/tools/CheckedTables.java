@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: one thread, while nothing is written.
 final class CheckedTables {
-  // the table prefixes, in key order
+  // the first key byte of each table, in key order
   private static final String TABLES = "abcdefghijklmnopqrstuvwxy";
 
   private final Tables tables;
@@ -143,7 +143,7 @@ final class CheckedTables {
     return read;
   }
 
-  @SuppressWarnings("AnnotateFormatMethod") // the annotation would add a dependency
+  @SuppressWarnings("AnnotateFormatMethod") // the @FormatMethod annotation would add a dependency
   static void require(boolean condition, String format, Object... values) {
     if (!condition) {
       throw new InvalidRecordException(format.formatted(values));

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /// Counts the references to each message in the [MessagePool] by scanning all queue entries and
-/// retained messages. It scans them once for each window of messages, so that memory use does not
-/// depend on the number of messages.
+/// retained messages. Each scan counts only a limited range of message IDs (a window), and the scan
+/// is repeated for the next range. This keeps memory use independent of the number of messages.
 ///
 /// Owner: the thread that created it. Limits: [#WINDOW] messages are counted at a time.
 public final class PoolReferences {
@@ -33,7 +33,7 @@ public final class PoolReferences {
   private final LongPredicate queues;
 
   /// @param window how many messages to count at a time
-  /// @param queues which queues to include
+  /// @param queues tests a queue ID for whether the references in that queue count
   public PoolReferences(Tables tables, int window, LongPredicate queues) {
     this.tables = tables;
     this.window = window;

@@ -30,7 +30,7 @@ final class QueueCheck {
   private final StoreCheck.Findings found;
   private final ByteWriter key = new ByteWriter(64);
   private final Map<Long, Place> places = new HashMap<>(); // keyed by queue ID
-  private final Set<Long> gone = new HashSet<>(); // queues whose entries are garbage
+  private final Set<Long> gone = new HashSet<>(); // deleted queues whose entries are not swept yet
   private final Set<String> nonEmptyGroups = new HashSet<>(); // shared groups with entries
 
   QueueCheck(CheckedTables tables, StoreCheck.Findings found) {

@@ -204,7 +204,7 @@ final class RecordCheck {
             from -> {
               StoredSubscription read = Records.readSubscription(text, from);
               if (Records.readOwed(value) != null) {
-                from.string(); // the last topic checked for retained messages
+                from.string(); // skip the last topic checked for retained messages
               }
               return read;
             });
@@ -235,8 +235,8 @@ final class RecordCheck {
     }
   }
 
-  /// Checks that a group should still exist. A group without persistent members ends when its queue
-  /// is empty, unless the queue is named.
+  /// Checks that a stored shared group should still exist. A group without persistent members is
+  /// deleted when its queue is empty, unless it is a named queue (`$queue`).
   private void checkGroupIsNeeded(String filter, int count) {
     tables.expect(
         "group '" + filter + "'",
@@ -363,7 +363,7 @@ final class RecordCheck {
       require(record.isAtEnd(), "%d unexpected trailing bytes", record.left());
       byte[] stored = tables.get(Keys.number(key, Keys.POOLED, head.pooledId()));
       if (stored == null) {
-        return; // reported by references()
+        return; // references() reports the missing message
       }
       message = Records.readMessage(new ByteReader(stored));
     }

@@ -51,7 +51,7 @@ public final class StoreImport implements AutoCloseable {
     writer.put(item);
   }
 
-  /// Verifies the written data, and makes it the directory's state.
+  /// Verifies the imported data, and installs it as the state that a node loads from the directory.
   ///
   /// @throws InvalidItemException if the items are inconsistent
   public StoreCheck.Report finish() throws InvalidItemException, IOException {

@@ -34,11 +34,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the contents of the tables as a sequence of [StoredItem]s. It omits garbage, the streams
-/// of sinks, and the limits, which a node sets when it starts.
+/// Reads the contents of the tables as a sequence of [StoredItem]s. It omits the remaining entries
+/// of deleted queues and the streams that only sinks read. It also omits the store's limits,
+/// because a node sets them when it starts.
 ///
 /// Owner: one thread, while nothing is written. Limits: one session or entry at a time is in
-/// memory, in addition to the IDs of ended queues and what [PoolReferences] needs.
+/// memory, in addition to the IDs of deleted queues and what [PoolReferences] needs.
 public final class StoreReader {
   private final Tables tables;
   private final Consumer<StoredItem> items;
@@ -146,7 +147,7 @@ public final class StoreReader {
     return new String(key, 1, key.length - 1, UTF_8);
   }
 
-  /// Reads the pooled messages, except those that only garbage refers to.
+  /// Reads the pooled messages, except those that only deleted queues refer to.
   private void messages() {
     new PoolReferences(tables, PoolReferences.WINDOW, queue -> !gone.contains(queue))
         .count(

@@ -33,9 +33,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Fills empty tables with items, in the order in which [StoreReader] reads them. Counts,
-/// references and the schedule are derived from the items. A state cannot be opened on the tables
-/// until [#finish] has completed.
+/// Fills empty tables with [StoredItem]s, which must arrive in the order in which [StoreReader]
+/// reads them. The writer derives the totals, the reference counts of pooled messages and the
+/// schedule of timed events from the items. A state cannot be opened on the tables until [#finish]
+/// has completed.
 ///
 /// Owner: one thread. Limits: a batch of [#BATCH_BYTES], in addition to what [PoolReferences]
 /// needs.
@@ -49,13 +50,13 @@ public final class StoreWriter {
   private final ByteWriter key = new ByteWriter(256);
   private final ByteWriter value = new ByteWriter(4096);
   private StoredItem.@Nullable Header header;
-  private StoredItem.@Nullable QueueBounds queue; // receives the next entries
-  private @Nullable StreamState stream; // receives the next recorded messages
+  private StoredItem.@Nullable QueueBounds queue; // the queue that the next entries belong to
+  private @Nullable StreamState stream; // the stream that the next messages belong to
   private boolean isGroup;
   private long lastSequence; // the sequence of the last entry
   private int queueCount;
   private long queueBytes;
-  private long lastNumber; // last assigned number; starts at the header's value
+  private long lastNumber; // highest ID of a queue, message or scheduled event
   private long queuedCount;
   private long bytes;
   private int retainedCount;
@@ -444,8 +445,9 @@ public final class StoreWriter {
     endQueue();
     flush(false);
     countReferences();
-    // Write the metadata twice. The second batch records that the first one was synced, so that the
-    // log check can distinguish a damaged first batch from one that was never written.
+    // Write the metadata in two batches. The second batch records that the first one was synced. A
+    // check of the write-ahead log can then tell a damaged first batch from one that was never
+    // written.
     for (long synced : new long[] {0, header().position()}) {
       writes.head(meta(synced).numbers());
       flush(true);

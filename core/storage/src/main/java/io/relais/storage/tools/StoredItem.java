@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// needs: the header first, pooled messages before the items that refer to them, and each session
 /// or group followed by the entries of its queue.
 ///
-/// Counts, references and the schedule are not items, because they are derived from the other
-/// items.
+/// There are no items for totals, for the reference counts of pooled messages, or for the schedule
+/// of timed events, because an import derives these from the other items.
 public sealed interface StoredItem {
 
-  /// The first item, which records the progress of the state.
+  /// The first item, which records how far the state has advanced.
   ///
   /// @param format the store format; see [DataDirectory#FORMAT]
-  /// @param position the number of commands that were applied. The epochs of sessions are positions
+  /// @param position the number of commands that were applied. A session's epoch is a position too,
+  ///   so it cannot exceed this number
   /// @param logTimeMillis the log time of the last command. Times in other items are log time too
   /// @param wallMillis when the last batch was committed, or 0 if never
   /// @param lastNumber the highest number assigned to a queue, a message or a scheduled event
@@ -44,7 +45,8 @@ public sealed interface StoredItem {
   record Document(String collection, String id, String content) implements StoredItem {
     @Override
     public String toString() {
-      return "Document[%s, %s]".formatted(collection, id); // the content may contain a hash
+      // the content may contain a hash of a secret
+      return "Document[%s, %s]".formatted(collection, id);
     }
   }
 
@@ -53,32 +55,38 @@ public sealed interface StoredItem {
   /// @param id the ID by which entries and retained messages refer to the message
   record PooledMessage(long id, Message message) implements StoredItem {}
 
+  /// The range of sequence numbers in a queue.
+  ///
   /// @param queue the queue's unique ID
-  /// @param head a lower bound for the sequences of the entries
-  /// @param next the sequence that the next entry will get
+  /// @param head no entry has a sequence number below this
+  /// @param next the sequence number that the next entry will get
   record QueueBounds(long queue, long head, long next) {}
 
-  /// A scheduled event of a session.
+  /// The time at which a session expires or its will is due.
   ///
-  /// @param number distinguishes the event from others that are due at the same time
+  /// @param number distinguishes this event from other scheduled events that are due at the same
+  ///   time
   record Scheduled(long atMillis, long number) {}
 
-  /// @param owedAfter the topic of the last retained message that was queued for the subscription,
-  ///   or an empty string if none has been queued yet. Null if all have been queued, or the
-  ///   subscription gets none. For a replay, its [ReplayPosition]
+  /// A subscription of a session.
+  ///
+  /// @param owedAfter how far the store has got with queuing the retained messages that match the
+  ///   subscription: the topic of the last one queued, or an empty string if none has been queued
+  ///   yet. Null if all have been queued, or the subscription gets none. For a replay, this string
+  ///   instead contains the [ReplayPosition]
   record Subscription(StoredSubscription options, @Nullable String owedAfter) {}
 
   /// A session without the entries of its queue.
   ///
   /// @param owner the node that the client is connected to, or null if the client is offline
   /// @param expirySeconds the session expiry interval, or [Command#NEVER]
-  /// @param sentBelow entries below this sequence were sent to an earlier connection
-  /// @param deferred whether the server closed the connection, so that the will is dropped if the
-  ///   client reconnects
+  /// @param sentBelow queue entries below this sequence number were sent to an earlier connection
+  /// @param deferred whether the will is postponed because the server closed the connection. Such a
+  ///   will is deleted if the client reconnects in time
   /// @param ended whether the session has ended and only its will is left
   /// @param receivedIds the packet IDs of inbound QoS 2 messages that are between PUBLISH and
   ///   PUBREL
-  /// @param willDueMillis when the session's retained will was originally due, if it was deferred;
+  /// @param willDueMillis when the session's retained will was originally due, if it was postponed;
   ///   otherwise 0
   record Session(
       String clientId,
@@ -101,9 +109,10 @@ public sealed interface StoredItem {
       boolean separateCopies)
       implements StoredItem {}
 
-  /// When a client last published a retained message to the topic of a will.
+  /// The time at which a client last published a retained message to a topic that a will also uses.
+  /// It keeps a postponed will from replacing a newer message.
   ///
-  /// @param name the topic, or for a long topic `#` followed by its hash
+  /// @param name the topic. A long topic is replaced by `#` followed by the topic's hash
   record WillTopic(String name, long publishedMillis) implements StoredItem {}
 
   /// The queue of a shared group.
@@ -148,16 +157,18 @@ public sealed interface StoredItem {
   record Stream(long id, String name, String filter, long first, List<String> nodes)
       implements StoredItem {}
 
-  /// The next message of the most recent [Stream] item.
+  /// A message of a stream. It belongs to the closest preceding [Stream] item.
   ///
   /// @param arrivalMillis the arrival time, by the system clock
   record Recorded(long storedAtMillis, long arrivalMillis, Message message) implements StoredItem {}
 
   record Delayed(long number, long dueAtMillis, Message message) implements StoredItem {}
 
+  /// The client that holds an exclusive subscription.
+  ///
   /// @param filter the filter without the `$exclusive/` prefix
-  /// @param node the node that the holder is connected to if it has a transient session, or null
-  ///   for a persistent session
+  /// @param node the node that the client is connected to if its session is transient, or null if
+  ///   its session is persistent
   record Exclusive(String filter, String clientId, @Nullable String node, long incarnation)
       implements StoredItem {}
 }

@@ -13,7 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Checks that the blocks of each stream cover exactly the stream's offsets.
+/// Checks that the stored blocks of messages of each stream contain every offset from the stream's
+/// first to its last, without gaps or overlaps.
 ///
 /// Owner: one thread, while nothing is written.
 final class StreamCheck {

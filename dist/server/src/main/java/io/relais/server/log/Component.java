@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of Relais that can have their own log level. The first match wins, so a subpackage is
-/// listed before its parent package.
+/// The parts of Relais that can have their own log level. A logger belongs to the first component
+/// that lists one of its enclosing packages, so a subpackage must come before its parent package.
 enum Component {
   LISTENERS("broker.listener"),
   ACCESS("broker.access"),

@@ -58,8 +58,8 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
     context.getLogger("io.netty").setLevel(Level.INFO);
     // Netty warns if the machine has no MAC address, which it needs only for channel IDs.
     context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
-    // Ratis logs every step of an election, and every attempt to reach an offline node. Relais logs
-    // the leader itself.
+    // Ratis logs every step of an election, and every attempt to reach an offline node. These lines
+    // are not needed, because Relais logs which node is the leader.
     context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
     setClientLevel(context, Level.OFF);
     GRPC.setLevel(java.util.logging.Level.SEVERE);

@@ -13,7 +13,8 @@ public final class BackupEnding extends OutputStream {
   private static final byte[] SIGNATURE = {'P', 'K', 5, 6};
 
   private final OutputStream to;
-  private final byte[] last = new byte[22]; // a zip file's end-of-central-directory record
+  // the last bytes written, where a complete zip file has its end record
+  private final byte[] last = new byte[22];
 
   public BackupEnding(OutputStream to) {
     this.to = to;

@@ -15,13 +15,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Implements `relais cluster recover`; see [Recovery].
+/// Implements `relais cluster recover`, which turns the data of one stopped member into the initial
+/// data of a new cluster or a single node; see [Recovery].
 public final class ClusterRecovery {
   private static final long CACHE_BYTES = 32 << 20;
 
-  /// @param others the nodes that must rejoin with empty data directories, or null if the node is
-  ///   now a single node
-  /// @param lastEntry see [Recovery.Result]
+  /// The result of a recovery.
+  ///
+  /// @param others the nodes that must rejoin with empty data directories, or null if the recovered
+  ///   node is now a single node
+  /// @param lastEntry the index of the last log entry that the recovered data contains, or -1 if
+  ///   unknown
   public record Recovered(
       String node,
       @Nullable List<String> others,
@@ -32,8 +36,8 @@ public final class ClusterRecovery {
 
   private ClusterRecovery() {}
 
-  /// @param configuration names the node and the cluster members that continue with the data, or
-  ///   null to keep the same node and members
+  /// @param configuration gives the name of the recovered node and the members of its new cluster,
+  ///   or null to keep the previous name and members
   /// @throws IOException with a message for the user
   public static Recovered run(Path path, @Nullable Configuration configuration, Set<Long> skipped)
       throws IOException {

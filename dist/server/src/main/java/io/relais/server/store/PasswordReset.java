@@ -8,8 +8,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// A request to reset the password of a dashboard account. The request is a file in the data
-/// directory, where it waits until the node picks it up.
+/// A request to reset the password of a dashboard account. The request is written as a file in the
+/// data directory, and stays there until the node processes it.
 public final class PasswordReset {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 

@@ -170,7 +170,8 @@ public final class StoreFiles {
     }
   }
 
-  /// See [Isolation#outgoingIn].
+  /// Lists the items in the store's configuration that contact other systems, such as bridges,
+  /// sinks and webhooks; see [Isolation#outgoingIn].
   public static List<String> outgoing(Path path) throws IOException {
     try (var held = DataDirectory.openExisting(path, new RocksEngine());
         Tables tables = held.openTablesToRead(CACHE_BYTES)) {
@@ -178,7 +179,10 @@ public final class StoreFiles {
     }
   }
 
-  /// @param isIsolated see [Isolation]
+  /// Restores a backup from a stream.
+  ///
+  /// @param isIsolated whether to mark the directory as a trial copy, so that a node that runs on
+  ///   it contacts no other systems; see [Isolation]
   public static Restored restore(
       InputStream backup,
       Path into,

@@ -67,7 +67,8 @@ class KnownKeyTest {
     assertThat(SCHEMA.problemWithSetting("limits.queue-bytes")).isNull();
   }
 
-  /// Only administrators can change a new setting, unless its definition says otherwise.
+  /// A setting requires an administrator by default. This test lists the settings whose definitions
+  /// override that default.
   @Test
   void a_scoped_api_key_can_change_only_limits_and_nobody_can_change_file_only_settings() {
     Map<SetBy, List<String>> keys =

@@ -38,8 +38,8 @@ final class AcmeCertificate implements Worker.Task {
 
   private static final int PROBLEM_CHARS_MAX = 1_000;
 
-  /// The time allowed for the requests and hooks of one step, not counting `dns-wait`. After that,
-  /// another node may take over.
+  /// How long a node may take for one step of a certificate order, including its requests to the CA
+  /// and its DNS hook, but not `dns-wait`. After that, another node may take over the order.
   private static final Duration STEP_MAX = Duration.ofMinutes(9);
 
   private static final Duration SLOW = Duration.ofMinutes(30);
@@ -55,7 +55,7 @@ final class AcmeCertificate implements Worker.Task {
   private final String id;
   private final Attempts attempts;
   private final Ordering ordering;
-  private boolean hasRequestedAdvice; // whether renewal advice was requested since startup
+  private boolean hasRequestedAdvice; // whether the CA was asked when to renew since startup
   private volatile @Nullable String localProblem;
 
   /// Also writes the certificate file, so that listeners can open.
@@ -114,7 +114,8 @@ final class AcmeCertificate implements Worker.Task {
         isDue() || wantsAdvice()
             ? attempts.begin(STEP_MAX.plus(settings.dnsWait()), documents.requests.get(id))
             : null;
-    // Check again, because another node may have just finished.
+    // Check again whether renewal is due, because another node may have just renewed the
+    // certificate.
     if (attempt != null && isDue()) {
       renew(attempt);
     } else if (attempt != null) {
@@ -199,8 +200,8 @@ final class AcmeCertificate implements Worker.Task {
     }
   }
 
-  /// Stores a new certificate. The order is deleted last, so that this step is repeated after a
-  /// crash.
+  /// Stores a new certificate. The stored order is deleted last, so that after a crash the node
+  /// finds the order and stores the certificate again.
   private void storeCertificate(Issued issued, Instant orderedAt, @Nullable Issued old) {
     if (!issued.equals(old)) {
       Renewal renewal =
@@ -218,8 +219,8 @@ final class AcmeCertificate implements Worker.Task {
     documents.orders.drop(id);
   }
 
-  /// Requests a certificate with a new private key, or ends the backoff after a failure. May be
-  /// called from any thread, and may block.
+  /// Requests a certificate with a new private key. If an earlier attempt has failed, this ends the
+  /// backoff, so that the node retries sooner. May be called from any thread, and may block.
   void renewNow() {
     Issued current = current();
     Instant from = current == null || isDue() ? Instant.EPOCH : renewal(current).requestAt();

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /// The documents that the nodes store about their certificates. Most are keyed by a certificate ID,
-/// which is derived from the CA, the domains and the key type. Their timestamps are in log time, so
-/// the clock of a single node does not matter.
+/// which is derived from the CA, the domains and the key type. The times that Relais records in the
+/// documents are in log time, so a wrong system clock on one node does not matter.
 ///
 /// Owner: any thread.
 final class AcmeDocuments {
@@ -24,7 +24,9 @@ final class AcmeDocuments {
   final DocumentCollection<Ordering.Order> orders;
   final DocumentCollection<Renewal> renewals;
 
-  /// Pending "renew now" requests. Each value is the number of the last attempt before the request.
+  /// Pending requests from operators to renew a certificate now, keyed by certificate ID. Each
+  /// value is the number of the last renewal attempt before the request, so that the request ends
+  /// only the backoff after that attempt.
   final DocumentCollection<Long> requests;
 
   /// The ID of the certificate that each node needs, keyed by node.
@@ -64,7 +66,7 @@ final class AcmeDocuments {
   /// could bring back a private key that was replaced after a leak.
   void dropUnused(Set<String> otherNodes) {
     if (!store.hasFormat(FOURTH)) {
-      return; // a 1.0.0 node does not record which certificate it uses
+      return; // delete nothing: a 1.0.0 node does not record which certificate it uses
     }
     uses.dropAll(
         uses.ids().stream()

@@ -62,8 +62,8 @@ public final class AcmeFeature implements Feature, EntryTester {
   private AcmeFeature(FeatureContext context) throws IOException {
     this.context = context;
     AcmeConfiguration settings = context.configuration().acme();
-    // Created even without an acme section, so that private keys left from an earlier configuration
-    // get encrypted.
+    // Create this even without an acme section. It registers the collections that contain secrets,
+    // so that private keys left from an earlier configuration get encrypted.
     var documents = new AcmeDocuments(context.documents(), context.secrets());
     certificate = settings == null ? null : open(settings, documents);
     context.routes(this::addRoutes);
@@ -86,7 +86,7 @@ public final class AcmeFeature implements Feature, EntryTester {
             api.questions()::others,
             context.clock());
     if (context.isIsolated()) {
-      return opened; // an isolated node only serves its existing certificate
+      return opened; // a trial copy of a backup must not contact the CA
     }
     Worker renewal = Worker.virtual("acme", opened);
     closers.add(() -> renewal.closeAndWait(CLOSE_MAX));

@@ -21,8 +21,9 @@ import org.shredzone.acme4j.connector.DefaultConnection;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
-/// An acme4j session that keeps the status and headers of the last response. This is needed because
-/// the library converts `Retry-After` to a time on the CA's clock, and discards it for most errors.
+/// An acme4j session that keeps the status and headers of the last response, so that Relais can
+/// read `Retry-After` itself. acme4j converts that header to a time on the CA's clock, and discards
+/// it for most errors.
 ///
 /// Owner: the thread of one [Authority] request. Any thread may read the response and close the
 /// session.
@@ -56,8 +57,9 @@ final class AcmeSession extends GenericAcmeProvider implements AutoCloseable {
           if (!RepeatableRequest.isConnectionLost(e)) {
             throw e;
           }
-          // The session had only this connection, so the retry opens a new one. A server that has
-          // already processed the request rejects its nonce (RFC 8555, section 6.5).
+          // The lost connection was the session's only one, so the retry opens a new connection.
+          // Retrying is safe: if the server has already processed the request, it rejects the
+          // reused nonce (RFC 8555, section 6.5).
           super.sendRequest(of, url, body);
         }
         last = lastResponse;
@@ -65,7 +67,7 @@ final class AcmeSession extends GenericAcmeProvider implements AutoCloseable {
 
       @Override
       public Optional<Instant> getRetryAfter() {
-        return Optional.empty(); // the library would throw on a value that it cannot parse
+        return Optional.empty(); // acme4j would throw on a Retry-After that it cannot parse
       }
     };
   }

@@ -15,7 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Lets only one node at a time order a certificate, and makes all nodes back off after a failure.
-/// Attempts are numbered, and the store lets only one node create each number.
+/// A node starts an attempt by creating a document with the next attempt number, and the store lets
+/// only one node create that document.
 ///
 /// Owner: the `relais-acme` thread. Any thread may call [#problem].
 final class Attempts {
@@ -42,7 +43,8 @@ final class Attempts {
       long number, @Nullable String node, Instant nextAt, int failures, @Nullable String problem) {}
 
   private final DocumentCollection<Attempt> stored;
-  private final DocumentCollection<Instant> earliest; // end of a backoff that survives restarts
+  // when the CA allows the next attempt, even after a restart
+  private final DocumentCollection<Instant> earliest;
   private final InstantSource clock;
   private final String node;
   private final String prefix;
@@ -71,8 +73,9 @@ final class Attempts {
     return last == null ? new Attempt(0, null, Instant.EPOCH, 0, null) : last;
   }
 
-  /// Returns the current problem, or null. A failure from before this node started is ignored,
-  /// because the settings may have changed.
+  /// Returns why the last attempt failed or why the next attempt must wait, or null if there is no
+  /// problem. A failure from before this node started is ignored unless the CA still requires a
+  /// wait, because the settings may have been fixed since.
   @Nullable String problem() {
     Attempt last = last();
     if (mustWait()) {
@@ -102,7 +105,8 @@ final class Attempts {
       return null;
     }
     var attempt = new Attempt(last.number + 1, node, now.plus(timeout), last.failures, problem());
-    // A node that was far behind may create a number that has already been deleted.
+    // Check that the new attempt is the latest. Old attempts are deleted, so a node that was far
+    // behind can succeed in creating an old attempt number again.
     if (!stored.create(id(attempt.number), attempt) || last().number != attempt.number) {
       return null;
     }

@@ -62,8 +62,8 @@ final class Authority implements Issuer {
   private final SSLContext tls;
   private final Solver solver;
 
-  // These caches avoid repeated requests. A failure clears them, because the CA may have lost its
-  // data.
+  // Caches of account URLs and of valid authorizations, which avoid repeated requests. A failed
+  // request clears both, because the CA may have lost its data.
   private final Map<PublicKey, URL> accounts = new ConcurrentHashMap<>();
   private final Set<String> validated = ConcurrentHashMap.newKeySet();
 
@@ -187,8 +187,9 @@ final class Authority implements Issuer {
     if (challenge == null) {
       return new Invalid("the CA does not offer %s for %s".formatted(solver.type(), domain));
     }
-    // Caddy and step-ca leave a failed challenge pending. A challenge that is still processing will
-    // be retried.
+    // Check the challenge's error too, because Caddy and step-ca leave the status pending after a
+    // failure. Ignore the error while the challenge is still processing, because the CA will retry
+    // it.
     if (authorization.getStatus() != Status.PENDING
         || (challenge.getError().isPresent() && challenge.getStatus() != Status.PROCESSING)) {
       return new Invalid(
@@ -265,8 +266,8 @@ final class Authority implements Issuer {
     if (known != null) {
       return acme.session.login(known, key);
     }
-    // An external account key may be valid only once, and only a new account needs it
-    // (RFC 8555, section 7.3.4).
+    // With external account binding, look for an existing account before registering. The binding
+    // key may be valid only once, and only a new account needs it (RFC 8555, section 7.3.4).
     boolean isExternal =
         settings.eabKid() != null || acme.session.getMetadata().isExternalAccountRequired();
     Optional<Login> existing = isExternal ? existingLogin(acme, key) : Optional.empty();

@@ -12,8 +12,8 @@ import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Solves DNS-01 challenges by running a hook program, which takes the same arguments as with the
-/// `exec` provider of lego and Traefik.
+/// Solves DNS-01 challenges by running a hook program. The program gets the same arguments that the
+/// `exec` provider of lego and Traefik passes.
 ///
 /// @param delay the time for a record to reach all name servers
 record DnsSolver(Path hook, Duration delay) implements Solver {

@@ -33,7 +33,10 @@ interface Issuer {
   /// The state of an order, as reported by the CA.
   sealed interface OrderState {}
 
-  /// @param proof the proof for the next domain that is not validated yet
+  /// An order that is waiting for a domain to be validated.
+  ///
+  /// @param proof the challenge response (a file or DNS record) to publish for the next domain that
+  ///   is not validated yet
   record Pending(Solver.Proof proof, Duration pause) implements OrderState {}
 
   record Ready() implements OrderState {}
@@ -65,7 +68,7 @@ interface Issuer {
   OrderState inspect(KeyPair account, String order)
       throws RequestFailedException, InterruptedException;
 
-  /// Requests that the CA verify the proof.
+  /// Requests that the CA verify a published challenge response (a file or DNS record).
   void validate(KeyPair account, Solver.Proof proof)
       throws RequestFailedException, InterruptedException;
 

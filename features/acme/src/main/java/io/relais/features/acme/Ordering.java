@@ -24,30 +24,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Advances an order by one step. Anything that the CA may act on is stored first, so that any node
-/// can take the next step, and no certificate is issued for a private key that has been lost.
+/// Advances a certificate order by one step. Before it asks the CA to validate a domain or sign a
+/// certificate, it stores the order with its challenge response and private key. So any node can
+/// take the next step, and no certificate is issued for a private key that has been lost.
 ///
 /// Owner: the `relais-acme` thread, during one of the [Attempts].
 final class Ordering {
   private static final Logger LOG = LoggerFactory.getLogger(Ordering.class);
 
-  /// How long an order is kept if the CA reports it as unknown. The CA's servers may not all know a
-  /// new order at once.
+  /// How long after its creation an order is kept even if the CA reports it as unknown. A new order
+  /// may take a while to reach all of the CA's servers.
   private static final Duration KNOWN_AFTER = Duration.ofMinutes(10);
 
-  /// Like [#KNOWN_AFTER], but for an order that may already be signed, so that abandoning it could
-  /// waste a certificate.
+  /// How long an order that the CA reports as unknown is kept if its certificate may already have
+  /// been issued. This is longer than [#KNOWN_AFTER], because abandoning such an order could waste
+  /// a certificate.
   private static final Duration SIGNED_KEPT = Duration.ofDays(1);
 
   private static final Duration VALIDATION_MAX = Duration.ofHours(1);
 
-  /// The maximum age of an order. It is longer than the one-week window of Let's Encrypt's rate
-  /// limit.
+  /// The age at which an unfinished order is abandoned for a new one. It is longer than the
+  /// one-week window of Let's Encrypt's rate limit, so an order can wait out that limit.
   private static final Duration AGE_MAX = Duration.ofDays(8);
 
   private static final long POLL_SECONDS_MAX = 600;
 
-  /// @param proof the proof that may currently be published, or null
+  /// A stored order that is in progress.
+  ///
+  /// @param proof the challenge response (a file or DNS record) that may currently be published and
+  ///   must be removed later, or null if there is none
   /// @param waitingSince when validation or signing was requested from the CA, or null if it has
   ///   not been requested
   record Order(
@@ -130,16 +135,17 @@ final class Ordering {
     if (stored == null) {
       var unused =
           documents.accounts.create(
-              name, Keys.Stored.generate(KeyType.EC)); // no effect if another node is first
+              // no effect if another node has just stored a key
+              name, Keys.Stored.generate(KeyType.EC));
     } else if (stored.isMissing()) {
       documents.accounts.put(name, Keys.Stored.generate(KeyType.EC));
     }
     return requireNonNull(documents.accounts.get(name)).pair(KeyType.EC);
   }
 
-  /// Searches the stored account keys for one that the CA knows. An account is stored under a hash
-  /// of its `eab-kid`, so after that setting has been removed, only the CA can tell which key is
-  /// registered.
+  /// Searches the stored account keys for one that the CA knows. An account key is stored under a
+  /// hash of the `eab-kid` setting. Once that setting has been removed, Relais can find the
+  /// registered key only by asking the CA about each one.
   private Optional<KeyPair> adoptStoredAccount()
       throws IOException, GeneralSecurityException, InterruptedException {
     for (Keys.Stored stored : documents.accounts.all().values()) {
@@ -206,8 +212,8 @@ final class Ordering {
   private Signed signed(Order order, List<X509Certificate> chain)
       throws IOException, GeneralSecurityException {
     String pem = Keys.pem(chain, order.key.pair(settings.keyType()).getPrivate());
-    // Validate the certificate now. One that listeners reject would prevent every node from
-    // starting again.
+    // Validate the certificate before it is stored. If a stored certificate were rejected by the
+    // listeners, no node could start again.
     var text = new TlsFile(Path.of("the new certificate"), pem.getBytes(UTF_8));
     X509Certificate leaf = Identity.of(text, text, null).chain().getFirst();
     return new Signed(
@@ -227,7 +233,7 @@ final class Ordering {
       return order;
     }
     try {
-      if (proof.type().equals(solver.type())) { // the settings may have changed
+      if (proof.type().equals(solver.type())) { // the configured challenge type may have changed
         solver.cleanUp(proof);
       }
     } catch (IOException e) {

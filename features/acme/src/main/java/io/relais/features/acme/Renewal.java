@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// The renewal schedule of a certificate, in log time.
 ///
 /// @param fingerprint the fingerprint of the certificate
-/// @param skew how far the CA's clock is behind the log time, if the difference is too large to use
-///   the certificate's dates unadjusted; otherwise zero
+/// @param skew how far the CA's clock is behind the log time. Zero if the clocks are close enough
+///   to use the certificate's dates as they are
 /// @param early the number of consecutive certificates that were replaced early on the CA's advice
 /// @param requested the number of certificates that an operator has replaced in quick succession
-/// @param askAt when to next request renewal advice from the CA
+/// @param askAt when to next ask the CA for its suggested renewal time (RFC 9773)
 record Renewal(
     String fingerprint,
     Instant receivedAt,
@@ -36,7 +36,8 @@ record Renewal(
   private static final Duration PAUSE_MIN = Duration.ofMinutes(1);
   private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
-  /// Returns the default schedule, for a certificate that was obtained by release 1.0.0.
+  /// Returns the default schedule for a certificate that has no stored schedule because release
+  /// 1.0.0 obtained it.
   static Renewal of(Issued issued) {
     return new Renewal(
         issued.fingerprint(),
@@ -77,8 +78,11 @@ record Renewal(
     return requested + 1 < BURST ? Instant.EPOCH : receivedAt.plus(REFILL);
   }
 
-  /// @param systemNow the system time. Together with the CA's clock, it corrects a log time that is
-  ///   behind, as on a machine that starts before it knows the date
+  /// Returns this schedule, adjusted to the renewal time that the CA suggests.
+  ///
+  /// @param systemNow the system time. The current time is taken to be the median of the system
+  ///   time, the CA's clock and the log time. This corrects a log time that is behind, as on a
+  ///   machine that starts before it knows the date
   Renewal advised(Issued issued, Issuer.Advice advice, Instant now, Instant systemNow) {
     Instant caNow = requireNonNullElse(advice.now(), systemNow);
     Instant medianNow =
@@ -106,7 +110,8 @@ record Renewal(
         .askAfter(pause, now);
   }
 
-  /// Picks a pseudo-random time in the window. All nodes pick the same time.
+  /// Picks a renewal time in the window that the CA suggests. The time is derived from the
+  /// certificate's fingerprint, so all nodes pick the same time.
   private Instant choose(Issued issued, Issuer.@Nullable Window window) {
     if (window == null) {
       return issued.renewAt();

@@ -4,6 +4,8 @@ import java.io.IOException;
 
 /// Solves ACME challenges, which prove to the CA that the operator controls a domain.
 interface Solver {
+  /// The response to a challenge, which is published as a file or a DNS record for the CA to check.
+  ///
   /// @param challenge the URL of the challenge
   /// @param name the name of the file or DNS record
   record Proof(String type, String challenge, String name, String value) {}

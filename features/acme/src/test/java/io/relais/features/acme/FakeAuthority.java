@@ -21,8 +21,9 @@ import java.util.function.Function;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/// A fake ACME certificate authority with the order states of RFC 8555. It is also the solver in
-/// which the CA looks for challenge proofs.
+/// A fake ACME certificate authority with the order states of RFC 8555. It also implements
+/// [Solver], so that challenge responses are handed directly to the fake CA instead of being
+/// published.
 final class FakeAuthority implements Issuer, Solver {
   /// A hook for injecting faults. It is called before each request with the request's name, such as
   /// `sign`. For some requests, it is called again after the request has taken effect, as in `after

@@ -8,8 +8,7 @@ import java.util.LinkedHashMap;
 /// reported only after a delay, and not at all if the alarm has been raised again by then. So
 /// people do not get an all-clear while the problem persists.
 ///
-/// Owner: the thread of [Notifier]. Limits: tracks the alarms that have ended within the last
-/// [#RETENTION].
+/// Owner: the thread of [Notifier]. Limits: an alarm is forgotten [#RETENTION] after it last ended.
 final class AlarmFlapDetector {
   private static final int UNDELAYED_ENDS = 2;
   private static final Backoff PAUSES = new Backoff(Duration.ofMinutes(2), Duration.ofMinutes(30));

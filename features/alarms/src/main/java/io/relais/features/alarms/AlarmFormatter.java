@@ -98,7 +98,8 @@ record AlarmFormatter(
   }
 
   /// Formats a duration in the largest unit that divides it exactly or fits into it at least five
-  /// times.
+  /// times. For example, 120 seconds become `2 minutes`, 130 seconds stay `130 seconds`, and 310
+  /// seconds become `5 minutes`.
   String time(long seconds) {
     TimeUnit unit =
         UNITS.stream()

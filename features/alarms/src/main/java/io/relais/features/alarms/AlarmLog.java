@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Records when alarms are raised and cleared: in the node's log, as events, and as stored
-/// documents. It never waits for the store, because a slow store is itself a cause of alarms.
+/// documents. It never waits for the store, because an alarm may be reporting that the store is
+/// slow.
 ///
 /// Owner: any thread. The documents are in the state. Limits: [#KEPT_MAX] alarms, unless more than
 /// that are active.

@@ -245,8 +245,9 @@ final class AlarmWatch {
     }
   }
 
-  /// Returns the client whose login was refused most recently. The loops are queried asynchronously
-  /// and the result is used in the next check, so that a stalled loop does not delay any alarm.
+  /// Returns the client whose login was refused most recently. This method does not wait for the
+  /// event loops, so that a stalled loop does not delay any alarm. It returns the result of the
+  /// last completed query, and starts a new query if none is running.
   private List<Cause> refusalCauses() {
     if (devices.isDone()) {
       refusalSample =

@@ -18,11 +18,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The active alarms. An alarm is raised after several bad checks in a row, and cleared after
-/// several good ones. A value between the two thresholds changes nothing, and this hysteresis keeps
-/// an alarm from flapping. An alarm's timestamps are in log time until [AlarmLog#inCalendarTime]
-/// converts them for display.
+/// several good ones. A value is bad once it reaches the threshold, but good only when it is
+/// clearly better than the threshold. A value in between changes nothing, which keeps an alarm from
+/// flapping. An alarm's timestamps are in log time until [AlarmLog#inCalendarTime] converts them
+/// for display.
 ///
-/// Owner: any thread; guarded by this object's lock. Limits: [#SUBJECTS_MAX] subjects.
+/// Owner: any thread; guarded by this object's lock. Limits: [#SUBJECTS_MAX] subjects, which are
+/// the things being checked, such as nodes.
 final class Alarms {
   static final int SUBJECTS_MAX = FeatureWatch.TROUBLES_MAX + 1_000;
 
@@ -136,7 +138,8 @@ final class Alarms {
     }
   }
 
-  /// Reports the current troubles of the given kinds, and clears all other alarms of those kinds.
+  /// Reports each current problem in `troubles` as a failed check, and clears all other alarms of
+  /// the given kinds.
   void replace(List<AlarmKind> kinds, List<Trouble> troubles) {
     for (AlarmKind kind : kinds) {
       Set<@Nullable String> subjects = new HashSet<>();

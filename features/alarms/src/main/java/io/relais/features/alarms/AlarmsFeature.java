@@ -135,20 +135,20 @@ public final class AlarmsFeature implements Feature {
         });
   }
 
-  /// Registers a source of value alarm conditions, in which notifications look up each alarm's
-  /// channels and wording.
+  /// Registers a provider of the alarm conditions that users have defined on values. When such an
+  /// alarm is raised, its notification channels and its title are looked up in that provider.
   public void add(ValueConditions source) {
     conditions.add(source);
   }
 
-  /// Creates or replaces a channel, and waits until it is stored.
+  /// Creates or replaces a notification channel, and waits until it is stored.
   ///
   /// @throws io.relais.runtime.problem.ApiException with a description of the problem
   public void putChannel(String name, Channel channel) {
     channels.put(name, channels.completed(name, channel));
   }
 
-  /// Returns the value alarms that have not ended.
+  /// Returns the condition and series of each ongoing alarm that a data rule has raised.
   public List<Alarm.Watch> watches() {
     return incidents.watches();
   }

@@ -29,8 +29,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Batches the pending notifications of one channel into messages, and decides when each message is
-/// due. A service rejects a message as a whole, so a rejected message is halved until the
-/// notification at fault is isolated.
+/// due. The receiving service, such as Slack, rejects a message as a whole. So after a rejection,
+/// the message is retried with half as many notifications, until the notification at fault is
+/// found.
 ///
 /// Owner: the thread of [Notifier]. Any thread may call [#problem]. Limits: one message in flight,
 /// and a burst of [#BURST] messages followed by one per minute.
@@ -48,7 +49,8 @@ final class ChannelDelivery {
   private static final int BURST = 10;
   private static final long LATE_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-  /// Discord accepts 2,000 characters, and ntfy and Telegram about twice as many.
+  /// Small enough for all supported services. Discord accepts 2,000 characters, and ntfy and
+  /// Telegram about twice as many.
   private static final int MESSAGE_BYTES_MAX = 1_500;
 
   /// @param id the ID of the notification's document
@@ -57,7 +59,8 @@ final class ChannelDelivery {
       return Objects.requireNonNullElse(sentence.title(), "Relais");
     }
 
-    /// Returns the title without the device name.
+    /// Returns the title without the device name in parentheses: `Too warm` for `Too warm
+    /// (cellar)`.
     String condition() {
       return title().split(" \\(", 2)[0];
     }
@@ -73,11 +76,11 @@ final class ChannelDelivery {
   private final TokenBucket rate;
   private final NavigableMap<Long, Item> numbered = new TreeMap<>();
   private final AlarmFormatter formatter;
-  // a notification in `numbered` was rejected; later sends show whether it or the service is at
-  // fault
+  // Whether the service has rejected a notification in `numbered`. Later notifications are then
+  // sent too, to find out whether the rejected notification or the service is at fault.
   private boolean hasRefusal;
   private long end;
-  private int itemsMax = Integer.MAX_VALUE; // the limit for the next message
+  private int itemsMax = Integer.MAX_VALUE; // maximum notifications in the next message
 
   ChannelDelivery(Clock clock, AlarmFormatter formatter) {
     this.formatter = formatter;
@@ -112,7 +115,8 @@ final class ChannelDelivery {
   private void number(List<Item> waiting, long nowMillis) {
     numbered.values().retainAll(new HashSet<>(waiting));
     hasRefusal &= !numbered.isEmpty();
-    // The order is fixed as late as possible, so that a new alarm can still come first.
+    // Assign the sending order only when a message can be sent, so that a new, more urgent alarm
+    // can still go first.
     if (rate.hasToken() && (numbered.isEmpty() || hasRefusal)) {
       Set<Item> known = new HashSet<>(numbered.values());
       mostUrgent(waiting.stream().filter(item -> !known.contains(item)).toList(), nowMillis)
@@ -121,8 +125,9 @@ final class ChannelDelivery {
     machine.onQueued(0, end);
   }
 
-  /// Selects as many notifications as fit into one message. Raised alarms go before ended alarms,
-  /// and a condition with few notifications goes before one with many.
+  /// Selects as many notifications as fit into one message. Raised alarms go before ended alarms.
+  /// At equal priority, alarm conditions with fewer pending notifications go first, so that a
+  /// condition that affects many devices does not delay the others.
   private List<Item> mostUrgent(List<Item> waiting, long nowMillis) {
     Map<String, Long> counts =
         waiting.stream().collect(Collectors.groupingBy(Item::condition, Collectors.counting()));

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The stored channels, with their secrets.
+/// The stored notification channels, with their secrets.
 ///
 /// Owner: any thread; calls may block. Limits: [#CHANNELS_MAX] channels.
 final class Channels {
@@ -178,7 +178,8 @@ final class Channels {
         given.certificate(),
         given.certificateKey(),
         given.ehloName(),
-        // The dashboard always sends these fields, but a 1.0.0 node could not read them.
+        // Drop these two fields while a node may still run 1.0.0, which cannot read them. They
+        // cannot be rejected instead, because the dashboard always sends them.
         store.hasFormat(FOURTH) ? given.language() : null,
         store.hasFormat(FOURTH) ? given.dashboardUrl() : null);
   }

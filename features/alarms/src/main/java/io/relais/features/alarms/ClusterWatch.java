@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the `relais-alarms` thread.
 final class ClusterWatch {
   private static final int QUIET_SECONDS = 3;
-  private static final int LOSS_SECONDS = 3_600; // a loss is permanent, but its alarm must end
+  // how long the alarm about lost log data stays active
+  private static final int LOSS_SECONDS = 3_600;
 
   private final Alarms alarms;
   private final String localNode;
@@ -26,9 +27,10 @@ final class ClusterWatch {
     this.alarms = alarms;
   }
 
-  /// Checks the nodes of the cluster. Only the leader knows which nodes are gone.
+  /// Checks the nodes of the cluster. Only the leader can report that a node has stopped
+  /// responding.
   ///
-  /// @param delaying the nodes for which subscriptions on this node have had to wait
+  /// @param delaying the other nodes that have recently kept subscribers on this node waiting
   void checkNodes(
       ClusterView cluster,
       List<NodeProblem> problems,
@@ -128,7 +130,8 @@ final class ClusterWatch {
         () ->
             "the cluster-wide settings made through the API are incompatible with this node's configuration: "
                 + rejectionReason);
-    // A change takes a moment to reach all nodes, which is no reason for an alarm.
+    // Raise the alarm only after a few seconds, because a changed limit takes a moment to reach all
+    // nodes.
 
     unappliedSeconds = unapplied == null ? 0 : unappliedSeconds + 1;
     alarms.report(

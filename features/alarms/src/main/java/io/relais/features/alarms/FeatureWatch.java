@@ -36,7 +36,10 @@ final class FeatureWatch {
     this.errorLog = new Interval(clock, Duration.ofMinutes(1));
   }
 
-  /// @return the origin of each value alarm, keyed by the alarm's subject
+  /// Polls the sources, and raises or clears their alarms.
+  ///
+  /// @return for each alarm on a value, the data rule, condition and series that raised it, keyed
+  ///   by the alarm's subject
   Map<String, Trouble.Origin> check(List<AlarmSource> sources) {
     Map<String, Trouble.Origin> origins = new HashMap<>();
     for (AlarmSource source : sources) {

@@ -16,14 +16,14 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks which channels were notified of each alarm, and whether it was acknowledged or muted.
-/// After a restart or a leader change, an alarm is raised again under a new ID, but it remains the
-/// same incident.
+/// Tracks, for each ongoing problem (an incident), which channels were notified and whether the
+/// alarm was acknowledged or muted. After a restart or a leader change, an alarm is raised again
+/// under a new ID, but it remains the same incident.
 ///
-/// Owner: any thread; calls may block. Only the leader's [Notifier] writes the incidents
-/// themselves.
+/// Owner: any thread; calls may block. Only the leader's [Notifier] writes the [Incident] records.
 public final class Incidents {
-  /// @param origin the origin of a value alarm, or null for an alarm about Relais itself
+  /// @param origin the data rule, condition and series that raised the alarm, or null for an alarm
+  ///   about Relais itself
   /// @param told the channels that have been notified, or for which a notification is queued
   record Incident(
       String title,
@@ -43,8 +43,10 @@ public final class Incidents {
     muted = new DocumentCollection<>(store, "incidents-muted", Instant.class);
   }
 
-  /// Returns the key of an alarm's incident. If the alarm has a subject, the key omits the node,
-  /// because such an alarm can move to another node when the leader changes.
+  /// Returns the key of an alarm's incident, which stays the same if the alarm is raised again. The
+  /// key is derived from the alarm's name and subject (what the alarm is about). The node is
+  /// included only if there is no subject, because an alarm with a subject can move to another node
+  /// when the leader changes.
   static String key(Alarm alarm) {
     return UUID.nameUUIDFromBytes(
             (alarm.name() + " " + (alarm.subject() == null ? alarm.node() : alarm.subject()))
@@ -61,7 +63,7 @@ public final class Incidents {
         mutedUntil(key));
   }
 
-  /// Returns the value alarms that have not ended.
+  /// Returns the condition and series of each ongoing alarm that a data rule has raised.
   public List<Alarm.Watch> watches() {
     return open.all().values().stream().map(Incident::watch).filter(Objects::nonNull).toList();
   }

@@ -44,7 +44,8 @@ final class Mail {
   private static final Logger LOG = LoggerFactory.getLogger(Mail.class);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
-  /// Matches an SMTP error code. The library's exceptions have the server's reply as their message.
+  /// Matches an SMTP error code. It is applied to the messages of the mail library's exceptions,
+  /// which contain the server's reply.
   private static final Pattern REPLY = Pattern.compile("[45]\\d\\d\\b");
 
   private Mail() {}
@@ -173,7 +174,7 @@ final class Mail {
     smtp.accept("starttls.enable", !isTls);
     smtp.accept("starttls.required", !isTls && !mayBePlain);
     if (mayBePlain) {
-      smtp.accept("ssl.trust", "*"); // any certificate is better than plain text
+      smtp.accept("ssl.trust", "*"); // plain text is allowed, so accept any certificate
     }
     if (hasFiles) {
       settings.put("mail.smtp.ssl.socketFactory", Channels.tls(to).context().getSocketFactory());

@@ -32,7 +32,7 @@ enum NodeAlarm {
   DIRECTORY_FAILING(AlarmSeverity.CRITICAL, 5, 1),
   PLUGIN_FAILING(AlarmSeverity.CRITICAL, 1, 1);
 
-  @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
+  @SuppressWarnings("ImmutableEnumChecker") // AlarmKind is a record of immutable values
   final AlarmKind kind;
 
   NodeAlarm(AlarmSeverity severity, int raiseAfter, int clearAfter) {

@@ -3,17 +3,17 @@ package io.relais.features.alarms;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One message for a channel.
+/// One message for a channel, which can combine several alarm notifications.
 ///
-/// @param text one notification per line. The text is self-contained, because not all services show
-///   titles
+/// @param text one notification per line. The text makes sense without the title, because not all
+///   services show titles
 /// @param recipient the only address to send an e-mail to, if the other recipients already have it;
 ///   null to send to all
 record Notification(String title, Priority priority, String text, @Nullable String recipient) {
   enum Priority {
-    /// The end of an alarm.
+    /// For a notification that an alarm has ended.
     LOW,
-    /// A warning about Relais.
+    /// For a non-critical alarm about Relais itself.
     NORMAL,
     HIGH
   }

@@ -67,14 +67,15 @@ final class NotificationQueue {
       @JsonInclude(NON_NULL) @Nullable String title,
       @JsonInclude(NON_NULL) @Nullable Priority priority,
       @JsonInclude(NON_NULL) @Nullable String recipient) {
-    /// Returns the name of the sending queue. An address that is being retried gets a queue of its
-    /// own, so that it does not delay other recipients.
+    /// Returns the name of the queue in which this notification waits, which is normally the
+    /// channel's name. An e-mail address that is being retried gets a queue of its own, so that it
+    /// does not delay other recipients.
     String line() {
       return recipient == null ? channel : channel + "@" + URLEncoder.encode(recipient, UTF_8);
     }
   }
 
-  /// See [NotificationSender#send].
+  /// Sends a message to a channel's service; see [NotificationSender#send].
   interface Sender {
     Notification.@Nullable Partial send(Channel channel, Notification message)
         throws IOException, InterruptedException;
@@ -94,8 +95,9 @@ final class NotificationQueue {
     final ChannelDelivery delivery;
     @Nullable Sending sending;
 
-    // The sending thread writes these fields before its result is read.
-    volatile @Nullable String refusal; // a refusal that `delivery` does not report
+    // The sending thread writes these fields during a send. The notifier thread uses them once that
+    // send has completed.
+    volatile @Nullable String refusal; // why some recipients were refused, or why sending is paused
     int warnings; // consecutive responses that risk a ban
     long pauseEndMillis;
 
@@ -112,7 +114,8 @@ final class NotificationQueue {
   private final DocumentCollection<Waiting> documents;
   private final Map<String, Line> lines = new ConcurrentHashMap<>();
   private final Executor threads;
-  private final List<Item> finished = new ArrayList<>(); // kept until the store has deleted them
+  // sent or rejected, but not yet deleted from the store
+  private final List<Item> finished = new ArrayList<>();
   private final AtomicLong dropped = new AtomicLong();
 
   /// @param threads the executor that runs `sender`
@@ -129,7 +132,8 @@ final class NotificationQueue {
   void add(String channel, String key, String title, Priority priority, String text) {
     put(key, sentence(channel, title, priority, text, Duration.ZERO));
     if (documents.ids().contains(channel + "/" + key + END)) {
-      documents.drop(channel + "/" + key + END); // the old end would arrive after the new alarm
+      // otherwise "back to normal" would follow the new alarm
+      documents.drop(channel + "/" + key + END);
     }
   }
 
@@ -200,7 +204,10 @@ final class NotificationQueue {
         "The channel {} missed the notification '{}': {}", sentence.channel, sentence.text, reason);
   }
 
-  /// @param named the channel names that alarms refer to. These channels may not exist
+  /// Starts sending the notifications that are due.
+  ///
+  /// @param named the channel names that alarm conditions refer to. Notifications for these names
+  ///   are kept even if the channel does not exist
   void send(Map<String, Channel> channels, Set<String> named) {
     long now = store.logTimeMillis();
     Map<String, List<Item>> byLine =

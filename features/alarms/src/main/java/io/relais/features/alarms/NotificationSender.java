@@ -77,7 +77,8 @@ final class NotificationSender {
               : requests.post(
                   endpoint.url(), "application/json", Json.MAPPER.writeValueAsBytes(body));
       if (!response.isSuccess()) {
-        // Telegram returns a description field, and Slack responds with a single word.
+        // Extract the error detail: Telegram puts it in a description field, and Slack responds
+        // with a single word.
         String detail =
             response
                 .json()

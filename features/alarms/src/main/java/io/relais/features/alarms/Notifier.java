@@ -32,11 +32,13 @@ import org.slf4j.LoggerFactory;
 final class Notifier implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
 
-  /// A system alarm counts as ended once it has been inactive for this long, which is longer than a
-  /// restart takes.
+  /// An alarm about Relais itself counts as ended once it has been inactive for this long. This is
+  /// longer than a restart takes, so a restart does not send a false all-clear.
   private static final long SETTLED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-  /// A series that has been neither in alarm nor normal for this long is assumed to be deleted.
+  /// If an alarm has been inactive for this long, but its values are not known to be back to
+  /// normal, its series is assumed to be deleted. The alarm is then forgotten without a
+  /// notification.
   private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   private static final Set<String> VALUE_ALARMS =
@@ -76,8 +78,8 @@ final class Notifier implements Worker.Task {
 
   /// Receives the active alarms. Called every second, and does not block.
   ///
-  /// @param origins the origins of the value alarms, keyed by subject. An alarm raised by an
-  ///   earlier leader has no origin
+  /// @param origins for each alarm on a value, the data rule, condition and series that raised it,
+  ///   keyed by the alarm's subject. An alarm that an earlier leader raised is not in this map
   /// @return whether a [#step] is needed
   boolean onActiveAlarms(List<Alarm> active, Map<String, Trouble.Origin> origins) {
     activeKeys = active.stream().map(Incidents::key).collect(Collectors.toSet());
@@ -145,7 +147,7 @@ final class Notifier implements Worker.Task {
     Set<String> notified = new TreeSet<>(before == null ? Set.of() : before.told());
     for (String channel : notice.channels) {
       if (queue.withdrawEnd(channel, key)) {
-        notified.add(channel); // the recipients never learned that the alarm had ended
+        notified.add(channel); // no new notification: the all-clear was never sent
       } else if (incidents.mutedUntil(key) == null && notified.add(channel)) {
         boolean isUrgent = origin != null || active.alarm.severity() == AlarmSeverity.CRITICAL;
         queue.add(
@@ -156,7 +158,8 @@ final class Notifier implements Worker.Task {
             sentence(key, active.alarm, notice, AlarmFormatter.of(all.get(channel))));
       }
     }
-    // The title of a system alarm names the node that raised it first.
+    // Keep the original title of an alarm about Relais itself, so that it still names the node that
+    // first raised the alarm.
     String title = before != null && origin == null ? before.title() : notice.title;
     var incident = new Incident(title, origin, notice.watch, notified);
     if (!incident.equals(before)) {

@@ -59,8 +59,8 @@ final class PluginWatch {
           last != null && last.at().plus(FAILURE_SHOWN).isAfter(now) ? last.message() : null;
       alarms.report(NodeAlarm.PLUGIN_FAILING.kind, guard.name(), problem);
     }
-    // A node without plugins need not query the others, because a node that has plugins raises the
-    // alarm.
+    // Only a node with plugins compares its plugins with those of the other nodes. That is enough,
+    // because in any mismatch at least one node has plugins.
     if (!localPlugins.isEmpty() && seconds++ % SECONDS_BETWEEN_COMPARISONS == 0) {
       Threads.light().name("relais-plugin-comparison").start(this::compare);
     }

@@ -14,9 +14,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The active alarms of the other nodes. They normally come from the [AlarmLog]. But a node that
-/// has stepped aside can neither store its own alarms nor read newer ones. So other nodes query
-/// such a node directly, and it queries them directly.
+/// The active alarms of the other nodes. They normally come from the [AlarmLog], which keeps them
+/// in the store. But a node with a nearly full disk may step aside, which means that it stops
+/// taking part in the cluster's log. Such a node can neither store its own alarms nor read newer
+/// ones, so it exchanges alarms with the other nodes through direct queries.
 ///
 /// Owner: the `relais-alarms` thread calls [#refresh]. Any thread may call the other methods.
 final class RemoteAlarms {
@@ -50,8 +51,8 @@ final class RemoteAlarms {
     if (nodes.remove(localNode)) {
       nodes.addAll(otherNodes);
     }
-    // Keep querying a node that has rejoined until its alarms are stored. Otherwise they would seem
-    // to end.
+    // After a node has rejoined the cluster's log, keep querying it directly until the store has
+    // its current alarms. Otherwise, these alarms would seem to end in the meantime.
     responses
         .byNode()
         .forEach(
@@ -80,7 +81,8 @@ final class RemoteAlarms {
         .toList();
   }
 
-  /// The nodes whose alarms may be outdated, because they did not respond or run version 1.2.
+  /// The nodes whose alarms may be outdated because a direct query failed: they did not respond, or
+  /// they run version 1.2, which does not support the query.
   List<String> missing() {
     return Objects.requireNonNullElse(responses.missing(), List.of());
   }

@@ -28,13 +28,14 @@ import org.jspecify.annotations.Nullable;
 final class Thresholds {
   static final int RATE_SECONDS = 60;
 
-  private static final double CLEAR = 0.9; // a value below this fraction of its threshold is good
+  private static final double CLEAR = 0.9; // an alarm clears below this fraction of its threshold
   private static final int QUIET_SECONDS = 3;
   private static final int SYNC_SECONDS = 10;
   private static final int QUOTED_CHARS_MAX = 200;
   private static final long CONTROL_CHARACTERS_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-  /// One example of the events that an alarm counts.
+  /// The client and the reason of one event that an alarm counts, such as a refused login or a
+  /// dropped message. It serves as an example in the alarm.
   record Cause(@Nullable String clientId, String reason) {}
 
   private final AlarmsConfiguration limits;
@@ -123,7 +124,7 @@ final class Thresholds {
   /// is the alarm's subject.
   void onFullNodes(List<NodeProblem> problems) {
     List<@Nullable String> subjects = new ArrayList<>();
-    subjects.add(null); // the disk of this node
+    subjects.add(null); // null is the subject of the alarm about this node's disk
     for (NodeProblem problem : problems) {
       if (problem.kind() == NodeProblem.Kind.FULL && limits.diskFreeBytes() > 0) {
         subjects.add(problem.node());

@@ -7,12 +7,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The alarm conditions that users have defined on values. May be called from any thread.
+/// The alarm conditions that users have defined in data rules, such as a limit for a temperature.
+/// May be called from any thread.
 public interface ValueConditions {
   AlarmKind OUT_OF_RANGE = AlarmKind.warning("value-out-of-range");
   AlarmKind MISSING = AlarmKind.warning("value-missing");
 
-  /// @param watch the watched series, or null if the alarm is about the whole condition
+  /// What a notification needs to know about an alarm condition.
+  ///
+  /// @param watch the series that has raised the alarm, or null if the alarm is about the condition
+  ///   as a whole rather than one series
   record Condition(List<String> channels, Alarm.@Nullable Watch watch) {}
 
   /// @return null if the condition was deleted, or the device of the series was removed

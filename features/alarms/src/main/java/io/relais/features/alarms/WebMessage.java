@@ -13,8 +13,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/// A notification in the form of the HTTP request that its service expects. Names are escaped, so
-/// that the service shows them as plain text.
+/// A notification in the form of the HTTP request that its service expects. The text is escaped, so
+/// that the service shows a device name as plain text instead of interpreting it.
 ///
 /// @param body a string, or an object that is sent as JSON
 /// @param hidden the secret part of the URL
@@ -24,8 +24,8 @@ record WebMessage(String url, List<Endpoint.Header> headers, Object body, String
   static WebMessage forNtfy(Channel channel, Notification message) {
     String topic = requireNonNull(channel.to());
     List<Endpoint.Header> headers = new ArrayList<>(login(channel));
-    // Use RFC 2047 encoding for a title that is not plain ASCII or contains '=', which ntfy could
-    // mistake for that encoding.
+    // Use RFC 2047 encoding if the title is not plain ASCII. Also use it if the title contains '=',
+    // because ntfy could mistake such a title for an encoded one.
     headers.add(
         header(
             "Title",
@@ -64,7 +64,7 @@ record WebMessage(String url, List<Endpoint.Header> headers, Object body, String
   }
 
   /// Builds a Slack request. Discord and Mattermost accept Slack's format too, but they interpret
-  /// Markdown regardless of `mrkdwn`.
+  /// Markdown even if the request turns it off with `mrkdwn`.
   static WebMessage forSlack(Channel channel, Notification message) {
     String url = requireNonNull(channel.url());
     String path = URI.create(url).getRawPath();

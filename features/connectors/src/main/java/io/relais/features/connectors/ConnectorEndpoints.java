@@ -78,8 +78,8 @@ record ConnectorEndpoints(
     if (bridge == null) {
       throw ApiException.notFound("There is no bridge '" + call.path("name") + "'");
     }
-    // Some brokers allow only one connection per user, so a test connection would disconnect the
-    // bridge.
+    // Skip the test connection if the bridge is connected. Some brokers allow only one connection
+    // per user, so the test would disconnect the bridge.
     var id = new Connector.Id(Connector.Kind.BRIDGE, call.path("name"));
     boolean isConnected =
         connectors.all().stream().anyMatch(status -> status.id().equals(id) && status.connected());

@@ -14,9 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON object in a discovery message. Lookups also accept Home Assistant's abbreviated keys.
+/// A JSON object in a Home Assistant discovery message. Lookups also accept abbreviated keys, such
+/// as `stat_t` for `state_topic`.
 ///
-/// @param shared the device-level object, from which a component inherits some keys
+/// @param shared if this object describes one component of a device, the enclosing object, from
+///   which the component inherits some keys; otherwise null
 record Config(@Nullable Object tree, @Nullable Config shared) {
   private static final Pattern SHARED =
       Pattern.compile("~|device|qos|availability.*|payload_.*available|(state|command)_topic");
@@ -98,7 +100,8 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
         : text(path, otherwise);
   }
 
-  /// Returns a topic with `~` expanded, or an empty string if there is none.
+  /// Returns the topic at `path`, with a leading or trailing `~` replaced by the message's base
+  /// topic. Returns an empty string if there is no topic.
   String topic(String path) {
     return expanded(text(path));
   }
@@ -118,13 +121,14 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
     return text(path).matches("(?i)true|1|yes|on");
   }
 
-  /// Whether the key is present with the value null, which turns off its default.
+  /// Whether the key is explicitly set to JSON `null`. Unlike a missing key, this turns off the
+  /// key's default value.
   boolean isNull(String key) {
     return get(key) == null
         && Stream.of(key, SHORT.getOrDefault(key, key)).anyMatch(Trees.members(tree)::containsKey);
   }
 
-  /// A single value counts as a list of one.
+  /// Returns the elements of the list at `path`. A single value counts as a list of one.
   List<Config> list(String path) {
     Object value = get(path);
     return (value instanceof List<?> list ? list.stream() : Stream.ofNullable(value))

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// Reads values and availability from the last messages. Each template is parsed once, and each
-/// message once per device.
+/// Reads the values and the availability of devices from the last messages on their topics. It
+/// caches parsed templates and payloads, so that each is normally parsed only once for a device.
 ///
 /// Owner: the caller, for a single pass over some devices.
 final class CurrentValues {
@@ -50,9 +50,11 @@ final class CurrentValues {
     }
   }
 
-  /// @param millis the time of the message; 0 if there is no message; -1 if the signal cannot be
-  ///   read, so that it might be the latest
-  /// @param problem why a signal cannot be read
+  /// Whether a device is online, according to its availability topics.
+  ///
+  /// @param millis the time of the availability message, or 0 if there is none. -1 if the topic
+  ///   cannot be read; it then counts as possibly having the latest message
+  /// @param problem why the availability is unknown, or null
   record Verdict(Availability availability, long millis, @Nullable String problem) {}
 
   private final LastMessages messages;
@@ -126,8 +128,8 @@ final class CurrentValues {
   Reading of(Entity entity) {
     var found = new Reading(null, null, "", null);
     for (ValueSource source : entity.sources()) {
-      // The value that a Tasmota device announces at startup counts only until its first state
-      // report.
+      // A Tasmota discovery message contains the values from when the device started. Use them only
+      // until the device's first state report.
       if (!source.isDiscoveryMessage()
           || (found.heard == null && messages.get(entity.topic()) == null)) {
         Reading reading = of(entity, source);
@@ -163,7 +165,8 @@ final class CurrentValues {
               source.topic(),
               message);
         }
-        // A lock can also be jammed, or moving.
+        // A lock has more states than on and off, such as jammed or moving, so return its state as
+        // a string.
         if (!text.isEmpty() && (states.isEmpty() || entity.deviceClass().equals("lock"))) {
           return new Reading(converted(entity, text), null, source.topic(), message);
         }
@@ -198,8 +201,8 @@ final class CurrentValues {
     return JSON.stringNode(Entity.label(text));
   }
 
-  /// Returns the availability that a device's availability topics report. An unreadable signal
-  /// never counts as online.
+  /// Returns the availability that a device's availability topics report. A topic whose message
+  /// cannot be read never counts as online.
   Verdict of(Liveness liveness) {
     List<Verdict> all =
         liveness.signals().stream()
@@ -232,8 +235,8 @@ final class CurrentValues {
       Template template = template(signal.source());
       for (LastMessage message : messagesOf(signal.source())) {
         String text = render(template, message);
-        // Only a JSON object may lack the value because it reports something else. Any other
-        // payload counts.
+        // Skip a JSON object in which the template finds no value, because that message reports
+        // something other than availability. Every other payload counts as an availability report.
         if (!text.isEmpty() || !message.text().startsWith("{")) {
           needed.add(message.payload());
           Availability meant = signal.meanings().get(text);

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: one worker for [#step]. The other methods may be called from any thread, and may block.
 final class DeviceAlarms {
-  /// Zigbee2MQTT withdraws a renamed device and announces it again a few seconds later.
+  /// How long to wait after a device has deleted its discovery messages before its alarms are
+  /// ended. Zigbee2MQTT deletes them when a device is renamed, and announces the device again a few
+  /// seconds later.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   record Withdrawal(DeviceAnnouncement device, String name, long millis, long logTimeMillis) {}
@@ -50,7 +52,8 @@ final class DeviceAlarms {
     return new Withdrawal(device, choices.name(device), clock.millis(), store.logTimeMillis());
   }
 
-  /// Ends the alarms of devices that are no longer in the inventory, and keeps their names.
+  /// Ends the alarms of devices that are no longer announced, and stores the names of these devices
+  /// for [#lastName].
   void end(List<Withdrawal> gone) {
     Set<String> used = choices.selection().used();
     var series = new DeviceSeries(choices.rules(), discovery.inventory().devices().values());
@@ -66,15 +69,18 @@ final class DeviceAlarms {
     ended.end(endings);
   }
 
-  /// Tracks withdrawn devices. This runs on every node, so that a new leader can complete pending
-  /// withdrawals.
+  /// Tracks the devices that have withdrawn (deleted) their discovery messages, and ends their
+  /// alarms after [#GRACE]. Only the leader ends alarms, but every node tracks the devices, so that
+  /// a new leader can take over.
   ///
   /// @return whether any withdrawal is still in its grace period
   boolean step() {
     long now = store.logTimeMillis();
     Map<String, DeviceAnnouncement> current = discovery.inventory().devices();
     for (DeviceAnnouncement device : known.values()) {
-      // A device also leaves the inventory if it is ignored, or if its discovery messages expire.
+      // Count only devices that have deleted a discovery message. A device also leaves the
+      // inventory if it is ignored or if its discovery messages expire, but that does not end its
+      // alarms.
       if (!current.containsKey(device.id())
           && device.configs().stream().anyMatch(discovery.messages::isEmptied)) {
         withdrawals.put(device.id(), withdrawalOf(device));
@@ -104,8 +110,8 @@ final class DeviceAlarms {
     return !withdrawals.isEmpty();
   }
 
-  /// Whether the device was announced again after its alarms were ended. Being in the inventory is
-  /// not enough, because the removal may not have reached this node yet.
+  /// Whether the device was announced again after its alarms were ended. This compares timestamps,
+  /// because this node may still list the device only because its removal has not arrived yet.
   private boolean isAnnouncedAfter(@Nullable DeviceAnnouncement device, Ending ending) {
     return device != null
         && device.configs().stream()
@@ -134,7 +140,8 @@ final class DeviceAlarms {
     return last == null ? null : choices.name(last);
   }
 
-  /// The IDs of the devices whose withdrawal is still in its grace period.
+  /// The IDs of the devices that deleted their discovery messages so recently that their alarms
+  /// have not been ended yet; see [#GRACE].
   Set<String> withdrawing() {
     return Set.copyOf(withdrawals.keySet());
   }

@@ -8,12 +8,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What discovery messages say about a device, or about a part of it.
+/// What discovery messages say about a device. If several messages describe a device, each yields a
+/// partial announcement, and [#joined] merges them.
 ///
-/// @param name the device's name. Empty if this part has none; another part may supply it
+/// @param name the device's name. May be empty in a partial announcement
 /// @param room the room that the device suggests, or an empty string
 /// @param configs the topics of the discovery messages
-/// @param availability the device is online if any element of this list reports that
+/// @param availability the availability checks. The device is online if any of them reports online
 /// @param commandTopics all command topics, including those of entities that Relais cannot control,
 ///   such as a lock
 record DeviceAnnouncement(

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// The settings that users have chosen for discovered devices. They are stored for the whole
 /// cluster.
 ///
-/// Owner: any thread; calls may block. Limits: [#LIST_MAX] ignore patterns, and as many filters.
+/// Owner: any thread; calls may block. Limits: [#LIST_MAX] patterns for devices to ignore, and as
+/// many topic filters for values to record.
 final class DeviceChoices {
   static final String DEVICES = "discovery-devices";
   static final String LISTS = "discovery-lists";
@@ -32,14 +33,16 @@ final class DeviceChoices {
 
   /// @param name the chosen name, or an empty string to use the announced name
   /// @param room the chosen room, or null to use the suggested room
-  /// @param confirmed the fingerprints of the confirmed commands, keyed by entity ID
+  /// @param confirmed for each entity ID, a fingerprint of the commands that a user has allowed
+  ///   Relais to send to that entity
   record Choice(
       String name, @Nullable String room, boolean hidden, Map<String, String> confirmed) {}
 
   private final DocumentCollection<Choice> devices;
   private final DocumentCollection<String[]> lists;
   private final DocumentCollection<String> owners; // device ID, keyed by rule name
-  private final DocumentCollection<Boolean> automatic; // keyed by rule name
+  // marks data rules that were created automatically
+  private final DocumentCollection<Boolean> automatic;
   private final Supplier<List<Rule>> dataRules;
   private final Supplier<List<Board.Tile>> tiles;
 
@@ -156,7 +159,7 @@ final class DeviceChoices {
     return new DeviceRules(dataRules.get(), owners.all());
   }
 
-  /// Records that a new rule belongs to a device, and removes the ownership records of deleted
+  /// Records that a new data rule belongs to a device, and removes the ownership records of deleted
   /// rules.
   void setOwner(String rule, DeviceAnnouncement device, boolean isAutomatic) {
     Set<String> names = dataRules.get().stream().map(Rule::name).collect(Collectors.toSet());

@@ -11,7 +11,8 @@ import io.relais.telemetry.rule.TemplateInput;
 import io.relais.telemetry.rule.Unreadable;
 import java.util.Map;
 
-/// A message that an action publishes. An action can have several.
+/// An MQTT message that Relais publishes to make a device perform an action, such as switching on.
+/// One action can need several messages.
 ///
 /// @param template renders the payload from the variable `level`, which is a percentage
 record DeviceCommand(Action action, String topic, String template, int qos, boolean retain) {

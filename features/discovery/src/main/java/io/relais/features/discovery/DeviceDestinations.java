@@ -42,13 +42,14 @@ record DeviceDestinations(
     }
   }
 
-  /// The sinks for automatic rules, without those that no longer exist.
+  /// The sinks that a user has chosen for automatically created data rules, omitting sinks that no
+  /// longer exist.
   List<String> chosen() {
     return choices.sinks().stream().filter(editor.sinks()::contains).toList();
   }
 
-  /// Applies a new selection of sinks to the rules of all recorded devices. A rule keeps any sinks
-  /// that were added to it individually.
+  /// Applies a new selection of sinks to the data rules of all devices that are recorded
+  /// automatically. A rule keeps any sinks that were added to it individually.
   void choose(@Nullable Call call, List<String> sinks) {
     List<String> before = choices.sinks();
     List<String> deselected = before.stream().filter(sink -> !sinks.contains(sink)).toList();
@@ -59,8 +60,9 @@ record DeviceDestinations(
     }
   }
 
-  /// Returns the automatic rules, and the other device rules whose topics the recorded filters
-  /// cover.
+  /// Returns the data rules that the selection of sinks applies to: those created automatically,
+  /// and any other rule of a single device whose topics match the filters in
+  /// [DeviceChoices#recorded].
   private List<Rule> recorded(DeviceRules rules) {
     List<String> filters = choices.recorded();
     return rules.all.stream()
@@ -106,7 +108,8 @@ record DeviceDestinations(
               .toList();
       if (!to.isEmpty() && !to.equals(rule.to()) && !editor.isDeclared(rule.name())) {
         destinations.put(rule, to);
-        // New tags would start new series in the sinks that a rule already sends to.
+        // Add the device and room tags only if the rule has had no sinks so far. In an existing
+        // sink, new tags would start new series.
         if (rule.to().equals(List.of(Rule.HISTORY))) {
           DeviceAnnouncement device = ownerOf(rule.name(), rules);
           newTags.put(rule.name(), device == null ? Map.of() : tags(device));
@@ -117,8 +120,8 @@ record DeviceDestinations(
     editor.setDestinations(call, destinations);
   }
 
-  /// Returns a message about a rule that lacks a selected sink because it is declared in a file, or
-  /// null if there is no such rule.
+  /// Returns an error message if a selected sink cannot be added to a device's data rule because
+  /// the rule is declared in a file. Returns null otherwise.
   @Nullable String problem() {
     List<String> sinks = chosen();
     return sinks.isEmpty()
@@ -135,7 +138,8 @@ record DeviceDestinations(
         .formatted(rule.name());
   }
 
-  /// Brings the tags of all tagged rules up to date with the names and rooms of their devices.
+  /// Updates the device and room tags that data rules send to sinks, so that the tags match each
+  /// device's current name and room.
   void updateTags() {
     DeviceRules rules = choices.rules();
     Map<String, Map<String, String>> outdated = new HashMap<>();

@@ -88,11 +88,11 @@ final class DeviceHistory implements Worker.Task {
     if (sinks != null) {
       destinations.choose(call, sinks.stream().distinct().toList());
     }
-    var unused = step(); // so that a typical home is fully set up before the response
+    var unused = step(); // set up the first devices before responding
     discovery.onChosen(false); // wakes the worker for the devices beyond the first step
   }
 
-  /// The sinks that automatic rules send to.
+  /// The sinks that automatically created data rules send to.
   List<String> sinks() {
     return destinations.chosen();
   }
@@ -160,8 +160,8 @@ final class DeviceHistory implements Worker.Task {
     }
   }
 
-  /// Returns the recent messages with which a new rule is seeded, because many sensors report only
-  /// rarely.
+  /// Returns the recent messages that contain the current values of the entities. A new data rule
+  /// records these messages first, because many sensors report only rarely.
   private List<Message> current(List<Entity> entities) {
     var values = new CurrentValues(discovery.messages);
     long since = store.logTimeMillis() - CURRENT_MILLIS;
@@ -189,7 +189,8 @@ final class DeviceHistory implements Worker.Task {
         .toList();
   }
 
-  /// Deletes the rules of these devices, unless a user has requested or is using them.
+  /// Deletes the data rules of these devices. A device keeps its rules if it is in use, for example
+  /// because a user has asked to record it or has put it on a board.
   synchronized void end(List<DeviceAnnouncement> devices) {
     Set<String> used = choices.selection().used();
     DeviceRules rules = choices.rules();
@@ -200,14 +201,16 @@ final class DeviceHistory implements Worker.Task {
             .map(Rule::name)
             .toList();
     recorder.drop(unusedRules);
-    // A rule that has moved to the configuration is not deleted, so it keeps its owner.
+    // A rule that is now defined in the configuration has not been deleted, so it must stay
+    // assigned to its device.
     Set<String> remaining =
         choices.rules().all.stream().map(Rule::name).collect(Collectors.toSet());
     choices.disown(unusedRules.stream().filter(rule -> !remaining.contains(rule)).toList());
   }
 
-  /// Suggests filters that cover the values of the current devices. Each keeps a topic up to its
-  /// first non-wildcard level.
+  /// Suggests topic filters that cover the values of the current devices. Each filter matches
+  /// everything below a topic's first non-wildcard level, such as `zigbee2mqtt/#` for
+  /// `zigbee2mqtt/lamp`.
   List<String> proposed() {
     return discovery.inventory().devices().values().stream()
         .flatMap(device -> device.entities().stream())

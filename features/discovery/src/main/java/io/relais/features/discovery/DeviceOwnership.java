@@ -67,7 +67,8 @@ final class DeviceOwnership implements Worker.Task {
     return new DeviceResourceFinder(discovery.inventory(), choices, alarms, tiles, editor);
   }
 
-  /// Renames, moves or hides a device, and updates its tiles and sink tags to match.
+  /// Renames a device, moves it to another room or hides it. Also updates its tiles, and the name
+  /// and room tags that sinks receive with its values.
   synchronized void change(DeviceAnnouncement device, DeviceChange change) {
     DeviceTiles.Label before = label(device);
     choices.change(device, change);
@@ -88,7 +89,8 @@ final class DeviceOwnership implements Worker.Task {
     tiles.remove(tile -> deviceId.equals(belongings.ownerOf(tile)));
   }
 
-  /// Deletes a device's rules, and its alarms in shared rules, unless they are declared in a file.
+  /// Deletes a device's data rules, and its alarms in rules that it shares with other devices.
+  /// Rules and alarms that are declared in a file are kept.
   void removeRules(Call call, DeviceBelongings device) {
     Set<String> ruleNames =
         device.rules().stream()

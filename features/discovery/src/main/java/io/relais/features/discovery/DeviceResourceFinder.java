@@ -63,8 +63,8 @@ final class DeviceResourceFinder {
     }
   }
 
-  /// Returns the ID of the device that a tile names, or else of the device that exclusively owns
-  /// the tile's rule. Null if there is neither.
+  /// Returns the ID of the device that a tile refers to. If the tile names no device, but its data
+  /// rule records only one device, returns that device's ID. Otherwise returns null.
   @Nullable String ownerOf(Board.Tile tile) {
     Rule rule = rulesByName.get(tile.measurement());
     return tile.device() == null && rule != null ? rules.exclusiveOwner(rule) : tile.device();

@@ -52,8 +52,9 @@ final class DeviceRules {
     return byOwner.getOrDefault(device.id(), List.of());
   }
 
-  /// Returns the ID of the device that a rule was created for. Null if there is none, or if the
-  /// rule's filter was widened to cover several series.
+  /// Returns the ID of the only device that a data rule records. Null if the rule was not created
+  /// for a device, or if its filter now has a named level like `{room}`, so that it can match
+  /// several devices.
   @Nullable String exclusiveOwner(Rule rule) {
     String owner = owners.get(rule.name());
     return owner != null && new NamedFilter(rule.filter()).tags().isEmpty() ? owner : null;
@@ -176,8 +177,8 @@ final class DeviceRules {
     return found;
   }
 
-  /// Returns the recorded fields that have a unit or an alarm, and that the device no longer
-  /// announces, for example because it started without one of its sensors.
+  /// Returns the recorded fields that the device no longer announces, for example because it
+  /// started without one of its sensors. Only fields that have a unit or an alarm are considered.
   List<String> lost(DeviceAnnouncement device, Set<StoredField> announced) {
     Set<ValueSource> sources =
         device.entities().stream()

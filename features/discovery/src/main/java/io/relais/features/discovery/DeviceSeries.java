@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Finds the series that only one device writes to, both in its own data rules and in shared rules.
+/// Finds the series that no other device writes to, so that their alarms can be ended when a device
+/// is removed. It searches the device's own data rules, and the shared rules, which can record
+/// several devices.
 ///
 /// Owner: the caller, for a single pass over some devices.
 final class DeviceSeries {
-  /// A placeholder field name that represents alarms without a field.
+  /// A placeholder field name that stands for the whole series. It is used for alarms that name no
+  /// field.
   private static final String ANY_FIELD = "";
 
   private record SharedRule(Rule rule, NamedFilter filter) {}
@@ -57,7 +60,9 @@ final class DeviceSeries {
           .forEach(
               (tags, fields) -> {
                 Writers writers = writers(sharedRule).getOrDefault(tags, new Writers(Map.of()));
-                // If the topic names the field, devices without discovery may write other fields.
+                // Select only this device's fields if other devices may write to the same series.
+                // That is possible whenever the rule takes the field name from the topic, because
+                // some devices do not announce themselves.
                 if (writers.hasOthers(ANY_FIELD, device) || isFieldInTopic(sharedRule.rule)) {
                   fields.stream()
                       .filter(field -> !writers.hasOthers(field, device))
@@ -116,8 +121,9 @@ final class DeviceSeries {
       for (ValueSource source : entity.sources()) {
         if (sharedRule.filter.matches(source.topic())) {
           NamedFilter.Match match = sharedRule.filter.read(source.topic());
-          // A wildcard in the device's topic, such as one that matches any gateway, covers all
-          // values of that tag.
+          // If the device's topic has + where the rule reads a tag (to match any gateway, for
+          // example), the tag can have any value. So drop that tag, and skip the source if no tag
+          // is left.
           Map<String, String> tags = new HashMap<>(match.tags());
           if (tags.values().removeIf("+"::equals) && tags.isEmpty()) {
             continue;
@@ -128,7 +134,8 @@ final class DeviceSeries {
         }
       }
     }
-    // The availability of a device can be a series of its own, as with the filter `zigbee2mqtt/#`.
+    // Include the series of the device's availability topics. A rule with a broad filter like
+    // `zigbee2mqtt/#` can record such a topic as a separate series.
     device
         .availabilityTopics()
         .filter(sharedRule.filter::matches)

@@ -25,10 +25,12 @@ import tools.jackson.databind.node.BooleanNode;
 ///
 /// Owner: any thread.
 final class DeviceStates {
-  /// Radio sensors report every few minutes.
+  /// The silence after which a value no longer counts as recent. Radio sensors report every few
+  /// minutes.
   private static final long SILENT_MILLIS = TimeUnit.MINUTES.toMillis(15);
 
-  /// Battery-powered Zigbee sensors report at least once an hour.
+  /// The age at which a value can count as stale. Battery-powered Zigbee sensors report at least
+  /// once an hour.
   private static final long STALE_MILLIS = TimeUnit.HOURS.toMillis(2);
 
   private static final long SLEEP_MILLIS_MAX = TimeUnit.HOURS.toMillis(25);
@@ -105,7 +107,7 @@ final class DeviceStates {
     } else if (reported.availability() != ONLINE) {
       availability = reported.availability();
     } else if (!isConnected && millis(any) < startMillis) {
-      availability = OFFLINE; // a retained "online" may date from before a power cut
+      availability = OFFLINE; // a retained "online" may date from before a power cut, so ignore it
     } else {
       availability =
           reportsItself || isWithin(seen, Math.max(expiresMillis, STALE_MILLIS)) ? ONLINE : UNKNOWN;
@@ -175,7 +177,7 @@ final class DeviceStates {
             : reading.value();
     ValueStatus status;
     if (BooleanNode.TRUE.equals(value) && HAZARDS.contains(entity.deviceClass())) {
-      status = ValueStatus.HAZARD; // even when offline: the fire may have destroyed the sensor
+      status = ValueStatus.HAZARD; // even if offline, as a fire may have destroyed the sensor
     } else if (availability == OFFLINE) {
       status = ValueStatus.OFFLINE;
     } else if (value == null && !entity.sources().isEmpty()) {
@@ -217,8 +219,9 @@ final class DeviceStates {
         && !entity.deviceClass().equals("target");
   }
 
-  /// Whether a measured value is outdated. An online device may report only changes, so silence is
-  /// normal, except for a temperature, which always fluctuates.
+  /// Whether a measured value is outdated, because the device has kept sending messages without it
+  /// or has been silent for too long. Silence is normal for an online device, which may report only
+  /// changes. The exception is a temperature, which always fluctuates.
   private boolean isStale(
       Entity entity, long millis, Availability availability, CurrentValues values) {
     boolean isLeftOut = lastMessageMillis(entity, values) - millis > SILENT_MILLIS;

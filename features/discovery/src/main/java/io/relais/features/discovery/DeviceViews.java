@@ -24,11 +24,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Describes devices for the API and for tiles.
+/// Describes devices for the API and for the tiles of boards.
 ///
 /// Owner: any thread.
 ///
-/// @param watches supplies the active value alarms
+/// @param watches supplies the active alarms that data rules have raised
 record DeviceViews(
     DocumentStore store,
     Discovery discovery,
@@ -51,6 +51,8 @@ record DeviceViews(
   private record Summary(
       String name, Availability availability, boolean hasAlert, boolean isBatteryLow) {}
 
+  /// Describes devices to one caller, with only the values and controls that this caller may see.
+  ///
   /// Owner: one API request.
   final class RequestView implements TileDevices {
     private final boolean withValues;
@@ -134,7 +136,7 @@ record DeviceViews(
         DeviceRules.@Nullable Found found) {
       String unreadable = values.whyUnreadable(entity);
       String problem =
-          // the state's problem may quote a payload
+          // state.problem() may quote a payload, so show it only to callers who may see values.
           unreadable == null && withValues ? state.problem() : unreadable;
       DeviceControl control = null;
       try {
@@ -175,8 +177,10 @@ record DeviceViews(
           .toList();
     }
 
-    /// Returns the stored field for a tile's entity. Only the device's own rules count, so that a
-    /// discovery message cannot expose another measurement through a shared board link.
+    /// Returns the history field that stores the value of a tile's entity. Only data rules that
+    /// belong to the tile's device count. Otherwise, a forged discovery message could point the
+    /// entity at another measurement, and expose that measurement to viewers of a shared board
+    /// link.
     @Override
     public @Nullable StoredField historyOf(Board.Tile tile) {
       DeviceAnnouncement device =
@@ -224,9 +228,9 @@ record DeviceViews(
           : new BoardValues.Source(name, entityName, List.of(entityName), false, true, null);
     }
 
-    /// Returns a tile's live state. A viewer with a shared board link gets a value only if the
-    /// tile's rule stores that same value, so that a discovery message cannot expose another topic
-    /// to the viewer.
+    /// Returns a tile's live state. A viewer with a shared board link gets a live value only if the
+    /// tile's data rule also records that value. Otherwise, a forged discovery message could point
+    /// the entity at another topic, and expose that topic to the viewer.
     private BoardValues.Live of(Board.Tile tile, DeviceAnnouncement device, Entity entity) {
       DeviceRules.Found found = rules.find(device, entity);
       Summary summary = summaries.computeIfAbsent(device.id(), unused -> summarize(device));

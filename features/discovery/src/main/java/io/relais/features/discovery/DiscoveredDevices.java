@@ -76,7 +76,7 @@ final class DiscoveredDevices {
   }
 
   /// Returns the sort rank of each device, by ID. Ranking reads all current values, so the result
-  /// is cached, and the more time ranking takes, the longer it is cached.
+  /// is cached. The cache lifetime grows with the time that the ranking took.
   private synchronized Map<String, Integer> ranks() {
     if (ranking.tryStart()) {
       long startNanos = clock.nanos();
@@ -94,7 +94,7 @@ final class DiscoveredDevices {
   }
 
   /// Returns the sort rank of a device, where 0 needs the most attention. Unused devices that have
-  /// gone silent, such as passing cars, come last.
+  /// gone silent come last, such as the radio sensors of cars that once drove past.
   private static int rank(DiscoveredDevice device, boolean isUsed) {
     ValueStatus status = requireNonNull(device.status());
     if (status == ValueStatus.HAZARD
@@ -168,8 +168,9 @@ final class DiscoveredDevices {
     alarms.end(withdrawals);
   }
 
-  /// Whether the topic is the root topic of a Homie device. A device with the ID `5` is excluded,
-  /// because deleting everything below its topic would delete all Homie 5 devices.
+  /// Whether the topic is the root topic of a Homie device. A device with the ID `5` is excluded:
+  /// all Homie 5 devices are below `homie/5/`, so deleting everything below that device's topic
+  /// would delete them too.
   private boolean isHomieRoot(String topic) {
     Namespace namespace = discovery.topics().namespaceOf(topic);
     String root = namespace == null ? "" : namespace.conventionTopic(topic);

@@ -48,7 +48,7 @@ final class Discovery implements Worker.Task {
   private static final long BYTES_MAX = 128 << 20;
   private static final int RETAINED_MAX = 100_000;
   private static final int PAGE = 200;
-  // number of earlier messages at which a topic is pruned
+  // A topic's earlier messages are checked for obsolete ones once it has this many.
   private static final int PRUNE_THRESHOLD = 4;
   private static final Duration PAUSE_MIN = Duration.ofMillis(200);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
@@ -81,7 +81,7 @@ final class Discovery implements Worker.Task {
   private volatile boolean isFull;
   private volatile boolean isLoaded;
   private long prunedMillis;
-  private long followedRefreshes; // the value of `refreshes` when the taps were last updated
+  private long followedRefreshes; // the value of `refreshes` when subscriptions were last updated
 
   private long sweptMillis;
 
@@ -144,8 +144,8 @@ final class Discovery implements Worker.Task {
     }
   }
 
-  /// Remembers a stored message, unless it announces an ignored device. Ignored devices must not
-  /// use up the memory before the other devices are loaded.
+  /// Remembers a retained or saved message from the store, unless it announces an ignored device.
+  /// Otherwise, ignored devices could use up the memory before the other devices are loaded.
   private void rememberStored(String topic, LastMessage message) {
     boolean isIgnored =
         !selection.ignored().isEmpty()
@@ -160,9 +160,9 @@ final class Discovery implements Worker.Task {
     }
   }
 
-  /// Called when users have changed the selection of devices.
+  /// Called when users have changed which devices are used, recorded or ignored.
   ///
-  /// @param mayHaveRoom whether devices that were left out may fit now
+  /// @param mayHaveRoom whether devices that were left out because of a limit may fit now
   void onChosen(boolean mayHaveRoom) {
     hasChanged.set(true);
     isSweepDue.compareAndSet(false, mayHaveRoom);
@@ -194,7 +194,9 @@ final class Discovery implements Worker.Task {
     return isIdle ? Worker.UNTIL_WOKEN : PAUSE_MAX;
   }
 
-  /// @return whether the pass succeeded
+  /// Updates the inventory and the subscriptions, and saves the last messages.
+  ///
+  /// @return false if the store was unavailable
   private boolean turn() {
     try {
       long now = store.logTimeMillis();
@@ -243,8 +245,8 @@ final class Discovery implements Worker.Task {
     isSweepDue.set(true);
   }
 
-  /// Catches up on what the taps have missed: messages published before startup or during a network
-  /// partition, and messages that have expired.
+  /// Rereads the retained discovery messages, to catch up on those published before startup or
+  /// during a network partition. Also forgets messages that have expired or are no longer needed.
   private void sweep(long now) {
     isFull = false;
     if (sweptMillis != 0) {
@@ -304,7 +306,8 @@ final class Discovery implements Worker.Task {
   synchronized void refresh() {
     if (hasChanged.getAndSet(false)) {
       SortedMap<String, String> payloads = new TreeMap<>();
-      Map<String, Long> ranks = new HashMap<>(); // at a limit, older devices take priority
+      // at a limit, the devices that were announced last are left out
+      Map<String, Long> ranks = new HashMap<>();
       inventory
           .devices()
           .values()
@@ -345,15 +348,16 @@ final class Discovery implements Worker.Task {
     if (added.isEmpty()) {
       return;
     }
-    // If a topic contains +, all matching messages are stored under that topic.
+    // Remember each message under the announced topic. If that topic contains +, the messages of
+    // all matching topics share one entry.
     for (String topic : added) {
       Tap topicTap = message -> remember(topic, LastMessage.of(message, store.logTimeMillis()));
       tapped.put(topic, topicTap);
       taps.tap(topic, topicTap);
     }
     added.forEach(topic -> eachRetained(topic, (unused, message) -> remember(topic, message)));
-    // A device sends its first values before their topics are tapped, so take them from what the
-    // broker remembers.
+    // A device may send its first values before Relais listens to its topics. Take such values from
+    // the broker's memory of what each client has published.
     var silent = new TopicTree<String>();
     added.stream()
         .filter(topic -> messages.get(topic) == null)
@@ -373,7 +377,8 @@ final class Discovery implements Worker.Task {
     }
   }
 
-  /// Discards earlier messages that no longer provide any current value.
+  /// Each topic keeps earlier messages, because a message may contain only some of a device's
+  /// values. This method discards the earlier messages that no longer provide any current value.
   private void prune(long now) {
     Set<String> crowded = new HashSet<>();
     for (String topic : inventory.topics().keySet()) {

@@ -271,7 +271,8 @@ final class DiscoveryEndpoints {
   private Items<DeviceBelongings> leftovers(Call call) {
     requireBelongingsScopes(call);
     DeviceResourceFinder belongings = ownership.belongings();
-    // Until discovery has loaded, every device would look removed.
+    // Return an empty list until discovery has loaded, because every device would look as if it had
+    // been removed.
     return Pages.of(
         views.discovery().isLoaded() ? belongings.leftovers() : Collections.emptyNavigableSet(),
         call,
@@ -291,7 +292,8 @@ final class DiscoveryEndpoints {
     return found;
   }
 
-  /// With `tiles` or `rules`, this also cleans up after a device that was removed earlier.
+  /// Removes a device. The flags `tiles` and `rules` also delete its tiles and data rules, which
+  /// works even if the device itself was removed earlier.
   private void remove(Call call) {
     boolean removesTiles = call.flag("tiles");
     boolean removesRules = call.flag("rules");
@@ -301,7 +303,8 @@ final class DiscoveryEndpoints {
     DeviceBelongings found = belongingsOf(call.path("device"));
     List<DeviceAnnouncement> announced =
         found.announced() || !(removesTiles || removesRules) ? List.of(device(call)) : List.of();
-    // Remove the tiles first, so that an automatic rule that only those tiles used is deleted too.
+    // Remove the tiles before the device. An automatically created data rule is deleted with its
+    // device only if no tile uses the device any more.
     if (removesTiles) {
       ownership.removeTiles(found.id());
     }

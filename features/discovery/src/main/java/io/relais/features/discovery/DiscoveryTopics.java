@@ -11,12 +11,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The topics on which discovery messages are published: the topics of each convention, both
-/// outside tenants and inside each tenant.
+/// The topics on which discovery messages are published, for Home Assistant, Tasmota and Homie.
+/// They exist both outside tenants and inside each tenant.
 ///
 /// Owner: immutable. Limits: five filters per tenant.
 final class DiscoveryTopics {
-  /// Zigbee2MQTT publishes the states of its devices before it announces the devices.
+  /// Relais listens to this filter from the start, because Zigbee2MQTT publishes the states of its
+  /// devices before it announces the devices.
   private static final String EARLY_STATES = "zigbee2mqtt/#";
 
   private final Tenancy tenancy;
@@ -24,12 +25,13 @@ final class DiscoveryTopics {
   private final List<String> brokerFilters;
   private final List<String> tenantFilters;
 
-  /// The mount point of the tenant that contains the Home Assistant prefix, or empty if no tenant
-  /// contains it.
+  /// The mount point of the tenant in which the Home Assistant discovery prefix lies, such as
+  /// `acme/` for the prefix `acme/homeassistant`. Empty if the prefix is outside all tenants.
   private final String prefixMountPoint;
 
-  /// @param prefix the Home Assistant discovery prefix. If it is inside a tenant, other tenants do
-  ///   not use it
+  /// @param prefix the Home Assistant discovery prefix. Normally it applies outside tenants and
+  ///   within each tenant. If the prefix starts with a tenant's mount point, it applies only to
+  ///   that tenant
   DiscoveryTopics(String prefix, Tenancy tenancy) {
     this.tenancy = tenancy;
     prefixLevels = Topics.levels(prefix);

@@ -11,7 +11,8 @@ import java.util.List;
 /// @param unit the unit, or empty if there is none
 /// @param offAndOn the payloads for off and on, or empty if the entity is not binary
 /// @param sources where the value is read from. The source with the newest value is used
-/// @param nameTerms the parts of the name that Relais chose, which the dashboard may translate
+/// @param nameTerms the words in `name` that come from Relais and not from the device, such as
+///   `Switch`. The dashboard may translate them
 /// @param stateClass the Home Assistant state class, such as `total_increasing`, or empty if none
 ///   is announced
 record Entity(

@@ -42,7 +42,8 @@ final class HomeAssistant {
               Config.require(
                   component.get("platform") != null,
                   "The component '" + Entity.label(key) + "' has no platform");
-              // A component that has only a platform is a request to remove that component.
+              // Skip a component whose only key is `platform`, because that is how Home Assistant
+              // discovery removes a component.
               if (Trees.members(component.tree()).size() > 1
                   && parts.size() <= DeviceAnnouncement.ENTITIES_MAX) {
                 parts.add(

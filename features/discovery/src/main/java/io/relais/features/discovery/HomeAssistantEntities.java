@@ -179,8 +179,9 @@ final class HomeAssistantEntities {
         .map(topic -> whileAvailable(new ValueSource(topic, template)));
   }
 
-  /// Wraps the source's template so that it yields nothing if the same message reports the value as
-  /// unavailable. Otherwise, a default in the template could produce a false 0.
+  /// Wraps the source's template so that it yields nothing for a message that reports the entity as
+  /// unavailable. Such a message arrives if the value and the availability share a topic. Without
+  /// the wrapper, a default in the template could turn the message into a false 0.
   private ValueSource whileAvailable(ValueSource source) {
     String template = source.template();
     if (liveness.mode() != Liveness.Mode.ANY

@@ -19,7 +19,8 @@ final class Homie {
   /// Matches the topic that announces a device.
   static final Pattern ROOT = Pattern.compile("homie/([^/]+/\\$homie|5/[^/]+/\\$description)");
 
-  /// `init` and `alert` are omitted, because they do not show that the device is working.
+  /// Maps the Homie `$state` values to an availability. `init` and `alert` are omitted, because
+  /// they do not show that the device is working.
   private static final Map<String, Availability> STATES =
       Map.of(
           "ready",

@@ -46,8 +46,8 @@ record Inventory(
       SortedMap<String, String> payloads,
       List<String> order,
       Selection selection) {
-    // The parser of a convention reads related messages together, and must see the messages of only
-    // one tenant.
+    // Group the messages by tenant. A parser such as Homie's combines several related messages, and
+    // must not combine messages of different tenants.
     Map<Namespace, SortedMap<String, String>> byNamespace = new HashMap<>();
     payloads.forEach(
         (topic, payload) -> {

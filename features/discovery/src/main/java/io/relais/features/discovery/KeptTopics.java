@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The topics of the devices that must never be evicted by a limit. Their discovery topics are
-/// stored, so that a node knows them before it reads the discovery messages of unused devices.
+/// The topics of the devices that are in use or recorded, which must never be evicted by a limit.
+/// Their discovery topics are stored, so that after a restart a node can reserve room for these
+/// devices before unused devices fill its memory.
 ///
 /// Owner: the worker of [Discovery]. [#contains] may be called from any thread.
 final class KeptTopics {
@@ -48,7 +49,8 @@ final class KeptTopics {
         device.followedTopics().forEach(next::add);
         if (writes && !Set.copyOf(stored).containsAll(device.configs())) {
           configs.putLater(
-              id, device.configs().toArray(String[]::new)); // if this fails, the next sweep retries
+              // if this fails, the next update retries
+              id, device.configs().toArray(String[]::new));
         }
       }
     }

@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The last message of a topic. Messages that are not retained are stored in this form.
+/// The last message of a topic. [SavedMessages] writes this record to the store if the message is
+/// not retained.
 ///
 /// @param millis the time of the message, in log time
 /// @param earlier earlier messages of the topic, newest first. They are kept because many devices
@@ -36,9 +37,9 @@ record LastMessage(
     return new LastMessage(payload, millis, clientId, retained, others);
   }
 
-  /// Returns this message with `before` added to its earlier messages. At [#EARLIER_MAX], `before`
-  /// is dropped instead of the oldest message, because the old messages contain the rarely sent
-  /// values.
+  /// Returns this message with `before`, the topic's previous message, added to its earlier
+  /// messages. If there are already [#EARLIER_MAX] earlier messages, `before` is dropped instead of
+  /// the oldest one, because the old messages contain the rarely sent values.
   LastMessage after(LastMessage before) {
     if (payload.length == 0 || before.payload.length == 0) {
       return this;

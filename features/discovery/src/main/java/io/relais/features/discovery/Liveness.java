@@ -11,7 +11,8 @@ import java.util.Map;
 record Liveness(Mode mode, List<Signal> signals, long expiresMillis, long offMillis) {
   static final int SIGNALS_MAX = 16;
 
-  /// Which of the signals must report online.
+  /// Which availability topics must report online: the one with the latest message, all of them, or
+  /// any of them.
   enum Mode {
     LATEST,
     ALL,

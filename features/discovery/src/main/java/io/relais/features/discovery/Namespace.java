@@ -4,17 +4,19 @@ import io.relais.protocol.Mount;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the topics and IDs in a discovery message to the topics and IDs that the broker uses.
-/// Every topic that a tenant's message refers to is placed inside that tenant.
+/// If the message was published in a tenant, every topic that it refers to gets that tenant's mount
+/// point.
 ///
 /// @param mount the tenant's mount, or null if the message belongs to no tenant
-/// @param hasLocalTopics false if the convention's prefix itself includes the tenant's mount point,
-///   as with the discovery prefix `acme/homeassistant`. Topics in a payload may then already
-///   include the mount point
-/// @param hasOwnIds whether device IDs are qualified with the tenant. False for the tenant that
-///   contains the discovery prefix, because no other devices are announced below that prefix, and
-///   release 1.1.0 stored its devices with plain IDs
+/// @param hasLocalTopics whether topics are always relative to the tenant. False if the configured
+///   discovery prefix itself includes the mount point, as in `acme/homeassistant`. Topics in a
+///   payload may then already include the mount point
+/// @param hasOwnIds whether device IDs get the tenant as a prefix. False if the discovery prefix
+///   includes the mount point: IDs cannot collide then, because only that tenant uses the prefix,
+///   and release 1.1.0 stored such devices with plain IDs
 record Namespace(@Nullable Mount mount, boolean hasLocalTopics, boolean hasOwnIds) {
-  /// Returns the topic of a discovery message in the form that its convention defines.
+  /// Returns the topic of a discovery message as Home Assistant, Tasmota or Homie defines it, by
+  /// removing the tenant's mount point where necessary.
   String conventionTopic(String brokerTopic) {
     return mount != null && hasLocalTopics ? mount.unmounted(brokerTopic) : brokerTopic;
   }

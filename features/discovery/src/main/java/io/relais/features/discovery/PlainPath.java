@@ -11,10 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A simple template, expressed as a data rule field that needs no template. Version 1.0.0 created
-/// such rules, a cluster that still uses the 1.0.0 format needs them, and users write them by hand.
+/// The equivalent of a simple value template, for a data rule field that uses no template. For
+/// example, `{{ value_json.ENERGY.Power }}` becomes the path `ENERGY.Power`. Such fields occur in
+/// rules that version 1.0.0 created, in clusters that still use the 1.0.0 format, and in rules that
+/// users write by hand.
 ///
-/// @param path the JSON path, such as `ENERGY.Power`, or empty for the whole payload
+/// @param path the JSON path, or empty for the whole payload
 record PlainPath(String path, double scale, List<String> offAndOn) {
   private static final int TEMPLATE_CHARS_MAX = 400;
   private static final Pattern KEY =
@@ -35,7 +37,8 @@ record PlainPath(String path, double scale, List<String> offAndOn) {
               + FILTERS
               + ")?(?:if value_json\\S* is defined(?: else \\S+)?\\s*)?-?}}");
 
-  /// Templates that choose between two payloads.
+  /// Patterns for the templates that yield one of two fixed payloads, such as `{{ 'ON' if
+  /// value_json.open else 'OFF' }}`.
   private static final List<Pattern> CHOICES =
       List.of(
           Pattern.compile("\\{% if (?<value>\\S++) %}(?<yes>\\w++)\\{% else %}\\w++\\{% endif %}"),
@@ -75,6 +78,8 @@ record PlainPath(String path, double scale, List<String> offAndOn) {
         : new PlainPath(path, "/".equals(parts.group("operator")) ? 1 / factor : factor, offAndOn);
   }
 
+  /// Returns the `from` setting of the data rule field, which says where the field reads its value.
+  ///
   /// @param level the topic level that `{field}` matches in the rule's filter, or empty if the
   ///   filter has no such level
   String from(String level) {

@@ -166,9 +166,10 @@ final class RulePlan {
     return Optional.of(new Wanted(rule.name(), filter, limited(fields), rule, added));
   }
 
-  /// Finds successors for the fields that no longer receive a value, and returns them by field
-  /// name. An entity succeeds a field if it has the field's name, or else if it is the only entity
-  /// that is read in the same way.
+  /// Finds a replacement entity for each field that no longer receives a value, and returns the
+  /// replacements by field name. A replacement must have the field's unit and name. If the device's
+  /// topics have changed, the only entity with the same unit and the same template or JSON path
+  /// also qualifies.
   private Map<String, Entity> successors(Rule rule, List<Field> fields) {
     Map<String, Entity> found = new HashMap<>();
     List<Entity> free = new ArrayList<>(unrecorded);
@@ -233,8 +234,9 @@ final class RulePlan {
         : List.of(offAndOn.getFirst() + "=0", offAndOn.getLast() + "=1");
   }
 
-  /// Limits the fields to the maximum of a rule. The first source of every value takes priority
-  /// over any further sources.
+  /// Truncates the list to the maximum number of fields in a data rule. A value that is read from
+  /// several topics has one element per topic. The first element of every value is kept before any
+  /// further elements.
   private static List<Field> limited(List<Field> fields) {
     Set<@Nullable String> names = new HashSet<>();
     Set<String> paths = new HashSet<>();
@@ -248,9 +250,10 @@ final class RulePlan {
     return Stream.concat(first.stream(), further.stream()).limit(Rule.FIELDS_MAX).toList();
   }
 
-  /// Returns the rule's filter: the only topic, or else the leading levels that all topics share,
-  /// followed by the field levels. The leading levels contain no wildcard, because that would give
-  /// each gateway its own series.
+  /// Returns the topic filter for a data rule. If all fields use one topic, that topic is the
+  /// filter. Otherwise, the filter is the common prefix of the topics, followed by a placeholder
+  /// for the remaining levels. The prefix ends before any wildcard: a `+` that matches several
+  /// gateways would otherwise give each gateway its own series.
   private String filter(List<Field> fields, List<Entity> added) {
     if (!hasTemplates) {
       return added.getFirst().topic();

@@ -14,9 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /// Saves the last non-retained message of each topic in the store, so that devices and their values
-/// survive a restart. The leader writes the messages once per minute. Any node writes a new topic
-/// immediately, because the other nodes may have missed the message. The leader immediately deletes
-/// a topic that has received an empty message.
+/// survive a restart. The leader saves changed messages once per minute. The first message of a
+/// topic is saved immediately by any node that has it, because the other nodes may have missed it.
+/// When a topic receives an empty message, the leader immediately deletes the saved message.
 ///
 /// Owner: guarded by its lock. Limits: the limits of a document collection.
 final class SavedMessages {
@@ -49,8 +49,8 @@ final class SavedMessages {
     }
   }
 
-  /// Returns the time at which the first device was found. Whether a device was silent before that
-  /// time is unknown.
+  /// Returns the time at which discovery found its first device. A device's silence is counted from
+  /// this time at the earliest, because Relais knows nothing about earlier messages.
   long sinceMillis() {
     return Objects.requireNonNullElseGet(times.get(SINCE), store::logTimeMillis);
   }

@@ -129,8 +129,9 @@ final class Tasmota {
     return List.of(source("tele", "STATE", expression), source("stat", "RESULT", expression));
   }
 
-  /// Returns the sources of a sensor reading. The response to `Status 10` contains the same values
-  /// as `SENSOR`.
+  /// Returns the sources from which a sensor reading can be read. They include both Tasmota's
+  /// `SENSOR` topic and its response to the `Status 10` command, because the two contain the same
+  /// values.
   private List<ValueSource> readings(String expression, ValueSource further) {
     return List.of(
         source("tele", "SENSOR", expression),
@@ -150,7 +151,8 @@ final class Tasmota {
   }
 
   private void addRelays() {
-    boolean isFan = config.isOn("if"); // a fan's other relays set its speed
+    // only a fan's first relay is a switch; the rest set its speed
+    boolean isFan = config.isOn("if");
     List<Integer> relays = isFan ? List.of(0) : relays(RELAY, LIGHT);
     List<Integer> lights = relays(LIGHT);
     for (int i : relays) {
@@ -196,7 +198,7 @@ final class Tasmota {
   }
 
   private void addDimmer(int relay, List<Integer> lights, String name, List<String> nameTerms) {
-    // colour and white are dimmed separately
+    // whether the light has separate dimmers for colour and white
     boolean isSplit = !config.isOn("lk") && config.number("lt_st", 0) >= 4;
     String key =
         config.isOn("so.68")
@@ -204,7 +206,7 @@ final class Tasmota {
             : isSplit ? "Dimmer" + (lights.indexOf(relay) + 1) : "Dimmer";
     List<DeviceCommand> commands = new ArrayList<>();
     commands.add(command(Action.LEVEL, config.isOn("ty") ? "Dimmer3" : key, "{{ level }}"));
-    if (config.isOn("so.20")) { // dimming does not switch the light on
+    if (config.isOn("so.20")) { // with SetOption20, dimming does not switch on, so send Power too
       commands.add(
           command(Action.LEVEL, "Power" + (relay + 1), DeviceCommand.fixed(offAndOn.getLast())));
     }

@@ -5,8 +5,9 @@ import io.relais.telemetry.jinja.Template;
 import io.relais.telemetry.rule.Texts;
 import java.util.regex.Pattern;
 
-/// Describes where a value is in the messages of a topic. The template contains all payload
-/// processing that the convention requires, so that a data rule can do the same processing.
+/// Describes where to find a value in the messages of a topic. The template includes all payload
+/// processing that Home Assistant, Tasmota or Homie requires, so a data rule with this template
+/// gets the same value.
 ///
 /// @param topic the topic as the broker sees it
 /// @param template the template that extracts the value, or empty for the whole payload
@@ -45,14 +46,17 @@ record ValueSource(String topic, String template, String announcedTopic) {
     return announcedTopic.startsWith(Tasmota.PREFIX);
   }
 
-  /// Returns a filter for everything below the announced topic's first non-wildcard level.
+  /// Returns a filter for everything below the announced topic's first non-wildcard level, such as
+  /// `zigbee2mqtt/#` for `zigbee2mqtt/lamp`. In a tenant, the filter starts with the mount point.
   String coveringFilter() {
     String mountPoint = topic.substring(0, topic.length() - announcedTopic.length());
     return mountPoint + FIRST_LEVEL.matcher(announcedTopic).replaceFirst("$1/#");
   }
 
-  /// @param expression an expression that receives the current template's result as `v`. It is
-  ///   skipped if that result is empty or `None`
+  /// Returns a source that applies a further Jinja expression to this source's value.
+  ///
+  /// @param expression receives the current template's result as `v`. The expression is skipped if
+  ///   that result is empty or `None`
   ValueSource then(String expression) {
     return new ValueSource(
         topic,

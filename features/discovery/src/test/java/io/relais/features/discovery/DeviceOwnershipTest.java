@@ -221,7 +221,7 @@ class DeviceOwnershipTest {
     home.history.keepBelow(null, List.of("z/#"), null);
     Rule sending = requireNonNull(home.rules.get("a"));
     home.editor.setDestinations(null, Map.of(sending, List.of("history", "postgres")));
-    // simulate rules from before the upgrade, which have no sink tags
+    // Simulate data rules from an older release, which send no device and room tags to sinks.
     home.editor.sinkTags().clear();
 
     home.history.keepBelow(null, List.of("z/#"), List.of("influx"));

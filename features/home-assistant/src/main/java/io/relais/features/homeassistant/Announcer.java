@@ -26,7 +26,10 @@ final class Announcer implements Worker.Task {
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
   interface Supervisor {
-    /// @return an object with `result`, and `data` or `message`
+    /// Sends a request to the Supervisor's API.
+    ///
+    /// @return the JSON response, which has a `result` field and either `data` (on success) or
+    ///   `message` (on failure)
     JsonNode call(String method, String path, @Nullable JsonNode body)
         throws IOException, InterruptedException;
   }
@@ -71,8 +74,9 @@ final class Announcer implements Worker.Task {
     }
   }
 
-  /// Registers Relais as the provider of the `mqtt` service. The Supervisor keeps a single provider
-  /// until that app is uninstalled, and refuses to overwrite the provider's data.
+  /// Registers Relais as the provider of the Supervisor's `mqtt` service. Only one app can be the
+  /// provider, and it stays registered until it is uninstalled. The Supervisor also refuses to
+  /// overwrite an existing registration.
   private void provide(JsonNode login) throws IOException, InterruptedException {
     JsonNode registered = supervisor.call("GET", SERVICE, null).path("data");
     if (Stream.of("host", "port", "username", "password")

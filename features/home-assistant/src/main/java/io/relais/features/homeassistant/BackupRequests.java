@@ -14,8 +14,8 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes a backup when the app's `backup_pre` hook requests one. The hook creates a request file,
-/// because it has no password for the API.
+/// Writes a backup when the Home Assistant app's `backup_pre` hook requests one. The hook makes its
+/// request by creating a file, because it has no password for the API.
 ///
 /// Owner: the `relais-app-backup` thread.
 record BackupRequests(Path data, Backups backups) implements Worker.Task {

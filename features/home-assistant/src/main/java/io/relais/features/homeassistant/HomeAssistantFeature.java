@@ -94,8 +94,8 @@ public final class HomeAssistantFeature implements Feature {
             .put("port", listener.hostPort().port())
             .put("ssl", false)
             .put("protocol", "3.1.1");
-    // A node without users ignores passwords, so creating the first user would lock out devices
-    // that send one.
+    // Create a user only if the broker already checks passwords. A node without users ignores
+    // passwords, so creating the first user would lock out devices that send one.
     boolean needsUser =
         !listener.allowAnonymous() || !context.broker().store().users().names().isEmpty();
     return needsUser
@@ -110,7 +110,7 @@ public final class HomeAssistantFeature implements Feature {
             || SecretFields.isMissing(password)
             || context.broker().store().users().passwordHash(username) == null;
     if (isNew) {
-      passwords.drop(username); // so that a crash before the put below starts over
+      passwords.drop(username); // after a crash below, the next call creates a new password
       password = BearerTokens.random();
       var unused =
           BrokerAnswers.found(

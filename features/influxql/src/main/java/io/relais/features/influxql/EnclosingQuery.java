@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
   private static final Reference TIME = new Reference("time", Cast.NONE);
 
-  /// @throws ArithmeticException if the time range cannot be extended
+  /// Returns the subquery with the clauses that it inherits from the enclosing query.
+  ///
+  /// @throws ArithmeticException if the time range overflows when it is extended by the earlier
+  ///   buckets that functions like `derivative()` need
   Select complete(Select subquery) {
     if (subquery.isDescending() && !statement.isDescending()) {
       throw new QueryException(
@@ -34,8 +37,9 @@ record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
     }
     long interval = statement.groupBy().intervalNanos();
     boolean aggregates = calls(subquery).anyMatch(EnclosingQuery::isAggregate);
-    // A transformation of raw values gets no buckets, but its unit and how far it looks back still
-    // depend on the interval.
+    // A subquery without aggregates, such as derivative(field), is not grouped into time buckets.
+    // The enclosing query's interval still sets the default unit of a derivative, and how far
+    // before the time range the subquery reads.
     boolean passesInterval = interval > 0 && !subquery.groupBy().hasInterval();
     boolean isRawWithInterval = passesInterval && !aggregates;
     GroupBy buckets = passesInterval && aggregates ? statement.groupBy() : subquery.groupBy();
@@ -55,9 +59,9 @@ record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
         subquery.zone().equals(ZoneOffset.UTC) ? statement.zone() : subquery.zone());
   }
 
-  /// Returns the subquery's tags plus the tags that the enclosing query lists by name. A wildcard
-  /// or a regular expression is not inherited, because it matches only the tags that the subquery
-  /// returns.
+  /// Returns the subquery's `GROUP BY` tags plus the tags that the enclosing query lists by name. A
+  /// wildcard or a regular expression in the enclosing query is not inherited, because it applies
+  /// only to the tags that the subquery returns.
   private List<NameFilter> tags(Select subquery) {
     return Stream.concat(
             subquery.groupBy().tags().stream(),
@@ -65,8 +69,10 @@ record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
         .toList();
   }
 
-  /// @param extraNanos how far transformations look back. In descending order, this extends the end
-  ///   of the range instead of the start
+  /// Returns the condition, restricted to the enclosing query's time range.
+  ///
+  /// @param extraNanos how far to extend the start of the range, for functions like `derivative()`
+  ///   that need preceding values. In descending order, the end of the range is extended instead
   private @Nullable Expression withRange(@Nullable Expression condition, long extraNanos) {
     List<Expression> all = new ArrayList<>(Stream.ofNullable(condition).toList());
     boolean isDescending = statement.isDescending();

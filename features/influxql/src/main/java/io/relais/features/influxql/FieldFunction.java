@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A validated function call in `SELECT`, such as `derivative(mean("power"), 1s)`.
+/// A validated function call in `SELECT`, such as `derivative(mean("power"), 1s)`. In that example,
+/// `mean` is the aggregate and `derivative` is a transformation.
 ///
 /// @param aggregate the aggregate, or null if the transformations apply to the raw values
 /// @param transformations ordered from innermost to outermost
@@ -204,8 +205,9 @@ record FieldFunction(
         && (transformations.isEmpty() || aggregate.kind().isCount());
   }
 
-  /// Whether the result would be wrong if a value were counted in a neighboring bucket. A mean,
-  /// minimum or maximum only becomes less precise.
+  /// Whether the result would be wrong if a value were counted in a neighboring time bucket. That
+  /// can happen when the history has only 15-minute summaries, and a summary spans a bucket
+  /// boundary. A mean, minimum or maximum only becomes less precise in that case.
   boolean needsExactBuckets() {
     return !transformations.isEmpty()
         || (aggregate != null

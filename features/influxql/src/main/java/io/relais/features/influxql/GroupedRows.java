@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// The rows of one function, or the raw rows, for each group of series.
+/// For each `GROUP BY` group of series, the rows that one function has produced, or the raw rows if
+/// the statement has no function.
 ///
 /// Owner: the query thread.
 final class GroupedRows {

@@ -23,12 +23,13 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the inputs of a [Projection] from one measurement. The history filters and aggregates the
-/// points, and this class fills empty buckets and applies transformations.
+/// Reads, from one measurement, the function results, fields and tags from which a [Projection]
+/// computes the result columns. The history filters and aggregates the points. This class then
+/// fills empty buckets and applies transformations like `derivative()`.
 ///
 /// Owner: the query thread.
 final class InputReader {
-  /// The key that groups the functions which a single scan can compute together.
+  /// A grouping key. Functions with the same key can be computed in a single scan.
   private record Batch(Column field, int earlierBuckets) {}
 
   private final Statement.Select statement;
@@ -54,9 +55,11 @@ final class InputReader {
     this.table = table;
   }
 
-  /// Reads the input rows. As in InfluxDB, `LIMIT` and `OFFSET` apply to each function separately.
+  /// Reads the input rows of the projection. As in InfluxDB, `LIMIT` and `OFFSET` apply to each
+  /// function separately.
   ///
-  /// @return the rows of each function, or a single element whose rows contain all inputs
+  /// @return one element per function. If the statement returns individual points instead, a single
+  ///   element in which each row has the values of all inputs
   List<GroupedRows> read(Projection projection) {
     if (projection.functions.isEmpty()) {
       return List.of(rawRows(projection.references, statement.rows()));
@@ -113,8 +116,9 @@ final class InputReader {
 
   // ---- points
 
-  /// Reads enough points to satisfy `LIMIT` after the transformations, which may skip any number of
-  /// points.
+  /// Reads the raw points for a function like `non_negative_difference(field)`. Such a function may
+  /// drop any number of points, so this reads more and more points until the function's output
+  /// satisfies `LIMIT`.
   private GroupedRows rawInput(FieldFunction function) {
     long neededRows = statement.rows().end();
     List<Reference> field = List.of(function.field());
@@ -135,8 +139,8 @@ final class InputReader {
     if (fields.isEmpty()) {
       return rows;
     }
-    // Fail rather than let a chart silently omit the part of its time range whose points have
-    // expired.
+    // Fail if only summaries remain for part of the time range, because a chart would silently omit
+    // that part. Skip this check if the query has no time range or wants only the newest points.
     boolean wantsNewest = statement.isDescending() && page.limit() > 0;
     if (!wantsNewest
         && (scan.fromNanos() != WhereClause.NO_START || scan.toNanos() != WhereClause.NO_END)) {
@@ -304,8 +308,8 @@ final class InputReader {
 
   private GroupedRows integralRows(FieldFunction function, Column field) {
     Scan extended = withEarlierBuckets(function.earlierBuckets());
-    // Without buckets, InfluxDB timestamps an integral with the start of the range only if the
-    // field has integers.
+    // Match InfluxDB: without GROUP BY time(), the integral of an integer field is timestamped with
+    // the start of the range, and any other integral with time 0.
     boolean isAtEpoch =
         buckets == null && snapshot.typeOf(table.measurement(), field) != ValueType.INTEGER;
     long[] starts = isAtEpoch ? new long[] {0} : bucketStarts(extended, field);
@@ -373,7 +377,8 @@ final class InputReader {
     ValueType type = snapshot.typeOf(table.measurement(), field).after(aggregate);
     input.replace(
         rows -> {
-          // Without a start time, each group starts at its first value.
+          // If the query has no start time, fill each group's buckets only from its first value
+          // onward.
           Row oldest = isDescending ? rows.getLast() : rows.getFirst();
           int first =
               scan.fromNanos() == WhereClause.NO_START ? bucketOf(oldest.timeNanos, starts) : 0;

@@ -5,9 +5,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Combines the areas of the time buckets into the result of `integral()`. As in InfluxDB, the line
-/// between the points of two buckets is cut where the earlier bucket ends, and the remainder counts
-/// toward the later bucket. Buckets without points get no row.
+/// Combines the areas under the curve in each time bucket into the result of `integral()`. As in
+/// InfluxDB, a straight line connects the last point of a bucket to the next point. The area under
+/// that line is split where the earlier bucket ends, and the second part counts toward the next
+/// point's bucket. Buckets without points get no row.
 final class Integral {
   private Integral() {}
 
@@ -31,7 +32,7 @@ final class Integral {
         sum += (area.lastValue() + atBorder) / 2 * before;
         carried = (atBorder + next.firstValue()) / 2 * after;
       } else if (area.lastNanos() == starts[area.bucket()]) {
-        break; // no time has passed in the last bucket
+        break; // the last point is at the start of its bucket, so omit that row
       }
       rows.add(Row.of(starts[area.bucket()], sum / unitNanos));
     }

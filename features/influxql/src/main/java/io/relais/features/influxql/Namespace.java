@@ -15,8 +15,9 @@ record Namespace(String database, String retentionPolicy) {
     return new Namespace(name, retentionPolicy);
   }
 
-  /// Whether this is a database other than the default database. The default database contains the
-  /// data rules that read messages.
+  /// Whether this names a database other than the default one. The default database shows the
+  /// ordinary data rules, which record MQTT messages. Any other database holds points that InfluxDB
+  /// clients have written.
   boolean isDatabase() {
     return !database.isEmpty() && !database.equals(Rule.DEFAULT_DATABASE);
   }

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the columns of a result from its inputs, which are the [#functions] followed by the
-/// [#references].
+/// Computes the columns of a result row from the values that were read. These input values are the
+/// results of the [#functions], followed by the fields and tags in [#references].
 ///
 /// Owner: the query thread.
 final class Projection {
@@ -51,8 +51,9 @@ final class Projection {
     }
   }
 
-  /// Whether the only function is a selector. Such a statement returns individual points, with
-  /// their timestamps and their other values.
+  /// Whether the statement has exactly one function, and that function selects a point, as `max()`
+  /// or `last()` does. Such a statement returns individual points, with their timestamps and their
+  /// other values.
   boolean hasSingleSelector() {
     return functions.size() == 1 && functions.getFirst().isSelector();
   }
@@ -144,13 +145,14 @@ final class Projection {
     if (type != null) {
       return function.resultType(type);
     }
-    // Functions like mean() have a type even for an unknown field.
+    // The field is unknown. The result type is still known if it does not depend on the field's
+    // type, as with mean().
     ValueType ofFloats = function.resultType(ValueType.FLOAT);
     return ofFloats == function.resultType(ValueType.INTEGER) ? ofFloats : null;
   }
 
-  /// Returns the value that each input has in a row that lacks it: the number given to `fill()`, or
-  /// null.
+  /// Returns the default for each function result, field and tag, which is used in a row where that
+  /// value is missing. The default is the number given to `fill()`, or null.
   @Nullable Object[] defaults() {
     Number number = statement.fill().number();
     @Nullable Object[] defaults = new Object[functions.size() + references.size()];

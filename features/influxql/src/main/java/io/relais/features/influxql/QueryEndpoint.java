@@ -40,7 +40,8 @@ final class QueryEndpoint implements InfluxEndpoint {
   private final Supplier<Instant> clock;
   private final long valuesMax;
 
-  /// @param flushedHistory returns the history once the chosen measurements are up to date
+  /// @param flushedHistory takes a predicate on measurement names, and returns the history once the
+  ///   matching measurements are up to date
   QueryEndpoint(
       Function<Predicate<String>, History> flushedHistory,
       Databases databases,
@@ -66,7 +67,8 @@ final class QueryEndpoint implements InfluxEndpoint {
         case Statement.Select unused -> READ.require(caller);
         case Statement.ShowSchema unused -> READ.require(caller);
         case Statement.CreateDatabase create -> authorize(create, request);
-        // Clients that only write use these statements to check whether their database exists.
+        // These two statements need no read permission, because clients that only write use them to
+        // check whether their database exists.
         case Statement.ShowDatabases unused -> {}
         case Statement.ShowRetentionPolicies unused -> {}
       }
@@ -90,7 +92,7 @@ final class QueryEndpoint implements InfluxEndpoint {
   private void create(Statement.CreateDatabase create, Request request)
       throws InterruptedException {
     if (!databases.exists(create.name())) {
-      authorize(create, request); // the database may have been deleted meanwhile
+      authorize(create, request); // check again, as the database may have just been deleted
       databases.create(request.call(), create.name(), create.retention());
     }
   }
@@ -155,7 +157,8 @@ final class QueryEndpoint implements InfluxEndpoint {
       case Statement.ShowDatabases() -> ShowQuery.databases(databases.names());
       case Statement.ShowRetentionPolicies(Namespace namespace) -> {
         namespace.requireExists(databases.names());
-        // In the default database, each data rule has its own retention.
+        // Report no expiry for the default database. It has no single retention, because each of
+        // its data rules has its own.
         yield ShowQuery.retentionPolicies(
             namespace.isDatabase() ? databases.retention(namespace.database()) : Units.NEVER);
       }
@@ -185,7 +188,8 @@ final class QueryEndpoint implements InfluxEndpoint {
         databases.catchUp(source.namespace().database());
       }
     }
-    // Regular expressions run only on a query thread, where the timeout applies.
+    // Use mayMatch(), which runs no regular expression. Regular expressions may run only on a query
+    // thread, where the timeout applies.
     return flushedHistory
         .apply(
             name ->

@@ -101,8 +101,9 @@ final class ResponseWriter {
     }
   }
 
-  /// Writes `21` and `12345678.5` like InfluxDB, because the `influx` shell prints numbers as they
-  /// arrive. Java would write `21.0` and `1.23456785E7`.
+  /// Writes a float as InfluxDB does, such as `21` or `12345678.5`, where Java would write `21.0`
+  /// and `1.23456785E7`. This matters because the `influx` shell prints numbers exactly as it
+  /// receives them.
   private void writeFloat(double number) {
     double magnitude = Math.abs(number);
     if (!Double.isFinite(number)) {

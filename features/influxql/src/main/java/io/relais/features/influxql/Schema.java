@@ -64,8 +64,9 @@ final class Schema {
     tables.sort(Comparator.comparing(table -> table.measurement.name(), ORDER));
   }
 
-  /// Adds a measurement. An InfluxDB field has a single type, so if a field has both numbers and
-  /// strings, the strings become a separate field with the suffix `_text`, as in SQL and in sinks.
+  /// Adds a measurement. An InfluxDB field has a single type. So if a field has both numbers and
+  /// strings, the strings become a separate field with the suffix `_text`, which is also what
+  /// Relais does for SQL queries and sinks.
   private void add(Measurement measurement) {
     SortedMap<String, Column> fields = new TreeMap<>(ORDER);
     measurement.columns(Column.Kind.NUMBER).forEach(column -> fields.put(nameOf(column), column));
@@ -102,8 +103,8 @@ final class Schema {
     return filter.matches(name);
   }
 
-  /// Whether the reference is a field. A name without a cast is a field if any of the measurements
-  /// has a field of that name.
+  /// Whether the reference is a field. A name without `::field` or `::tag` is a field if any of the
+  /// measurements has a field of that name.
   boolean isField(Reference reference) {
     return reference.cast() == Cast.FIELD
         || (reference.cast() == Cast.NONE && fieldTypes.containsKey(reference.name()));

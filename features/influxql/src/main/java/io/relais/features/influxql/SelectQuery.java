@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs a `SELECT`. For each measurement, it groups the selected series, has an [InputReader] read
 /// the rows of each function, and joins these rows by time.
 ///
-/// Owner: the query thread. Limits: one budget for the values returned, and one for the values
-/// read. The read budget also covers everything that subqueries read and return.
+/// Owner: the query thread. Limits: one budget caps the number of values returned, and another the
+/// number of values read. The values that subqueries read and return count as values read.
 final class SelectQuery {
   private final Statement.Select statement;
   private final Snapshot snapshot;
@@ -138,8 +138,9 @@ final class SelectQuery {
     return List.copyOf(groups.values());
   }
 
-  /// Applies `SLIMIT` and `SOFFSET`. For these clauses, InfluxDB orders the groups differently than
-  /// in the result: first by their tag keys, and then by their tag values.
+  /// Applies `SLIMIT` and `SOFFSET`. To decide which groups these clauses keep, InfluxDB sorts the
+  /// groups by their tag keys, and then by their tag values. This order can differ from the order
+  /// of the result.
   private List<List<Series>> page(List<List<Series>> groups) {
     if (statement.series().of(groups).size() == groups.size()) {
       return groups;
@@ -166,9 +167,10 @@ final class SelectQuery {
     return tags;
   }
 
-  /// Returns a row for each timestamp at which any input has a row.
+  /// Joins the inputs by time: returns a row for each timestamp at which any input has a row.
   ///
-  /// @param inputs either several inputs with one value each, or a single input with all values
+  /// @param inputs either one element per function, with one value in each row, or a single element
+  ///   with all values in each row
   private List<Row> join(List<GroupedRows> inputs, int group) {
     List<Deque<Row>> pending = new ArrayList<>();
     inputs.forEach(input -> pending.add(new ArrayDeque<>(input.of(group))));

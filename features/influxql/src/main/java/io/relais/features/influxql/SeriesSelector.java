@@ -158,8 +158,8 @@ final class SeriesSelector {
         index -> left.get(index).equals(right.get(index)) == (operator == Operator.EQUAL));
   }
 
-  /// Returns the value of a tag or of a string literal for each series, or null for any other
-  /// operand.
+  /// Evaluates an operand for each series: returns each series' value of a tag, or a string literal
+  /// repeated for each series. Returns null if the operand is neither a tag nor a string literal.
   private @Nullable List<String> strings(Expression expression) {
     if (expression instanceof Reference tag && isTag(tag)) {
       return schema.tagKeys.contains(tag.name())
@@ -200,8 +200,8 @@ final class SeriesSelector {
         || (isString(left) && !isEquality(operator) && !operator.isMatch())) {
       return new Match(new BitSet(), null);
     }
-    // Dashboards disable conditions with 1 = 1, which must not prevent a query from using
-    // summaries.
+    // Evaluate a constant comparison like 1 = 1 here. Dashboards use it to disable a condition, and
+    // as a filter on points it would keep the history from using its summaries.
     if (left instanceof PointFilter.Constant && left.equals(right) && isEquality(operator)) {
       return seriesWhere(index -> operator == Operator.EQUAL);
     }

@@ -115,8 +115,8 @@ final class ShowQuery {
         .map(Row::untimed);
   }
 
-  /// Returns the tags of a series, without the internal tag in which a database stores the
-  /// measurement name.
+  /// Returns the tags of a series, without the internal `_measurement` tag. Points that InfluxDB
+  /// clients write to a database carry their measurement name in that tag.
   private Map<String, String> tagsOf(Series series) {
     Map<String, String> tags = new TreeMap<>(series.tags());
     tags.keySet().retainAll(schema.tagKeys);

@@ -75,7 +75,7 @@ sealed interface Statement {
           (int) Math.min(items.size(), offset), (int) Math.min(items.size(), end()));
     }
 
-    /// The index after the last item.
+    /// The index after the last item of the page, or [Snapshot#NO_LIMIT] if there is no limit.
     long end() {
       return limit == 0 || limit > Long.MAX_VALUE - offset ? Snapshot.NO_LIMIT : offset + limit;
     }

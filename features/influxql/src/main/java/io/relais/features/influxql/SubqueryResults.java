@@ -22,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Lets a statement read the results of its subqueries as if they were stored points.
 ///
-/// The subqueries have already applied the start of the time range. A row can still be older than
-/// that, because its timestamp is the start of its bucket. So this class excludes only rows that
-/// precede the statement's first bucket.
+/// This class does not filter rows by the start of the statement's time range, because the
+/// subqueries have already done so. A valid row can have an earlier timestamp, because its
+/// timestamp is the start of its bucket. Only rows before the enclosing statement's first bucket
+/// are excluded.
 ///
-/// Owner: the query thread. Limits: the rows count toward the statement's budget.
+/// Owner: the query thread. Limits: the rows count toward the number of values that the statement
+/// may read.
 final class SubqueryResults implements Snapshot {
   private interface BucketVisitor {
     /// @param points the points of the bucket, oldest first. Never empty
@@ -78,7 +80,8 @@ final class SubqueryResults implements Snapshot {
     return new BitSet();
   }
 
-  /// As in InfluxDB, this includes the rows that have none of the fields.
+  /// Passes the matching subquery rows to the consumer. As in InfluxDB, a row is included even if
+  /// it has no value for any of `fields`.
   @Override
   public void points(
       Scan scan,

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the query thread.
 final class SubqueryTable implements Measurement {
-  /// @param results the results that have these tags, one per subquery
+  /// A series that consists of all subquery results with the same tags.
+  ///
+  /// @param results one result per subquery
   private record ResultsWithTags(String key, SortedMap<String, String> tags, List<Result> results)
       implements Series {
     @Override
@@ -41,7 +43,7 @@ final class SubqueryTable implements Measurement {
   /// @param indexes the index of each value in a row, by column name
   private record Result(Map<String, Integer> indexes, List<Row> rows) {}
 
-  /// A row as a point of a series.
+  /// A row of a subquery's result, which the enclosing query treats as a point of a series.
   record Point(Series series, Map<String, Integer> indexes, Row row) {
     long timeNanos() {
       return row.timeNanos;
@@ -95,8 +97,8 @@ final class SubqueryTable implements Measurement {
     ((ResultsWithTags) same).results.add(new Result(indexes, result.rows()));
   }
 
-  /// Widens a column's type to include the value. As between measurements, float takes precedence
-  /// over integer, and integer over string.
+  /// Returns the type of a column after adding a value to it. Float takes precedence over integer,
+  /// and integer over string, just as when a field has different types in different measurements.
   private static @Nullable ValueType widen(@Nullable ValueType type, @Nullable Object value) {
     if (value == null) {
       return type;

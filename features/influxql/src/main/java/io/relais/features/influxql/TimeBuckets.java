@@ -51,8 +51,9 @@ record TimeBuckets(long intervalNanos, long offsetNanos, ZoneId zone) {
         time, Math.floorMod(Math.addExact(time, utcOffset(time)), intervalNanos));
   }
 
-  /// Returns the change of the UTC offset between the two times, or 0 if the interval is no longer
-  /// than the change. Such short buckets keep their length.
+  /// Returns how much the UTC offset changes between the two times, as at the start of
+  /// daylight-saving time. Returns 0 if the bucket interval is less than or equal to that change,
+  /// so that such short buckets keep their length.
   private long clockChange(long time, long border) {
     long change = utcOffset(time) - utcOffset(border);
     return Math.abs(change) < intervalNanos ? change : 0;

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A `WHERE` clause, split into its time range and its other conditions. As in InfluxDB, the time
-/// range applies to the whole statement, so `a OR b AND time > x` restricts `a` too.
+/// range applies to the whole statement regardless of operator precedence, so `a OR b AND time > x`
+/// means `(a OR b) AND time > x`.
 ///
 /// @param toNanos the inclusive end of the range
 /// @param rest the conditions on tags and fields, or null if there are none

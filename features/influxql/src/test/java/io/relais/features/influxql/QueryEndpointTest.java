@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Covers what `InfluxOracleTest` cannot compare: errors, limits, the clock and the intended
-/// differences.
+/// Covers what `InfluxOracleTest` cannot compare with a real InfluxDB: errors, limits, queries that
+/// use `now()`, and behavior that deliberately differs.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueryEndpointTest {
   private static final long HEAP_FOR_1000_VALUES = 512_000;

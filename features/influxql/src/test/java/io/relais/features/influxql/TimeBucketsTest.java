@@ -10,8 +10,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Covers intervals like 2h at a daylight saving time change. The oracle test omits these cases,
-/// because InfluxDB's buckets overlap there.
+/// Covers intervals like 2h at a daylight saving time change. `InfluxOracleTest`, which compares
+/// Relais with a real InfluxDB, omits these cases because InfluxDB returns overlapping buckets for
+/// them.
 class TimeBucketsTest {
   @ParameterizedTest
   @CsvSource({

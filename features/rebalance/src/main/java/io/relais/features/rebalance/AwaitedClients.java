@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 
 /// The clients that a [Rebalancing] has disconnected and that have not reconnected yet.
 ///
-/// A client without a persistent session may reconnect with a different client ID, which can only
-/// be detected from the total number of clients. New clients raise that total too, so it must
-/// return to exactly its old value soon and then stay there. A client whose ID was assigned by the
-/// broker always reconnects with a different ID, so in that case the total only has to reach its
-/// old value.
+/// A client without a persistent session may reconnect with a different client ID. Its return can
+/// then be detected only from the total number of connected clients. New clients raise that total
+/// too, so the client counts as reconnected only if the total soon returns to exactly its old value
+/// and stays there. If the broker assigned the client's ID, the ID is certain to change, so it is
+/// enough that the total reaches its old value.
 ///
 /// Owner: the `relais-rebalance` thread. Limits: the number of clients that are moved in ten
 /// seconds.

@@ -30,7 +30,8 @@ final class Rebalancing {
 
   private static final Duration STEP = Duration.ofSeconds(1);
 
-  /// The time within which a client must reconnect so that its will is not published.
+  /// A disconnected client is late after this time, which pauses the rebalancing. It is the time
+  /// that a client has to reconnect before its will is published.
   private static final Duration LATE_AFTER = Duration.ofSeconds(10);
 
   /// The time after which a client counts as lost. Some devices wait ten seconds or more before
@@ -51,6 +52,8 @@ final class Rebalancing {
     /// Returns the load of each node that accepts clients.
     List<Load> loads() throws IOException;
 
+    /// Makes the node `from` disconnect some of its clients, so that they reconnect to `address`.
+    ///
     /// @return the IDs of the clients that were disconnected
     List<String> send(String from, String address, int clients) throws IOException;
   }
@@ -99,8 +102,9 @@ final class Rebalancing {
     }
   }
 
-  /// Whether to wait before moving more clients. After the trial and after each round, all clients
-  /// must reconnect first.
+  /// Whether to wait before moving more clients. After the trial with the first few clients, and
+  /// after each round, all moved clients must reconnect first. Within a round, it waits only while
+  /// a client has been offline for [#LATE_AFTER].
   private boolean mustWait(long nowNanos) {
     return hasPassedTrial && !moves.isEmpty()
         ? awaited.hasAnyOfflineFor(LATE_AFTER, nowNanos)

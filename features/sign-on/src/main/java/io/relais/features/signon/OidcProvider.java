@@ -93,8 +93,9 @@ final class OidcProvider {
         : defaults;
   }
 
-  /// Whether this client may request the scopes. A provider lists the scopes of all its clients
-  /// together, so this probes with a request that needs no user interaction.
+  /// Whether the provider lets this OIDC client request the scopes. The provider's metadata lists
+  /// the scopes of all its clients together, so this method finds out by sending an authorization
+  /// request with `prompt=none`.
   private synchronized boolean allows(String scopes) throws InterruptedException {
     if (scopeProbes.tryStart()) {
       String url =
@@ -165,8 +166,10 @@ final class OidcProvider {
             : new Tokens(null, tokens.refresh, !hasGroups(idToken)));
   }
 
-  /// @return null if the user cannot be rechecked with UserInfo, for example because it already
-  ///   rejects the token
+  /// Returns the tokens with which the user can be rechecked at the UserInfo endpoint.
+  ///
+  /// @return null if that is not possible, for example because the endpoint already rejects the
+  ///   access token
   private @Nullable Tokens forUserInfo(String subject, @Nullable String access)
       throws InterruptedException {
     if (access == null || settings.recheck().isZero() || !endpoints.has("userinfo_endpoint")) {
@@ -238,8 +241,8 @@ final class OidcProvider {
         && (!settings.groupsClaim().equals("email") || claims.containsKey("email_verified"));
   }
 
-  /// Adds the missing claims from `more` to `claims`. `email_verified` applies only to the address
-  /// that came with it.
+  /// Copies the claims that `claims` lacks from `more`. The `email_verified` claim is kept only
+  /// with the `email` that it came with, so that it cannot vouch for a different address.
   private static void add(Map<String, Object> more, Map<String, Object> claims) {
     if (claims.get("email") == null) {
       claims.remove("email_verified");
@@ -280,7 +283,8 @@ final class OidcProvider {
         && !endpoints.lists(methods, "client_secret_basic")) {
       fields.putAll(Map.of("client_id", settings.clientId(), "client_secret", secret));
     } else {
-      String both = encode(settings.clientId()) + ":" + encode(secret); // RFC 6749, 2.3.1
+      // RFC 6749, 2.3.1 requires URL encoding here
+      String both = encode(settings.clientId()) + ":" + encode(secret);
       authorization = "Basic " + Base64.getEncoder().encodeToString(both.getBytes(UTF_8));
     }
     return endpoints.fetchJson(

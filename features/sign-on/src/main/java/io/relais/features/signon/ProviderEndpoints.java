@@ -122,7 +122,7 @@ final class ProviderEndpoints {
     Map<String, Object> fields;
     try {
       fields = JSONObjectUtils.parse(response.body());
-    } catch (ParseException e) { // reported below, without the body
+    } catch (ParseException e) { // reported below as an invalid response, without quoting the body
       fields = null;
     }
     if (fields != null
@@ -145,6 +145,8 @@ final class ProviderEndpoints {
     return fields;
   }
 
+  /// Returns a message that tells the operator what to do about a provider's error.
+  ///
   /// @param error an RFC 6749 error code, which may come from an untrusted caller
   static String explain(String error) {
     return "The provider says %s; %s"

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Rechecks implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(Rechecks.class);
 
-  /// See [OidcProvider#recheck].
+  /// Fetches the current claims of a user from the provider, as [OidcProvider#recheck] does.
   interface Provider {
     @Nullable Map<String, Object> recheck(
         String subject, OidcProvider.Tokens tokens, Consumer<OidcProvider.Tokens> onRotated)

@@ -71,7 +71,8 @@ public final class SignOnFeature implements Feature, SessionProvider {
   private final Set<String> logged = new HashSet<>(); // failures logged in the current minute
 
   private SignOnFeature(FeatureContext context) throws IOException {
-    // An isolated copy of a node would use up the refresh tokens of the real node.
+    // An isolated node runs a trial copy of a backup. Sign-on is disabled there, because the copy
+    // would use up the refresh tokens of the real node.
     OidcConfiguration settings =
         context.isIsolated() ? null : context.configuration().admin().oidc();
     Clock clock = context.clock();

@@ -45,15 +45,17 @@ final class SignOnSessions {
   private static final int NAME_CHARS_MAX = 255;
   private static final int GROUPS_SHOWN_MAX = 20;
 
-  /// @param client the issuer and the client ID
-  /// @param groups only the user's groups that had a role at sign-in
+  /// A stored sign-on session.
+  ///
+  /// @param client the issuer and the OIDC client ID that the user signed in with
+  /// @param groups the user's groups, limited to those that were mapped to a role at sign-in
   record Stored(
       String client, String subject, String name, List<String> groups, Instant expiresAt) {}
 
-  /// The provider's latest information about the user of a session. It is separate from [Stored],
-  /// because nodes of release 1.0.0 could not read it there.
+  /// The provider's latest information about the user of a session. It is not part of [Stored],
+  /// because nodes of release 1.0.0 could not read a [Stored] with additional fields.
   ///
-  /// @param checkedMillis the time of the last check, in log time
+  /// @param checkedMillis when the user was last checked with the provider, in log time
   record Grant(OidcProvider.Tokens tokens, List<String> groups, long checkedMillis) {
     Grant with(OidcProvider.Tokens next) {
       return new Grant(next, groups, checkedMillis);
@@ -158,7 +160,8 @@ final class SignOnSessions {
     Collection<?> groups =
         switch (JwtSource.claim(claims, settings.groupsClaim())) {
           case List<?> list -> list;
-          case Map<?, ?> byName -> byName.keySet(); // Zitadel sends roles in this form
+          // Zitadel sends a map whose keys are the role names
+          case Map<?, ?> byName -> byName.keySet();
           case String group -> List.of(group);
           case null, default -> List.of();
         };

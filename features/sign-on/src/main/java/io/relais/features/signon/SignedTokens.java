@@ -34,7 +34,7 @@ record SignedTokens(String clientId, ProviderEndpoints endpoints, Clock clock) {
     var expected = new JWTClaimsSet.Builder();
     try {
       return verify(token, clientId, nonce == null ? expected : expected.claim("nonce", nonce));
-    } catch (ParseException unused) { // the exception's message may contain the token
+    } catch (ParseException unused) { // not passed on, because its message may contain the token
       throw ApiException.unauthorized(
           "The provider sent no signed ID token, or no keys to verify it; configure the provider to sign"
               + " with RS256, without encryption");
@@ -75,7 +75,7 @@ record SignedTokens(String clientId, ProviderEndpoints endpoints, Clock clock) {
     }
     var keys = new JWKSet(published.keys());
     var checks = new DefaultJWTProcessor<SecurityContext>();
-    if (audience == null) { // RFC 9068
+    if (audience == null) { // an access token, whose type may be at+jwt (RFC 9068)
       checks.setJWSTypeVerifier(
           new DefaultJOSEObjectTypeVerifier<>(
               JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));

@@ -8,9 +8,11 @@ import io.relais.storage.Command;
 import io.relais.storage.Message;
 import org.jspecify.annotations.Nullable;
 
-/// Republishes each Sparkplug birth message under `$sparkplug`, and stores the names of its
-/// metrics, which later messages replace with numeric aliases. The copy of a tenant's birth message
-/// stays in that tenant, and the names are stored under the topic that includes the mount point.
+/// Republishes each Sparkplug birth message under `$sparkplug`. Also stores the metric names from
+/// the birth, because later messages use only numeric aliases.
+///
+/// The copy of a tenant's birth message is published within that tenant. Its metric names are
+/// stored under the full topic, including the tenant's mount point (topic prefix).
 public final class BirthCertificates implements MessageCopier {
   @Override
   public boolean wants(String topic) {
@@ -23,10 +25,10 @@ public final class BirthCertificates implements MessageCopier {
     if (topic.name().startsWith(Sparkplug.NAMESPACE)) {
       certificate = topic.mounted(Sparkplug.CERTIFICATES + topic.name());
     } else if (birth.topic().startsWith(Sparkplug.NAMESPACE)) {
-      // the mount point is inside the Sparkplug namespace
+      // The full topic is a Sparkplug topic, and the tenant's mount point is its first levels.
       certificate = Sparkplug.CERTIFICATES + birth.topic();
     } else {
-      return null; // the prefix before the namespace is not a mount point
+      return null; // the levels before spBv1.0 are not a tenant's mount point
     }
     return Message.of(certificate, birth.payload(), birth.qos(), mayRetain);
   }

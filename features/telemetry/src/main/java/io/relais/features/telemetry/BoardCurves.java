@@ -25,8 +25,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Queries and caches the charts and sparklines of boards. Boards take turns after each query, and
-/// clients that show the same board share one result.
+/// Queries and caches the charts and sparklines of boards. At most two history queries run at once,
+/// and boards that are loading at the same time take turns after each query. Clients that show the
+/// same board share one result.
 ///
 /// Owner: any thread that may block. Limits: about [#POINTS] points per curve. The device cards of
 /// a board have sparklines only if there are at most [#SPARKLINE_CARDS_MAX] cards.
@@ -35,7 +36,8 @@ final class BoardCurves {
   private static final int SPARKLINE_CARDS_MAX = 60;
   private static final long DAY_SECONDS = 86_400;
 
-  /// A board counts as open for this long after it was read.
+  /// A board counts as open for this long after it was read. Reading an open board again does not
+  /// force a disk sync.
   private static final long OPEN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /// @param problem why the history query failed, or null if it succeeded
@@ -56,7 +58,8 @@ final class BoardCurves {
   private final Map<Board, Long> lastReadNanos = new ConcurrentHashMap<>();
   private final Semaphore turns = new Semaphore(2, true);
 
-  /// @param flush see [HistoryEndpoints#flushForBoard]
+  /// @param flush makes the history write the waiting messages of some measurements, like
+  ///   [HistoryEndpoints#flushForBoard]
   BoardCurves(
       Function<Query, Curves> history, BiConsumer<Set<String>, Boolean> flush, Clock clock) {
     this.history = history;
@@ -127,7 +130,8 @@ final class BoardCurves {
         && latest.getFirst().values().getFirst().value().isNumber();
   }
 
-  /// Whether the value is a measurement, as opposed to the level of a slider.
+  /// Whether the tile shows a measured value, and not an adjustable level such as brightness,
+  /// position or speed.
   private static boolean isMeasured(BoardValues.Tile values) {
     return values.live() == null
         || !values.live().deviceClass().matches("brightness|position|speed");
@@ -211,8 +215,8 @@ final class BoardCurves {
     return point.getLast() instanceof Number number ? number.doubleValue() : Double.NaN;
   }
 
-  /// Returns the points in the range. Omits the value from before the range that starts a curve
-  /// with the `last` aggregate.
+  /// Returns the points of the last `seconds`. With the `last` aggregate, the query also returns
+  /// the last value from before that range, which this method omits.
   private List<List<Object>> points(Board.Tile tile, String aggregate, long seconds, long now) {
     Curves curves = curves(tile, aggregate, seconds, now);
     long firstMillis = now - 1_000 * seconds - curves.stepMillis();

@@ -50,7 +50,7 @@ final class BoardEndpoints {
   static final String START = "start";
 
   private final DocumentCollection<Board> boards;
-  private final DocumentCollection<String> linkHashes; // by board
+  private final DocumentCollection<String> linkHashes; // hash of the link's token, by board name
   private final DocumentCollection<String> choices;
   private final BoardReader reader;
   private final AuditLog audit;

@@ -54,7 +54,7 @@ final class BoardReader {
     }
     List<BoardCurves.OfTile> drawn = curves.of(board, current);
     List<BoardValues.Tile> tiles = new ArrayList<>();
-    // The queries can take seconds, so the values are read again.
+    // The chart queries above can take seconds, so read the current values again.
     for (BoardValues.Tile values : currentValues(board, devices)) {
       BoardCurves.OfTile tileCurves = drawn.get(tiles.size());
       tiles.add(

@@ -7,7 +7,8 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 
-/// The databases of a node, as the InfluxDB API uses them.
+/// The databases of a node, as the InfluxDB API uses them. A database is a data rule that gets its
+/// points from InfluxDB clients instead of from MQTT messages.
 ///
 /// Owner: any thread that may block.
 public interface Databases {
@@ -21,7 +22,8 @@ public interface Databases {
   /// How long a database keeps points.
   Duration retention(String name);
 
-  /// Creates a database unless it already exists. Never changes an existing rule.
+  /// Creates a database unless it already exists. A database is stored as a data rule, but an
+  /// existing rule with this name is never changed.
   ///
   /// @throws QueryException if the name is invalid or already in use
   void create(Call call, String name, Duration retention) throws InterruptedException;

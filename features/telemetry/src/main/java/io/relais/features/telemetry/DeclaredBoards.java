@@ -15,7 +15,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Exports and applies the `boards` section of a declaration.
+/// Exports and applies the `boards` section of a declaration, which is the file that `relais ctl
+/// apply` reads.
 record DeclaredBoards(
     DocumentCollection<Board> boards,
     DocumentCollection<String> linkHashes,

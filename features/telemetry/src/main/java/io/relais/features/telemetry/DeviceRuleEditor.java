@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Changes existing data rules on behalf of discovered devices. The caller must check permissions,
-/// and must not change declared rules.
+/// and must not change a rule for which [#isDeclared] is true.
 ///
 /// Owner: any thread that may block.
 public interface DeviceRuleEditor {
@@ -18,8 +18,10 @@ public interface DeviceRuleEditor {
   /// Whether a rule comes from the configuration file, the environment or `relais ctl apply`.
   boolean isDeclared(String rule);
 
-  /// @param call the API request, or null if the change is automatic, in which case the
-  ///   configuration must not change
+  /// Sets where each of the given data rules sends its points.
+  ///
+  /// @param call the API request, or null if Relais makes the change automatically. An automatic
+  ///   change must not modify rules that are in the configuration
   void setDestinations(@Nullable Call call, Map<Rule, List<String>> destinations);
 
   /// Returns the extra tags that sinks receive with each point, by rule. The history and alarms do

@@ -34,7 +34,7 @@ final class DeviceRuleStore {
 
   private final DocumentStore store;
   private final DocumentCollection<JsonNode> documents;
-  // by rule, including rules in the configuration
+  // by rule name; also holds the sink tags of rules that are in the configuration
   private final DocumentCollection<SinkTags> sinkTags;
   private Map<String, Parsed> parsed = Map.of();
   private Map<String, ParsedTags> parsedTags = Map.of();
@@ -45,10 +45,11 @@ final class DeviceRuleStore {
     sinkTags = new DocumentCollection<>(store, SINK_TAGS, SinkTags.class);
   }
 
-  /// Whether this store accepts the rule. Any other rule belongs in the configuration, which
-  /// validates it.
+  /// Whether the data rule can be kept in this store. It must write to the history, use only the
+  /// given sinks, and not republish, and the cluster format must support it. Any other rule belongs
+  /// in the configuration, which validates it.
   ///
-  /// @param sinks see [DeviceSinks#usable]
+  /// @param sinks the sinks that device rules can use, from [DeviceSinks#usable]
   boolean accepts(Rule rule, Set<String> sinks) {
     return store.hasFormat(rule.to().size() == 1 ? ClusterFormats.FOURTH : ClusterFormats.FIFTH)
         && rule.to().contains(Rule.HISTORY)
@@ -77,7 +78,7 @@ final class DeviceRuleStore {
     documents.put(name, setting);
   }
 
-  /// Replaces existing rules with one sync.
+  /// Replaces several stored rules at once, with a single disk sync.
   void replaceAll(Map<String, JsonNode> settings) {
     documents.putAll(settings);
   }
@@ -86,8 +87,9 @@ final class DeviceRuleStore {
     documents.drop(name);
   }
 
-  /// Stores the sink tags of the given rules. Does nothing during a rolling upgrade, because an
-  /// older leader would send untagged rows.
+  /// Stores the extra tags that sinks receive with the points of the given rules. Does nothing
+  /// during a rolling upgrade, because a leader of an older release would send the points without
+  /// these tags.
   void putSinkTags(Map<String, Map<String, String>> byRule) {
     if (store.hasFormat(ClusterFormats.FIFTH)) {
       Map<String, SinkTags> changed = new HashMap<>();

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class DeviceSinks {
   private DeviceSinks() {}
 
-  /// Returns the names of the sinks that device rules can use. Sinks that use named topic levels
-  /// are excluded, because a device's filter has no named levels.
+  /// Returns the names of the sinks that device rules can use. It excludes sinks that need a named
+  /// topic level, such as `{room}`, because the filter of a device rule has no named levels.
   static Set<String> usable(TelemetryConfiguration configuration) {
     Set<String> names = new TreeSet<>(configuration.sinks().keySet());
     names.removeIf(name -> !isUsable(configuration.sinks().get(name)));

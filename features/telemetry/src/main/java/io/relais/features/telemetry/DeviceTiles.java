@@ -56,8 +56,8 @@ public final class DeviceTiles {
     return tile.title().split(SEPARATOR, 2)[0];
   }
 
-  /// Updates the device name and the room on a device's tiles. A tile keeps its title or room if
-  /// that differs from the device's previous name or room.
+  /// Updates the device name and the room on a device's tiles. A title that does not begin with the
+  /// old name is kept, and so is a room that differs from the old room.
   public void relabel(Predicate<Board.Tile> isOfDevice, Label before, Label after) {
     editBoards(
         tiles -> {

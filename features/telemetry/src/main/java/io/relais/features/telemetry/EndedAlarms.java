@@ -29,7 +29,7 @@ public final class EndedAlarms {
     endings = new DocumentCollection<>(store, COLLECTION, Ending.class);
   }
 
-  /// Returns all endings by device ID.
+  /// Returns the stored series of each removed device, by device ID.
   public Map<String, Ending> all() {
     return endings.all();
   }
@@ -38,7 +38,8 @@ public final class EndedAlarms {
     return endings.get(deviceId);
   }
 
-  /// Returns the index of ended series. It is rebuilt only if a document has changed.
+  /// Returns an index of the series whose devices were removed. It is rebuilt only if a stored
+  /// document has changed.
   synchronized EndedSeries index() {
     if (!indexedTexts.equals(store.texts(COLLECTION))) {
       indexedTexts = new HashMap<>(store.texts(COLLECTION));
@@ -47,7 +48,9 @@ public final class EndedAlarms {
     return index;
   }
 
-  /// @param byDevice the endings by device ID
+  /// Records that devices were removed, which ends the alarms of their series.
+  ///
+  /// @param byDevice the series of each removed device, by device ID
   public void end(Map<String, Ending> byDevice) {
     endings.putAll(byDevice);
     if (endings.size() > DEVICES_MAX) {
@@ -65,8 +68,8 @@ public final class EndedAlarms {
     endings.dropAll(deviceIds);
   }
 
-  /// Removes a rule's ended series, so that a new rule does not inherit them from a deleted rule
-  /// with the same name.
+  /// Removes a data rule's series from the records of all removed devices. Otherwise, they would
+  /// suppress the alarms of a new rule with the same name.
   void forgetRule(String rule) {
     all()
         .forEach(

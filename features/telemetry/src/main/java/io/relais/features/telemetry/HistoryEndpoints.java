@@ -190,7 +190,8 @@ final class HistoryEndpoints {
         name -> measurement.isEmpty() || name.equalsIgnoreCase(measurement), true);
   }
 
-  /// See [Telemetry#flushHistory].
+  /// Brings the history up to date for the measurements that a board shows.
+  /// [Telemetry#flushHistory] explains `includesUnsynced`.
   void flushForBoard(Set<String> measurements, boolean includesUnsynced) {
     telemetry.flushHistory(measurements::contains, includesUnsynced);
   }
@@ -263,8 +264,9 @@ final class HistoryEndpoints {
         series.latest().stream().map(value -> value.column().name()).toList());
   }
 
-  /// Returns the latest values of the measurements. It reads the unwritten points first, so that no
-  /// point is missed while the history is writing it.
+  /// Returns the latest values of the measurements. It reads the points that are waiting for the
+  /// history before it reads the history. In the opposite order, a point that is written between
+  /// the two reads would be missed.
   LatestReadings latestReadings(Set<String> measurements) {
     return runQuery(
         queries ->
@@ -349,6 +351,8 @@ final class HistoryEndpoints {
     return new Query(measurement, field, tags(call), from, below, aggregate, step, zone, previous);
   }
 
+  /// Parses the step of a query, which is a duration or a number of months or years.
+  ///
   /// @return 0 if the string is not a valid step
   private static long stepMillis(String written) {
     Matcher calendar = CALENDAR_STEP.matcher(written);

@@ -23,7 +23,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 ///
 /// Owner: one API request.
 final class LatestReadings {
-  /// The history truncates the latest string of a series to the same length.
+  /// Strings are truncated to this length, which the history also uses for the latest string of a
+  /// series.
   private static final int TEXT_CHARS_MAX = 100;
 
   private final Map<String, Measurement> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

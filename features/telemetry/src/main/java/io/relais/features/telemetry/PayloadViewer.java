@@ -47,7 +47,7 @@ final class PayloadViewer implements MessageInspector.Viewer {
           decoder(message.topic()).decodeForDisplay(Arrival.now(message, births::current));
       return decoded == null ? null : new View(Trees.json(decoded.tree()), decoded.format().word());
     } catch (Unreadable e) {
-      return null; // the reason appears in the rule's list of failures
+      return null; // the data rule reports this error in its list of failures
     }
   }
 

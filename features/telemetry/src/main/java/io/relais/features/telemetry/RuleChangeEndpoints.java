@@ -166,7 +166,8 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     call.repeated("yes").forEach(id -> answers.put(id, true));
     call.repeated("no").forEach(id -> answers.put(id, false));
     var questions = new Questions(answers);
-    // A filter cannot begin with $, whether or not it is in a tenant.
+    // A rule's filter cannot begin with $, even in a tenant. So do not split a tenant's mount point
+    // off such a topic.
     String mountPoint =
         topic.startsWith("$") ? "" : access.tenancy().splitTopic(topic).mountPoint();
     try {
@@ -196,7 +197,8 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
   /// Creates or replaces a rule. The caller must already be authorized.
   void put(Call call, String name, JsonNode setting) {
     if (telemetry.settings().rules().stream().noneMatch(rule -> rule.name().equals(name))) {
-      deviceRules.dropSinkTags(List.of(name)); // left over from a deleted rule with this name
+      // these tags can be left over from a deleted rule with this name
+      deviceRules.dropSinkTags(List.of(name));
       new EndedAlarms(documents).forgetRule(name);
     }
     put(call, name, setting, isOfDevice(name));
@@ -206,10 +208,11 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     return telemetry.settings().deviceRules().contains(name);
   }
 
-  /// Creates or replaces the rule of one device. A rule that is in the configuration stays there.
+  /// Creates or replaces the data rule of one device. If the existing rule is in the configuration,
+  /// it is updated there instead of in the [DeviceRuleStore].
   ///
-  /// @param call the API request, or null if the change is automatic, in which case the
-  ///   configuration must not change
+  /// @param call the API request, or null if Relais makes the change automatically. An automatic
+  ///   change must not modify the configuration
   /// @param sinks the sinks to which a new rule sends its points, in addition to the history
   /// @param sinkTags the tags that sinks receive with the points of a new rule
   public void putForDevice(

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Gives notifications access to the alarms of data rules.
+/// Lets the notifications feature look up the alarm conditions of data rules.
 ///
-/// @param ended tests whether the device of an alarm was removed
+/// @param ended tests whether an alarm has ended because its device was removed
 record RuleConditions(
     Supplier<List<Rule>> rules, Predicate<Trouble.Origin> normal, Predicate<Trouble.Origin> ended)
     implements ValueConditions {

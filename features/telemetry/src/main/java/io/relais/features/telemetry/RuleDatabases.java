@@ -18,7 +18,8 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 
-/// Implements [Databases] on top of the data rules that are marked as databases.
+/// Implements [Databases] with data rules. A database is a rule with `database: true`, which gets
+/// its points from InfluxDB clients instead of from MQTT messages.
 record RuleDatabases(Telemetry telemetry, Store store, RuleChangeEndpoints rules, ApiParts api)
     implements Databases {
   @Override

@@ -51,8 +51,8 @@ final class RulePreviews {
             : new Reshaper(rule, settings.libraries(), settings.payloadBytesMax());
   }
 
-  /// Converts the samples to arrivals. Sparkplug births among the samples take precedence over the
-  /// births in the store.
+  /// Converts the sample messages to the input of a data rule. Sparkplug metric names come from a
+  /// birth message among the samples if there is one, and otherwise from the stored births.
   static List<Arrival> arrivals(List<RuleSamples.Sample> samples, Births stored) {
     Map<String, String> births = new HashMap<>();
     List<Arrival> arrivals = new ArrayList<>();

@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Describes what the data rules would do with a message, as steps of an explanation.
+/// Describes what the data rules would do with a message on a given topic. The result is part of
+/// the API's step-by-step explanation of how a message is processed.
 final class RuleSteps {
   private RuleSteps() {}
 

@@ -145,8 +145,8 @@ record TelemetryEndpoints(
         store.node());
   }
 
-  /// Merges the nodes' lists into the history of every node, plus the other sinks as the leader
-  /// reports them.
+  /// Merges the sink statuses from all nodes. The result lists the history once per node, and every
+  /// other sink once, preferably as the leader reports it.
   private List<TelemetrySink> mergeSinks(List<TelemetrySink> all) {
     ClusterView cluster = store.cluster();
     String leader = cluster == null ? null : cluster.leader();

@@ -77,8 +77,9 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     if (context.isIsolated()) {
       telemetry.holdSinks();
     }
-    // If this node has rejected the settings made through the API, applying the rest would delete
-    // the backlogs of their rules and use the wrong retention.
+    // Apply nothing if this node has rejected the settings that were made through the API. The
+    // remaining settings lack the rules from the API, so applying them would delete the backlogs of
+    // those rules and use the wrong retention.
     if (context.running().rejectionReason() == null) {
       try {
         apply(settings);
@@ -153,8 +154,10 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     return boards.tiles();
   }
 
-  /// @param devices returns the devices for a caller. The caller is null if the board is viewed
-  ///   through a read-only link
+  /// Sets where boards get their information about discovered devices.
+  ///
+  /// @param devices returns the devices for an API caller. The caller is null if the board is
+  ///   viewed through a read-only link
   public void showOnTiles(Function<@Nullable Caller, TileDevices> devices) {
     tileDevices = devices;
   }

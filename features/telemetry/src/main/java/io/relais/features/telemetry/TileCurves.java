@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Decides whether a chart tile shows a state or a meter, and therefore needs an additional curve.
-/// The History page implements the same rules in `subjects.ts`, and both are tested with
-/// `chart-kinds.txt`.
+/// Decides whether a chart tile shows a state (such as on or off) or a meter (such as total
+/// energy), and therefore needs an additional curve. The History page implements the same logic in
+/// `subjects.ts`, and both are tested with `chart-kinds.txt`.
 final class TileCurves {
   private static final Pattern METER_UNITS = Pattern.compile("[kMG]?Wh|k?varh|m³|ft³|CCF");
   private static final Pattern METER_FIELDS =
@@ -66,8 +66,9 @@ final class TileCurves {
     return rangeMillis <= 92 * DAY_MILLIS ? HOUR_MILLIS : DAY_MILLIS;
   }
 
-  /// Whether the tile shows a state. The history stores booleans as 0 and 1, so those values count
-  /// as states unless they have a unit or a state class.
+  /// Whether the tile shows a discrete state, such as on or off. The history stores booleans as 0
+  /// and 1, so those values count as states unless they have a unit or a Home Assistant state
+  /// class.
   private static boolean isState(
       Board.Tile tile, List<LatestValues> latest, String deviceClass, @Nullable String stateClass) {
     if (!requireNonNullElse(tile.aggregate(), "last").matches("last|mean")) {

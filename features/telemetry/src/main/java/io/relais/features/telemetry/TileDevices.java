@@ -12,8 +12,8 @@ public interface TileDevices {
   /// @return null if the tile shows no discovered device
   BoardValues.@Nullable Live of(Board.Tile tile);
 
-  /// Returns where the history stores the tile's value, or null. It is needed for a tile that was
-  /// created before its device was recorded.
+  /// Returns the field in which the history stores the tile's value, or null if it is unknown. A
+  /// tile does not name that field itself if the tile was created before its device was recorded.
   default @Nullable StoredField historyOf(Board.Tile tile) {
     return null;
   }

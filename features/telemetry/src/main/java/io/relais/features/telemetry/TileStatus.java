@@ -24,7 +24,8 @@ final class TileStatus {
       BoardValues.@Nullable Live ofDevice,
       Instant now) {
     Instant limit = now.minusSeconds(requireNonNullElse(tile.staleSeconds(), STALE_SECONDS));
-    // By default, states do not go stale, because a door sensor can be silent for days.
+    // By default, a discrete state such as open or closed never counts as stale, because a door
+    // sensor can be silent for days.
     boolean isState = !requireNonNullElse(tile.states(), List.of()).isEmpty();
     boolean isStale =
         latest.stream()

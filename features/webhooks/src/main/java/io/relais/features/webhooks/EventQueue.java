@@ -54,8 +54,8 @@ final class EventQueue {
     return numbered.isEmpty();
   }
 
-  /// Returns the numbers of the waiting events. They have a gap if later events were accepted while
-  /// earlier events were refused.
+  /// Returns the sequence numbers of the waiting events. The numbers have a gap if the HTTP service
+  /// has accepted later events while refusing earlier ones.
   Iterable<Long> numbers() {
     return numbered.keySet();
   }

@@ -25,7 +25,8 @@ final class Occurrence {
   private final WebhookScope scope;
   private final long atMillis;
 
-  /// @param earlierFilters the webhook's filters that come before the filter that matched
+  /// @param earlierFilters the webhook's filters that come before the filter that matched. If one
+  ///   of them matches too, this event is a duplicate
   Occurrence(
       WebhookEvent event,
       List<String> earlierFilters,
@@ -67,7 +68,7 @@ final class Occurrence {
               .decode(ByteBuffer.wrap(message.payload()))
               .toString());
       fields.put("encoding", "text");
-    } catch (CharacterCodingException e) { // not valid UTF-8
+    } catch (CharacterCodingException e) { // not valid UTF-8, so send it as Base64
       fields.put("payload", Base64.getEncoder().encodeToString(message.payload()));
       fields.put("encoding", "base64");
     }

@@ -28,7 +28,8 @@ final class WebhookClient implements AutoCloseable {
         new Requests(new Endpoint(settings.url(), headers, settings.ca(), settings.timeout()));
   }
 
-  /// Posts the events as a JSON array. Error messages never quote the response; see [WebService].
+  /// Posts the events as a JSON array. Error messages never quote the response, because it can come
+  /// from a machine that their reader has no access to (see [WebService]).
   Bisector.Outcome post(List<Occurrence> events) throws IOException, InterruptedException {
     var body = new ByteArrayOutputStream();
     body.write('[');

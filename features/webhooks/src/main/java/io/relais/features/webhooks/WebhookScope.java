@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The part of the broker that a webhook sees. A tenant's webhook sees the same events and names as
-/// a client of that tenant.
+/// The part of the broker that a webhook sees. A tenant's webhook sees the same events, topics and
+/// client IDs as a client of that tenant.
 ///
 /// @param tenant the tenant's name, or null for the whole broker
-/// @param mount the tenant's mount, or null if no tenant is set or the tenant does not exist
+/// @param mount the tenant's prefix for topics and client IDs, or null if no tenant is set or the
+///   tenant does not exist
 public record WebhookScope(@Nullable String tenant, @Nullable Mount mount) {
   public static final WebhookScope WHOLE_BROKER = new WebhookScope(null, null);
 

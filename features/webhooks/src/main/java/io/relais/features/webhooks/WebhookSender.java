@@ -31,7 +31,8 @@ final class WebhookSender {
   private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
-  /// How often a waiting sender checks for a skip request and for new settings.
+  /// How often a waiting sender checks for new settings, and for an operator's request to skip a
+  /// failing event.
   private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
   /// The counters and failures, which survive a change of the settings. May be read from any
@@ -60,7 +61,7 @@ final class WebhookSender {
       new Bisector<>(Requests.BODY_BYTES, event -> event.message.bytes(), event -> event);
   private long batchDueNanos;
   private int attempts; // consecutive failed attempts
-  private long attemptedBelow; // end (exclusive) of the events in the first failed attempt
+  private long attemptedBelow; // end (exclusive) of the event numbers in the first failed attempt
 
   WebhookSender(
       WebhookSettings settings,
@@ -76,7 +77,8 @@ final class WebhookSender {
     var backoff = new Backoff(settings.retryWait(), Duration.ofMinutes(1));
     delivery = new DeliveryMachine(clock, backoff, PROBE_PAUSE, new SplittableRandom());
     queue.numbers().forEach(number -> delivery.onQueued(number, number + 1));
-    // the newest events may already have been delivered
+    // Tell the delivery machine where the numbers end. The newest events may already have been
+    // delivered, and it must not treat their numbers as waiting.
     delivery.onQueued(queue.end(), queue.end());
     dropLog = new Interval(clock, Duration.ofMinutes(1));
     batchDueNanos = clock.nanos();
@@ -101,7 +103,8 @@ final class WebhookSender {
     batchDueNanos = now;
     delivery.onQueued(queue.first(), queue.end());
     if (!delivery.canSkip()) {
-      tally.failures.cancelSkip(); // the skip request was meant for an earlier outage
+      // An operator's pending request to skip an event was meant for an earlier outage.
+      tally.failures.cancelSkip();
     }
     return switch (tally.failures.wantsSkip() ? delivery.nextToSkip() : delivery.next()) {
       case Action.Wait(Duration time) -> time.compareTo(PAUSE_MAX) < 0 ? time : PAUSE_MAX;
@@ -159,7 +162,8 @@ final class WebhookSender {
 
   private void onFailure(Action.Purpose purpose) {
     String problem = delivery.problem();
-    // A retry and the probe that follows it count as one attempt.
+    // A retry and the probe with later events that follows it count as one attempt, so count the
+    // attempt only when both have failed.
     if (problem == null
         || purpose == Action.Purpose.ISOLATE
         || delivery.state() == DeliveryMachine.State.PROBING) {
@@ -174,8 +178,8 @@ final class WebhookSender {
       attempts = 0;
       delivery.resume();
     }
-    // Free space in the queue. Otherwise, an event that the service would accept could never be
-    // queued.
+    // Drop the oldest events while the service refuses them and the queue is nearly full.
+    // Otherwise, a new event that the service would accept could never be queued.
     while (isRefused && !queue.isEmpty() && queue.isNearlyFull(settings.queueEvents())) {
       onDropped(removeBelow(queue.first() + 1).getFirst(), problem, tally.refused);
     }

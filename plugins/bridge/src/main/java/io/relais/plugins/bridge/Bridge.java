@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// A bridge to another MQTT broker. It is a client with a persistent session on both brokers, and
 /// relays packets between the two connections.
 ///
-/// @param clientId the client ID on the remote broker, or null to use the ID in the [BridgeRecord]
+/// @param clientId the client ID on the remote broker, or null to use the random ID that is stored
+///   in the [BridgeRecord]
 /// @param bridgeBit whether an MQTT 3 CONNECT identifies the client as a bridge
 /// @param window the maximum number of unacknowledged messages in each direction
 /// @param packetBytesMax the largest packet that the remote broker accepts, for brokers that do not
@@ -44,7 +45,9 @@ public record Bridge(
     implements Connector {
   private static final int CONNACK_BYTES_MAX = 1 << 17;
 
-  /// See [ServerUrl#parse].
+  /// Parses the MQTT or WebSocket URL of a remote broker with [ServerUrl#parse].
+  ///
+  /// @throws IllegalArgumentException if the URL is invalid
   public static ServerUrl url(String text) {
     if (text.startsWith("ws")) {
       return ServerUrl.parse(text, "ws", 80, 443);
@@ -69,7 +72,7 @@ public record Bridge(
   @Override
   public void prepare(ConnectorThread thread) throws IOException, InterruptedException {
     new BridgeConnection(this, thread, new BrokerQuirks(thread.name())).prepare();
-    // after a crash, the retained state may still be 1
+    // Publish "disconnected", because after a crash the retained state may still say "connected".
     LocalState.publishState(this, thread, false);
   }
 

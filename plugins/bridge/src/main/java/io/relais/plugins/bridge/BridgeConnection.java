@@ -43,8 +43,8 @@ final class BridgeConnection {
   private static final long QUIET_MILLIS = 250;
   private static final long REFUSED_FILTERS_MILLIS = 30_000;
 
-  /// With this many retained messages, Mosquitto's queue (1,000 messages by default) may have
-  /// overflowed.
+  /// If this many retained messages arrive, Mosquitto's queue (1,000 messages by default) may have
+  /// overflowed and dropped others, so the bridge fetches them again at QoS 0.
   private static final int MANY_RETAINED = 500;
 
   /// Thrown to close a healthy connection in an orderly way.
@@ -95,8 +95,8 @@ final class BridgeConnection {
     int windowIn = Math.min(bridge.window(), thread.broker().settings().limits().receiveMaximum());
     Dialer.Line line;
     try {
-      // Leave a margin, so that a truncated packet is still too large after a prefix is removed
-      // from its topic.
+      // The link truncates oversized packets to this size. Add a margin, so that a truncated packet
+      // is still rejected as too large after the bridge has removed a prefix from its topic.
       line =
           new Dialer(
                   bridge,
@@ -130,7 +130,7 @@ final class BridgeConnection {
     }
   }
 
-  /// The phase in which both links are open.
+  /// The phase in which the connections to both brokers are open.
   private final class Running {
     private final Dialer.Line line;
     private final MqttLink remote;
@@ -195,8 +195,8 @@ final class BridgeConnection {
       }
     }
 
-    /// Updates the broker quirks after the connection has failed, and returns whether to reconnect
-    /// immediately.
+    /// After the connection has failed, records in [BrokerQuirks] what may have made the remote
+    /// broker close it. Returns whether to reconnect immediately.
     private boolean shouldReconnectNow() throws InterruptedException {
       boolean hasHungUp = remote.hasHungUp();
       boolean isYoung = clock.nanos() - openedNanos < Outflow.REACTION_NANOS;
@@ -206,15 +206,20 @@ final class BridgeConnection {
           && out.isIdle()
           && request == null
           && quirks.refuses(Suspect.RETAIN)) {
-        quirks.forget(Suspect.RETAIN); // clearing the retain flag has not helped
+        // The broker also closes the connection without the retain flag, so the flag was not the
+        // cause.
+        quirks.forget(Suspect.RETAIN);
       }
       return hasHungUp && out.onHangUp(request);
     }
 
-    /// Subscribes on both brokers and exchanges retained messages. They are forwarded on every
-    /// connection, so that retained QoS 0 messages catch up too. On bidirectional topics, an old
-    /// value could then replace a newer one. So on those topics, retained messages are forwarded
-    /// only on the first connection, and the local ones are sent first, after the local backlog.
+    /// Subscribes on both brokers, and forwards their retained messages.
+    ///
+    /// Retained messages are normally forwarded on every connection, because those published at QoS
+    /// 0 were not queued while the bridge was down. But on a topic that is bridged in both
+    /// directions, an old value could then replace a newer one. So on such topics, retained
+    /// messages are forwarded only on the first connection, in this order: the local backlog, the
+    /// local retained messages, and then the remote ones.
     private void catchUp() throws IOException, InterruptedException {
       List<String> known = line.hadSession() ? stored.filters() : List.of();
       KeptSession session = BridgeRecord.session(thread.name(), administration);
@@ -226,8 +231,8 @@ final class BridgeConnection {
           !line.hadSession()
               && !line.connect().cleanStart()
               && remote.version != ProtocolVersion.MQTT_3_1;
-      // Do not resend retained messages after the remote broker has closed the connection: the
-      // message that caused the close would come back forever.
+      // Do not resend the retained messages after the remote broker has closed the connection. If
+      // one of them caused the close, it would do so again on every connection.
       if (!quirks.hasSentRetained || hasLostSession) {
         subscribeLocally(
             local, map -> known.contains(map.reversed().filter()) ? Filters.NEVER : Filters.ALWAYS);
@@ -253,8 +258,8 @@ final class BridgeConnection {
         }
       }
       filters.subscribeUncovered(bridge.in(), unused -> true, unused -> Filters.ALWAYS);
-      // Check all stored filters, not only `known`, because MQTT 3.1 never reports an existing
-      // session.
+      // Unsubscribe from filters that are no longer configured. Check all stored filters, because
+      // with MQTT 3.1, which never reports an existing session, `known` is empty.
       filters.unsubscribeOthers(stored.filters());
       var now =
           new BridgeRecord(stored.clientId(), bridge.in().stream().map(TopicMap::filter).toList());
@@ -267,12 +272,16 @@ final class BridgeConnection {
       completeRetained(shared.stream().filter(map -> known.contains(map.filter())).toList(), ours);
     }
 
+    /// Waits for the remote broker's retained messages, and fetches them again if some may be
+    /// missing or outdated.
+    ///
     /// @param unfetched the filters whose retained messages were not requested
     /// @param ours the checksums of the retained topics that were sent to the remote broker
     private void completeRetained(List<TopicMap> unfetched, Set<Long> ours)
         throws IOException, InterruptedException {
       awaitRetained();
-      // If both brokers changed the same retained topic, each now has the other's value.
+      // If both brokers changed the same retained topic, each now has the other's value. Fetch the
+      // remote values again, so that the two brokers agree.
       boolean areSwapped = !Collections.disjoint(ours, arrived.retainedTopics());
       if (areSwapped) {
         for (TopicMap map : unfetched) {
@@ -339,8 +348,9 @@ final class BridgeConnection {
       return response;
     }
 
-    /// Prepares to send a request. After the remote broker has closed a connection, each request is
-    /// sent on its own, so that the next close identifies its cause.
+    /// Prepares to send a request, such as a SUBSCRIBE. If the remote broker has closed an earlier
+    /// connection, this first waits until nothing else is in flight, so that another close can be
+    /// attributed to this request.
     ///
     /// @return false if the remote broker is known to close the connection in response to this
     ///   request
@@ -431,8 +441,8 @@ final class BridgeConnection {
         || remote.version.isV5() && !Topics.isPortable(message.properties())) {
       return "Its topic or a property contains control characters";
     }
-    // A prefix adds topic levels. Mosquitto and Relais close the connection if a topic has more
-    // levels than our default limit.
+    // Check the topic again, because the bridge's prefix adds levels. Mosquitto and Relais close
+    // the connection if a topic has more levels than the default limit of Relais.
     String problem = thread.problemWith(message.topic(), 0);
     return problem == null && PacketEncoder.size(message, remote.version) > maxBytes
         ? "%s accepts packets of up to %d bytes".formatted(remote.name, maxBytes)
@@ -483,8 +493,8 @@ final class BridgeConnection {
 
   private Packet.Connect connectPacket(int window) throws IOException {
     String password = bridge.remote().password().read();
-    // An in-memory store forgets the random client ID, so each start would leave an orphaned
-    // session on the remote broker.
+    // Use a clean session if the client ID is generated and the store is in memory. The ID then
+    // changes at each start, so every start would leave an orphaned session on the remote broker.
     boolean clean =
         bridge.cleanSession() || bridge.clientId() == null && !administration.store().isDurable();
     String state = bridge.stateTopic();

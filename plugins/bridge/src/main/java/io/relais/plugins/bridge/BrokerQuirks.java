@@ -11,8 +11,9 @@ import org.slf4j.LoggerFactory;
 /// What a bridge has learned from the connections that the remote broker has closed. In MQTT 3,
 /// closing the connection (a hang-up) is a broker's only way to refuse something.
 ///
-/// After a hang-up, the bridge sends one item at a time: a feature, a message or a filter. An item
-/// that was the only one in flight at [#STRIKES_MAX] hang-ups counts as refused.
+/// After a hang-up, the bridge sends one item at a time: a message, a subscription filter, or a
+/// feature such as QoS 2 or the retain flag. An item counts as refused once it has been the only
+/// item in flight during [#STRIKES_MAX] hang-ups.
 ///
 /// Owner: its lock. Limits: forgets everything once it tracks more than [#SUSPECTS_MAX] items.
 final class BrokerQuirks {
@@ -21,15 +22,16 @@ final class BrokerQuirks {
   private static final int STRIKES_MAX = 3;
   private static final int SUSPECTS_MAX = 100_000;
 
-  /// The maximum number of consecutive immediate reconnects, which is enough to try a message in
-  /// every variant. Further hang-ups are treated as an outage.
+  /// The maximum number of consecutive immediate reconnects after the remote broker has closed the
+  /// connection. It is enough to try a message with and without the retain flag and QoS 2. Further
+  /// closes are treated as an outage.
   private static final int QUICK_RECONNECTS_MAX = 20;
 
   private final String bridge;
   private final Map<Suspect, Integer> strikes = new HashMap<>();
   private final Set<Suspect> proven = new HashSet<>();
   private final Set<Suspect> lastTries = new HashSet<>();
-  private int hangUps; // since the remote broker last accepted a message
+  private int hangUps; // connections closed by the remote broker since it last accepted a message
   private int singleSendsLeft; // how many more messages must be sent one at a time
 
   // State for the next connection, used by the bridge's thread.
@@ -55,7 +57,9 @@ final class BrokerQuirks {
           bridge,
           culprit);
       if (culprit.equals(Suspect.QOS_2)) {
-        strikes.remove(Suspect.RETAIN); // the retain flag was suspected first, perhaps wrongly
+        // Give the retain flag another chance. It is blamed first, but QoS 2 may have been the only
+        // cause.
+        strikes.remove(Suspect.RETAIN);
       }
     }
     return ++hangUps <= QUICK_RECONNECTS_MAX;
@@ -87,7 +91,8 @@ final class BrokerQuirks {
     return strikes.isEmpty() && lastTries.isEmpty();
   }
 
-  /// Records that a later message was accepted, so the next refusal of the given message is final.
+  /// Records that the broker has accepted a message that came after this refused message. The
+  /// broker is therefore working, so the next refusal of this message is final.
   synchronized void allowLastTry(Suspect message) {
     lastTries.add(message);
   }

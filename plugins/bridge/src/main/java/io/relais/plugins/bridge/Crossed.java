@@ -24,7 +24,7 @@ final class Crossed {
   private boolean dropsRepeats;
   private long stored; // number of forwarded QoS 1 and 2 messages
   private long lastNanos;
-  private long freshNanos; // when a retained topic was last seen for the first time
+  private long freshNanos; // when a retained message last arrived on a new topic
 
   Crossed(Clock clock) {
     this.clock = clock;
@@ -57,11 +57,13 @@ final class Crossed {
     return crc.getValue() << 32 | Integer.toUnsignedLong(Arrays.hashCode(bytes));
   }
 
-  /// Whether the sender's backlog and retained messages have been forwarded. New messages may keep
-  /// arriving.
+  /// Whether the sending broker's backlog and retained messages have all been forwarded, even if
+  /// live messages keep arriving.
   ///
-  /// @param backlog how many messages were queued. Some may have expired
-  /// @param isIdle whether the sender is free to send more
+  /// @param backlog how many messages were queued for the bridge. Fewer may arrive, because
+  ///   messages can expire
+  /// @param isIdle whether flow control lets the broker send more, so that silence means that it
+  ///   has nothing left
   synchronized boolean hasCaughtUp(long backlog, boolean isIdle, long quietMillis) {
     long now = clock.nanos();
     long quiet = TimeUnit.MILLISECONDS.toNanos(quietMillis);
@@ -71,7 +73,8 @@ final class Crossed {
     return stored >= backlog ? now - freshNanos > quiet : isIdle && now - lastNanos > 4 * quiet;
   }
 
-  /// Restarts the quiet period, because more retained messages are about to arrive.
+  /// Restarts the period of silence that [#hasCaughtUp] waits for, because more retained messages
+  /// are about to arrive.
   synchronized void restart() {
     lastNanos = clock.nanos();
     freshNanos = lastNanos;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /// Connects to the remote broker. If the broker refuses the CONNECT, this class falls back to
 /// simpler variants: with a non-retained will, without a will, with MQTT 3.1.1, and without the
-/// bridge bit.
+/// MQTT 3 bit that identifies the client as a bridge.
 ///
 /// @param wanted the CONNECT that the settings specify
 /// @param logs whether to log a fallback
@@ -63,8 +63,8 @@ record Dialer(
     if (isWanted(first.connect)) {
       return first;
     }
-    // A broker behind a proxy may just have been starting, so try the preferred CONNECT again now
-    // that the broker responds.
+    // Only a fallback CONNECT succeeded. But the preferred CONNECT may have failed just because a
+    // broker behind a proxy was still starting, so disconnect and try it again.
     try (MqttLink trial = first.link) {
       trial.listen(unused -> {});
       trial.disconnect();

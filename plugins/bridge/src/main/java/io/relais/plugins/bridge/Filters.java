@@ -27,8 +27,8 @@ final class Filters {
   static final int ALWAYS = 0;
   static final int NEVER = 2;
 
-  /// The packet ID of SUBSCRIBE and UNSUBSCRIBE requests. Forwarded messages keep their own IDs,
-  /// which reach this value last.
+  /// The packet ID of SUBSCRIBE and UNSUBSCRIBE requests. Forwarded messages keep their original
+  /// packet IDs, which count upwards, so the highest ID is the least likely to be in use.
   private static final int REQUEST_ID = 65_535;
 
   interface Requester {
@@ -47,9 +47,9 @@ final class Filters {
     this.requester = requester;
   }
 
-  /// Subscribes to the filters, except those that another filter covers, because in MQTT 5
-  /// Mosquitto sends one copy per matching subscription. A refused filter does not count as
-  /// covering.
+  /// Subscribes to the filters, except those that a broader filter covers, as `a/#` covers `a/b`.
+  /// In MQTT 5, Mosquitto would otherwise send one copy of a message per matching subscription. If
+  /// the broker has refused the broader filter, the narrower filter is subscribed to after all.
   ///
   /// @param now selects the filters to subscribe to in this call
   void subscribeUncovered(
@@ -86,8 +86,9 @@ final class Filters {
     ask(map, List.of(option(map, map.qos(), retained)));
   }
 
-  /// Fetches the retained messages at QoS 0, for which Mosquitto needs no room in its queue. The
-  /// same SUBSCRIBE packet restores the original QoS. [MQTT-3.8.4-5]
+  /// Fetches the retained messages by subscribing at QoS 0, because Mosquitto sends QoS 0 messages
+  /// even if its queue is full. A second entry in the same SUBSCRIBE packet restores the original
+  /// QoS. [MQTT-3.8.4-5]
   void fetchAtQos0(TopicMap map) throws IOException, InterruptedException {
     ask(map, List.of(option(map, 0, ALWAYS), option(map, map.qos(), NEVER)));
   }

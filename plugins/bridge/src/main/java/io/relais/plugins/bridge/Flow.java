@@ -25,8 +25,8 @@ interface Flow {
 
   /// Runs the periodic work that is due.
   ///
-  /// @param timeoutMillis the acknowledgement timeout. The link fails when it expires, because a
-  ///   message is resent only on a new connection
+  /// @param timeoutMillis how long to wait for an acknowledgement. After that, the connection is
+  ///   treated as failed, because MQTT resends a message only on a new connection
   /// @return why messages are delayed, or null if they are not
   @Nullable String tick(long timeoutMillis);
 

@@ -22,7 +22,7 @@ final class Inflow implements Flow {
     final int qos;
     Packet.@Nullable Publish message; // null once the receiver has responded
     @Nullable String refusal;
-    long sentAs; // its sequence number on the link, or 0 while it waits for a retry
+    long sentAs; // the number from Link.send, or 0 while the message waits for a retry
 
     Pending(int qos, Packet.@Nullable Publish message) {
       this.qos = qos;
@@ -78,7 +78,7 @@ final class Inflow implements Flow {
 
   private synchronized void track(int packetId, Pending entry) throws InterruptedException {
     while (pending.size() >= window) {
-      wait(); // MQTT 3 has no way to tell the sender about the window
+      wait(); // block the reader, because an MQTT 3 sender cannot be told the window size
     }
     if (pending.isEmpty()) {
       answeredNanos = clock.nanos();
@@ -96,7 +96,9 @@ final class Inflow implements Flow {
       return; // some brokers resend PUBREC after a reconnect
     }
     if (!to.hasLeft(entry.sentAs)) {
-      return; // otherwise, a broker that never reads could fill the memory with unsent messages
+      // Ignore an ack for a message that has not been written to the socket yet. Otherwise, a
+      // broker that acks without reading could fill the memory with unsent messages.
+      return;
     }
     answeredNanos = clock.nanos();
     if (reason == ReasonCode.QUOTA_EXCEEDED) {

@@ -191,7 +191,8 @@ final class MqttLink implements Link, AutoCloseable {
         start(
             "reads",
             () -> {
-              // after a hang-up, responses may still be unread
+              // Keep reading after the broker has closed the connection, because its last responses
+              // may still be unread.
               while (failure == null || hasHungUp) {
                 try {
                   pass(read(), receiver);
@@ -278,8 +279,8 @@ final class MqttLink implements Link, AutoCloseable {
     if ((type == PacketType.PUBACK.number() || type == PacketType.PUBREC.number())
         && bytes.length > body + 2
         && bytes[body + 2] < 0) {
-      // Mosquitto refuses large messages with a reason code that the standard does not allow here.
-      // Accept that code, or the message would block the bridge forever.
+      // Mosquitto refuses large messages with a reason code that the standard does not allow in a
+      // PUBACK. Accept that code, or the message would block the bridge forever.
       ReasonCode reason = ReasonCode.of(bytes[body + 2] & 0xFF);
       if (reason != null && !reason.mayStandIn(PacketType.PUBACK)) {
         return new Packet.Puback(unsignedShort(bytes, body), reason, Properties.NONE);
@@ -353,8 +354,8 @@ final class MqttLink implements Link, AutoCloseable {
     return bytes;
   }
 
-  /// Writes the queued packets. Also sends pings while busy, because QoS 0 messages get no
-  /// response.
+  /// Writes the queued packets. It sends pings even while it is busy, because QoS 0 messages get no
+  /// response that would show that the broker is alive.
   private void write(OutputStream out, long pingNanos) throws IOException, InterruptedException {
     long dueNanos = clock.nanos() + pingNanos;
     while (failure == null) {

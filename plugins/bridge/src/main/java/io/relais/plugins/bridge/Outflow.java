@@ -37,11 +37,12 @@ import org.jspecify.annotations.Nullable;
 /// dropped. This class adds the MQTT specifics: the window, QoS 0 and 2, and brokers that refuse a
 /// message by closing the connection.
 ///
-/// This node accepts acknowledgements in any order, so a message that was forwarded while an
-/// earlier one is held back is not sent again.
+/// The local broker accepts acknowledgements in any order. So a later message can be delivered and
+/// acknowledged while an earlier, refused message is still waiting, and it is not sent again.
 ///
-/// Owner: its lock. Limits: a window of unacknowledged messages. While it looks past refused
-/// messages, it holds up to [#LARGE_WINDOW_MESSAGES] messages and [#BYTES_MAX].
+/// Owner: its lock. Limits: a window of unacknowledged messages. If refused messages fill that
+/// window, it holds up to [#LARGE_WINDOW_MESSAGES] messages and [#BYTES_MAX], so that it can try
+/// later messages.
 final class Outflow implements Flow {
   static final int LARGE_WINDOW_MESSAGES = 30_000;
 
@@ -82,7 +83,7 @@ final class Outflow implements Flow {
     final Suspect id;
     final int bytes;
     Packet.Publish sent;
-    long sentAs; // its sequence number on the link
+    long sentAs; // the sequence number from Link.send, or 0 if not sent yet
     boolean isOutdated; // a later retained message on the same topic has been forwarded
     @Nullable String refusal;
 
@@ -110,7 +111,8 @@ final class Outflow implements Flow {
   private final DeliveryMachine delivery;
   private final @Nullable TokenBucket rate;
   private final Interval hangUpRetry;
-  // by number; includes the messages in flight
+  // the messages that are not yet delivered or dropped, by sequence number; includes those in
+  // flight
   private final TreeMap<Long, Pending> waiting = new TreeMap<>();
   private final SequencedMap<Integer, Action.Send> inFlight = new LinkedHashMap<>();
   // QoS 2 packet IDs awaiting PUBCOMP; they count toward the window
@@ -122,9 +124,11 @@ final class Outflow implements Flow {
   private int largestAccepted;
   private boolean isPaused = true;
   private boolean hasOverflowed;
-  private boolean isAlone; // the message in flight must remain the only one
+  private boolean isAlone; // nothing else may be sent while the current message is in flight
   private long answeredNanos;
-  private @Nullable Pending untested; // the QoS 0 message that first tried the retain flag
+  // A retained QoS 0 message that was sent before the broker was known to support the retain flag.
+  // If the connection closes soon afterwards, that flag is blamed.
+  private @Nullable Pending untested;
   private long untestedNanos;
 
   Outflow(Link from, Link to, Bridge bridge, int window, BrokerQuirks quirks, Counters counters) {
@@ -140,7 +144,8 @@ final class Outflow implements Flow {
     delivery =
         new DeliveryMachine(
             clock, new Backoff(RETRY, RETRY), Duration.ZERO, new SplittableRandom());
-    int burst = 1 + Math.ceilDiv(bridge.rate(), 10); // enough for the time between two ticks
+    // enough tokens for the messages of one tick (100 ms)
+    int burst = 1 + Math.ceilDiv(bridge.rate(), 10);
     rate =
         bridge.rate() == 0
             ? null
@@ -166,7 +171,8 @@ final class Outflow implements Flow {
 
   private synchronized void add(Packet.Publish message) {
     hasOverflowed |= usesLargeWindow && bytes > BYTES_MAX;
-    if (!hasOverflowed) { // otherwise, the local session resends it on the next connection
+    // After an overflow, ignore the message. The local session resends it on the next connection.
+    if (!hasOverflowed) {
       var pending = new Pending(message);
       bytes += pending.bytes;
       waiting.put(numbers++, pending);
@@ -263,8 +269,8 @@ final class Outflow implements Flow {
     return requireNonNull(waiting.get(attempt.from()));
   }
 
-  /// Whether the broker's support for a feature is still unknown. An MQTT 5 broker announces its
-  /// features in its CONNACK.
+  /// Whether the broker's support for a feature, such as QoS 2, is still unknown. This is never the
+  /// case in MQTT 5, because the broker announces its features in its CONNACK.
   private boolean isUntested(Suspect feature) {
     return !to.version().isV5() && !quirks.isProven(feature);
   }
@@ -308,8 +314,9 @@ final class Outflow implements Flow {
   @Override
   public synchronized void onAnswer(int packetId, ReasonCode reason, Properties properties) {
     Action.Send attempt = inFlight.get(packetId);
-    // Some brokers resend PUBREC after a reconnect. Also ignore acks for unsent messages, or a
-    // broker that never reads could fill the memory.
+    // Ignore an unexpected ack, because some brokers resend PUBREC after a reconnect. Also ignore
+    // an ack for a message that has not been written to the socket yet, or a broker that acks
+    // without reading could fill the memory.
     if (attempt == null || !to.hasLeft(pending(attempt).sentAs)) {
       return;
     }
@@ -360,7 +367,7 @@ final class Outflow implements Flow {
     finish(attempt.from());
     for (Pending earlier : waiting.headMap(attempt.from()).values()) {
       if (earlier.refusal != null) {
-        quirks.allowLastTry(earlier.id); // for the next connection
+        quirks.allowLastTry(earlier.id); // its next refusal is final, even after a reconnect
         earlier.isOutdated |=
             pending.message.retain() && pending.message.topic().equals(earlier.message.topic());
       }
@@ -419,7 +426,8 @@ final class Outflow implements Flow {
       return quirks.onHangUp(null, 1);
     }
     boolean reconnectsNow = quirks.onHangUp(requireNonNullElse(newFeature(pending), pending.id), 1);
-    if (quirks.refuses(pending.id)) { // so doing without the retain flag and QoS 2 has not helped
+    // The message itself is refused, so stop blaming its retain flag and QoS 2.
+    if (quirks.refuses(pending.id)) {
       if (pending.message.retain()) {
         quirks.forget(Suspect.RETAIN);
       }
@@ -473,7 +481,9 @@ final class Outflow implements Flow {
     return isRefused || isOverdue ? first : null;
   }
 
-  /// Whether the local connection must switch between the normal and the large receive window.
+  /// Whether the bridge must reconnect to the local broker with a different receive window. It
+  /// needs the large window if refused messages fill the normal one, so that later messages can
+  /// arrive. It returns to the normal window once the large one has overflowed and been emptied.
   synchronized boolean needsOtherWindow() {
     if (usesLargeWindow) {
       return hasOverflowed && waiting.isEmpty();

@@ -29,8 +29,8 @@ final class Relay {
   private final ConnectorThread thread;
   private volatile boolean stopped;
 
-  /// @param isNew returns false for a duplicate that is not forwarded. It may do so only for QoS 0
-  ///   messages
+  /// @param isNew returns false for a duplicate message, which is then not forwarded. It may return
+  ///   false only for QoS 0 messages
   Relay(
       MqttLink from,
       List<TopicMap> maps,
@@ -46,8 +46,9 @@ final class Relay {
     this.thread = thread;
   }
 
-  /// Returns the packet handler for the broker that is the sender in this direction and the
-  /// receiver in the opposite direction.
+  /// Returns the handler for all packets from this relay's source broker. That broker also
+  /// acknowledges the messages of the opposite direction, so those acknowledgements go to
+  /// `opposite`.
   MqttLink.Receiver receiver(Flow opposite) {
     return new MqttLink.Receiver() {
       @Override
@@ -80,7 +81,7 @@ final class Relay {
 
   private void onPublish(Packet.Publish original) throws InterruptedException {
     if (stopped && original.qos() > 0) {
-      return; // not acknowledged, so its sender keeps it
+      return; // the relay has stopped; without an ack, the sender keeps the message
     }
 
     Packet.Publish message = mapped(original);

@@ -333,8 +333,9 @@ public final class DuckHistory implements History, Corrections {
         });
   }
 
-  /// Returns the catalog, or fails if it still has the old format. The follower retries, and
-  /// succeeds once this node knows that the upgrade is finalized.
+  /// Returns the catalog, or fails if the history still has the format of version 1.1.0, which does
+  /// not support deleting or replacing values. The follower retries, and succeeds once this node
+  /// knows that the rolling upgrade is finalized.
   private static Catalog currentFormat(Catalog catalog) throws SQLException {
     if (catalog.hasOldFormat) {
       throw new SQLException("The history accepts corrections only after the upgrade is finalized");
@@ -356,7 +357,8 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public List<PendingDeletion> pendingDeletions() throws IOException {
-    // Avoid waiting for the writer if possible, because a backup can block it for minutes.
+    // Recount the pending deletions only if the counts are outdated. A recount needs the write
+    // lock, which a backup can hold for minutes.
     Catalog catalog = file.current();
     Map<String, RetentionPolicy> retentions = settings.retentions;
     if (catalog == null
@@ -424,7 +426,9 @@ public final class DuckHistory implements History, Corrections {
       return file.write(this::maintain);
     } catch (IOException e) {
       if (file.isOpen() && Failures.isUnreadableBlock(String.valueOf(e.getMessage()))) {
-        return false; // an unreadable block has its own alarm, and new points can still be written
+        // Not a failure: an unreadable block has its own alarm, and new points can still be
+        // written.
+        return false;
       }
       throw e;
     }

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the history of a rule that acts as a database, whose fields are stored partly in columns
-/// and partly in maps.
+/// Tests the history of a database rule (a data rule that InfluxDB clients write to), whose fields
+/// are stored partly in columns and partly in map columns.
 class DatabaseTest {
   private static final long DAY = 86_400_000;
   private static final long START = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
@@ -90,8 +90,8 @@ class DatabaseTest {
     for (int round = 0; round < 24; round++) {
       List<Point> points = new ArrayList<>();
       for (int i = 0; i < 40; i++) {
-        // Some points are in the future. After a few rounds, there are enough fields that the table
-        // needs its maps.
+        // Some points are in the future. After a few rounds, there are so many fields that further
+        // fields are stored in map columns.
         long millis = random.nextInt(12) * DAY / 4;
         String measurement = "m" + random.nextInt(3);
         Map<String, Point.Field> fields = new TreeMap<>();

@@ -454,7 +454,9 @@ class HistoryTest {
       throw new IOException(e);
     }
     open();
-    offset += 5; // causes a gap, whose insert fails after the points have been written
+    // skipping offsets makes the write insert into `relais.gaps`, which fails after the points have
+    // been written
+    offset += 5;
     assertThatThrownBy(
             () -> write(IntStream.range(0, 5_000).mapToObj(i -> point(i, "b", "t", 2)).toList()))
         .isInstanceOf(IOException.class);

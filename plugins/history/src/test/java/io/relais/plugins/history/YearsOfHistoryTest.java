@@ -282,7 +282,8 @@ class YearsOfHistoryTest {
     assertThat(meter.history.offset(NAME, 7)).isEqualTo(--meter.offset);
     assertThat(meter.history.damages()).isEmpty();
     meter.write(last);
-    // the time that the history last stored may have been lost with the log
+    // Accept the system clock again, because the retention clock's last stored time may have been
+    // lost with the log.
     meter.history.trustClock();
     return meter.now;
   }

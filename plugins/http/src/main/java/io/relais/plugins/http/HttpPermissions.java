@@ -38,7 +38,8 @@ final class HttpPermissions implements PermissionSource {
   private static final String FORM = "application/x-www-form-urlencoded";
   private static final String RESULT = "result=";
 
-  /// Some servers decode `%2F` before they resolve `.` and `..` in a path.
+  /// Matches a URL whose path has a `.` or `..` segment. `%2F` counts as a slash, because some
+  /// servers decode it before they resolve such segments.
   private static final Pattern DOT_SEGMENT = Pattern.compile("[^?]*(/|%2F)\\.\\.?(/|%2F|\\?|$)");
 
   private static final JsonMapper MAPPER =

@@ -23,7 +23,7 @@ final class HttpSink implements Sink {
   private final URI url;
   private final HttpSender requests;
   private final Bisector<Point> bisector = Bisector.ofPoints(HttpSender.BODY_BYTES);
-  private boolean checked; // the service was already checked during this batch
+  private boolean checked; // whether `check` has already succeeded during this batch
 
   HttpSink(Endpoint endpoint) {
     url = endpoint.url();

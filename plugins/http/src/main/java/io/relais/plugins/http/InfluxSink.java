@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class InfluxSink implements Sink {
   private static final int REPEATS_MAX = 200;
   private static final int MEASUREMENTS_MAX = 10_000;
-  private static final String MEASUREMENT_TAG = "_measurement"; // see Batch.isOfDatabase
+  // the tag that holds each point's InfluxDB measurement if `Batch.isOfDatabase` is true
+  private static final String MEASUREMENT_TAG = "_measurement";
 
   /// InfluxDB 3 responds only once per second, so it is sent larger requests.
   private static final int BODY_BYTES_3 = 8_000_000;
@@ -55,7 +56,7 @@ final class InfluxSink implements Sink {
   private final String root;
   private final URI writeUrl;
   private final Map<String, FieldTypes> types = new HashMap<>(); // by measurement
-  private boolean checked; // the server was already checked during this batch
+  private boolean checked; // whether `check` has already succeeded during this batch
 
   InfluxSink(InfluxSinkSettings destination) {
     this.destination = destination;
@@ -99,7 +100,8 @@ final class InfluxSink implements Sink {
         rejections);
   }
 
-  /// Sends the points of a database under their own measurements, which have their own field types.
+  /// Sends points that InfluxDB clients wrote to Relais. The points are grouped by the measurement
+  /// in their `_measurement` tag, because each measurement has its own field types.
   private Bisector.Outcome sendByMeasurement(List<Point> points)
       throws IOException, InterruptedException {
     Map<String, List<Point>> byMeasurement = new LinkedHashMap<>();
@@ -157,7 +159,8 @@ final class InfluxSink implements Sink {
             : new Bisector.Stored(partial.dropped(), reason);
       }
       if (repeats == REPEATS_MAX || !reasons.add(reason)) {
-        // Let the bisector retry in halves, because a field can have different types in two shards.
+        // Resending does not help, which can happen if a field has different types in two InfluxDB
+        // shards. Let the bisector retry each half of the points.
         return new Bisector.Refused(reason, Bisector.Fault.SOME_ITEMS);
       }
     }
@@ -227,7 +230,8 @@ final class InfluxSink implements Sink {
   /// must not be dropped.
   void check() throws IOException, InterruptedException {
     HttpSender.Response response = post(new byte[0]);
-    // Versions 2 and 3 can complain about the empty body after they have checked everything else.
+    // InfluxDB 2 and 3 can reject the empty body, but only after they have checked everything else.
+    // So this error counts as success.
     boolean onlyEmpty =
         response.status() == 400
             && (response.body().contains("requires points")

@@ -38,8 +38,8 @@ final class Lines {
     return out.toString().getBytes(UTF_8);
   }
 
-  /// Returns the name of a field in InfluxDB. Version 3 does not allow a field to have the same
-  /// name as a tag.
+  /// Returns the name of a field in InfluxDB. A field with the same name as a tag gets the suffix
+  /// `_field`, because InfluxDB 3 does not allow such a clash.
   static String name(Point point, Field field) {
     return key(point.tags().containsKey(field.name()) ? field.name() + "_field" : field.name());
   }

@@ -32,7 +32,8 @@ public record Kafka(ConnectionKeys access, KafkaKeys keys) {
     OAUTHBEARER
   }
 
-  /// See [Toolkit#address].
+  /// Parses a `kafka://` or `kafkas://` URL with [Toolkit#address], and rejects a URL that has a
+  /// path.
   static ServerAddress parse(String text) {
     ServerAddress url = Toolkit.get().address(text, "kafka", 9092, 9093);
     if (!url.path().isEmpty()) {

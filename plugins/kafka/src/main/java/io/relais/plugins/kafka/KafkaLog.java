@@ -72,7 +72,8 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
       admin = kafka.admin();
       if (!await(admin.listTopics().names()).contains(topic)) {
         Map<String, String> settings = settings();
-        settings.put("segment.bytes", String.valueOf(64 << 20)); // Kafka deletes whole segments
+        // small segments, because Kafka frees disk space only by deleting whole segments
+        settings.put("segment.bytes", String.valueOf(64 << 20));
         await(
             admin
                 .createTopics(List.of(new NewTopic(topic, 1, (short) replicas).configs(settings)))
@@ -147,7 +148,8 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
           "%s has %d partitions, but the log needs a topic with one"
               .formatted(this, partitions.size()));
     }
-    // Kafka lowers min.insync.replicas to the number of replicas.
+    // Reject a topic with a single replica. Kafka would lower `min.insync.replicas` to 1 for it,
+    // and so acknowledge records that are not replicated.
     if (isReplicated() && partitions.getFirst().replicas().size() == 1) {
       throw new IOException(
           "%s has only one replica, but cluster.log.replicas is %d. Give the topic more replicas, or change that setting to 1"

@@ -91,7 +91,8 @@ final class KafkaSink implements Sink {
     try {
       partitions = producer().partitionsFor(settings.topic()).size();
       // Send the oldest record first and on its own, to find out whether Kafka accepts its
-      // timestamp. If it were refused along with other records, later records would overtake them.
+      // timestamp. If Kafka refused several old records in one request, newer records would be
+      // stored before the old ones are retried.
       sendAlone(all.getFirst());
       List<Pending> pending = new ArrayList<>();
       for (SinkRecord sinkRecord : all.subList(1, all.size())) {

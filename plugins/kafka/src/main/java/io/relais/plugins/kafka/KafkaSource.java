@@ -32,8 +32,9 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
   private static final int BATCH_BYTES = 8 << 20;
   private static final Duration CHECK = Duration.ofSeconds(2);
 
-  /// Assigns itself all partitions without joining the group. Only one node reads, and after a
-  /// crash it does not have to wait for Kafka to time out the old member.
+  /// Assigns all partitions to the consumer without joining the consumer group. Only one node reads
+  /// at a time, so after a crash, the next reader does not have to wait for Kafka to time out a
+  /// group member.
   @Override
   public void run(Context context) throws IOException, InterruptedException {
     try {
@@ -70,7 +71,8 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
       throws IOException, InterruptedException {
     assign(consumer, context);
     var offsets = new GroupOffsets(consumer, context, clock);
-    // If the topic was created after the source started, all of its records are new.
+    // If the topic did not exist when the source started, all of its records were written later, so
+    // none may be skipped.
     boolean wasMissing = missing().equals(context.position());
     if (!fromEarliest && !context.hasConnected() && !wasMissing) {
       offsets.skipIfNew();
@@ -96,8 +98,8 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
     }
   }
 
-  /// Collects a batch one record at a time, because Kafka's fetch limits count only compressed
-  /// bytes.
+  /// Collects a batch one record at a time, so that its uncompressed size can be limited. Kafka's
+  /// fetch limits count only compressed bytes.
   private static List<SourceRecord> batch(
       KafkaConsumer<byte[], byte[]> consumer, GroupOffsets offsets) {
     List<SourceRecord> arrivals = new ArrayList<>();

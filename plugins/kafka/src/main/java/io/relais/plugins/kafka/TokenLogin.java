@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the Kafka client creates this handler, and calls it again before a token expires.
 public final class TokenLogin implements AuthenticateCallbackHandler {
-  /// The name of the client property that holds the [Kafka] object. It starts with `sasl` because
-  /// clients with equal `sasl` properties share a login.
+  /// The name of the client property that holds the [Kafka] object. Kafka clients share a login if
+  /// their `sasl` properties are equal. The name starts with `sasl` so that clients with different
+  /// settings do not share one.
   static final String SETTINGS = "sasl.relais.settings";
 
   private static final long DEFAULT_LIFETIME_SECONDS = 60;

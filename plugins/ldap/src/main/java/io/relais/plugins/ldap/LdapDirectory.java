@@ -35,7 +35,7 @@ public record LdapDirectory(
       new Finding.Wrong("the filter matches more than one entry");
 
   /// The bind results that mean that the user was refused, as opposed to a server problem. Some
-  /// servers report a locked account with one of the last two.
+  /// servers report a locked account as `CONSTRAINT_VIOLATION` or `UNWILLING_TO_PERFORM`.
   private static final Set<ResultCode> REFUSALS =
       Set.of(
           ResultCode.INVALID_CREDENTIALS,
@@ -45,7 +45,8 @@ public record LdapDirectory(
           ResultCode.CONSTRAINT_VIOLATION,
           ResultCode.UNWILLING_TO_PERFORM);
 
-  /// See [ServerUrl#parse].
+  /// Parses an `ldap://` or `ldaps://` URL with [ServerUrl#parse], and rejects a URL that has a
+  /// path.
   public static ServerUrl url(String text) {
     ServerUrl url = ServerUrl.parse(text, "ldap", 389, 636);
     if (!url.path().isEmpty()) {
@@ -117,7 +118,8 @@ public record LdapDirectory(
       }
     }
 
-    /// The server does not say whether a user is unknown or the password is wrong.
+    /// Binds as the user, and then reads the user's entry. A failed bind does not reveal whether
+    /// the user is unknown or the password is wrong.
     private Finding bindThenRead(String dn, String username, String password)
         throws LDAPException, IOException {
       if (!bind(dn, password)) {
@@ -214,9 +216,9 @@ public record LdapDirectory(
       return users.attributes().toArray(String[]::new);
     }
 
-    /// Whether any attribute of the entry has exactly this user name. All attributes are checked,
-    /// because the entry contains only the requested ones, but the server may return them under
-    /// other names.
+    /// Whether any attribute of the entry has exactly this user name. Checking all attributes is
+    /// safe, because only the user name attributes were requested. It is also necessary, because
+    /// the server may return them under other names.
     private static boolean hasName(Entry entry, String username) {
       return entry.getAttributes().stream()
           .anyMatch(attribute -> List.of(attribute.getValues()).contains(username));

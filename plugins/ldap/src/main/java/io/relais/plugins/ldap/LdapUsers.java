@@ -63,7 +63,8 @@ public sealed interface LdapUsers {
       return username + "@" + domain;
     }
 
-    /// Matches both attributes, because the server accepts a bind with the name in either of them.
+    /// Returns a filter for the user's entry. It matches both `userPrincipalName` and
+    /// `sAMAccountName`, because Active Directory accepts a bind with either name.
     Filter filter(String username) {
       return Filter.createORFilter(
           Filter.createEqualityFilter("userPrincipalName", name(username)),

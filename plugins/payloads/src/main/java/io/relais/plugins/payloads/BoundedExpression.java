@@ -24,8 +24,8 @@ final class BoundedExpression implements Libraries.Expression {
   private static final int LENGTH_MAX = 4_096;
   private static final int DEPTH_MAX = 200;
 
-  /// The cost of a reference to the whole payload is divided by this, because it copies nothing and
-  /// is common in loops.
+  /// When an expression refers to the whole payload, the budget is charged the payload's size
+  /// divided by this. Such a reference copies nothing and is common in loops.
   private static final int ROOT_DISCOUNT = 64;
 
   private final Jsonata parsed;

@@ -10,10 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The remaining work that an expression or a schema may do for one message. A unit is roughly one
-/// character, or two bytes of memory. The count is deterministic, so it is the same on every node.
-/// The timeout is only a last resort. Typical work finishes before the timer starts, so a process
-/// pause does not make a message fail.
+/// The remaining work that an expression or a schema may do for one message. One unit of work is
+/// roughly one character, or two bytes of memory. The count is deterministic, so it is the same on
+/// every node.
+///
+/// The timeout is only a last resort, and starts only after [#UNTIMED_UNITS] units. Typical work
+/// finishes before that, so a process pause does not make a message fail.
 ///
 /// Owner: the evaluating thread.
 final class EvaluationBudget {

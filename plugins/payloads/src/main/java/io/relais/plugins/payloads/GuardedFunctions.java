@@ -100,7 +100,8 @@ final class GuardedFunctions {
   }
 
   private double replacing(List<?> args) {
-    // with a limit, the library would also replace inside its own replacements
+    // Reject the fourth argument of `$replace`, the maximum number of replacements. With it, the
+    // library would also replace inside text that it has just inserted.
     if (at(args, 3) != null) {
       throw new JException("$replace does not accept a limit in rules");
     }

@@ -80,8 +80,8 @@ final class ProtoFile {
   private final Map<String, Map<Integer, Field>> messages = new LinkedHashMap<>();
   private final Map<String, Map<Integer, String>> enums = new HashMap<>();
 
-  /// @throws IllegalArgumentException if the source is invalid. The message has no subject, for
-  ///   example "is not valid .proto source"
+  /// @throws IllegalArgumentException if the source is invalid. The exception's message is a
+  ///   sentence without its subject, for example "is not valid .proto source"
   ProtoFile(String text) {
     declare(WELL_KNOWN);
     declare(text.replace("\uFEFF", ""));

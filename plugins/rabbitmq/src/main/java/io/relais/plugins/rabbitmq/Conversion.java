@@ -63,7 +63,7 @@ record Conversion(@Nullable String dot) {
     for (Message.UserProperty header : record.headers()) {
       String name = header.name();
       long bytes = 6L + (name + header.value()).getBytes(UTF_8).length;
-      // These headers have a special meaning for RabbitMQ.
+      // Skip these header names, because they have a special meaning for RabbitMQ.
       boolean isReserved = name.equals("CC") || name.equals("BCC") || name.startsWith("x-");
       if (!isReserved && isShort(name) && bytes <= room) {
         headers.put(name, header.value());

@@ -20,7 +20,7 @@ public final class RabbitMq {
 
   private RabbitMq() {}
 
-  /// See [ServerUrl#parse]. The path is the virtual host.
+  /// Parses an `amqp://` or `amqps://` URL with [ServerUrl#parse]. The path is the virtual host.
   public static ServerUrl url(String text) {
     return ServerUrl.parse(text, "amqp", 5672, 5671);
   }

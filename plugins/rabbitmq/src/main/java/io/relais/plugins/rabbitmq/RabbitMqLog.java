@@ -53,7 +53,8 @@ public record RabbitMqLog(Remote remote, String queue) implements LogServer {
     try {
       try {
         connection.createChannel().queueDeclarePassive(queue);
-      } catch (IOException missing) { // if the cause was something else, this call fails too
+      } catch (IOException missing) {
+        // assume that the queue is missing; with any other cause, creating it fails too
         connection.createChannel().queueDeclare(queue, true, false, false, ARGUMENTS);
       }
     } catch (IOException | ShutdownSignalException e) {

@@ -49,8 +49,8 @@ final class RabbitMqSink implements Sink {
   private @Nullable Channel channel;
 
   /// How many messages are currently sent before waiting for confirms. After a failure, it restarts
-  /// at one, because a full queue makes RabbitMQ refuse a message that other queues have already
-  /// accepted.
+  /// at one, which limits duplicates: if one queue is full, RabbitMQ refuses a message that other
+  /// queues have already accepted, so each retry sends them another copy.
   private int partMessages = PART_MESSAGES;
 
   RabbitMqSink(RabbitMqSinkSettings settings) {

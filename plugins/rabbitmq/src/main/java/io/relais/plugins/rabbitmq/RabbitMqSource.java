@@ -107,7 +107,7 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
         throw channel.getCloseReason();
       }
       if (inbox.cancelled.get()) {
-        offset.onQueueMissing(); // the queue may be recreated before the next attempt
+        offset.onQueueMissing(); // read from the start if the queue is created again
 
         throw new IOException("the queue %s is gone".formatted(queue));
       }

@@ -39,7 +39,8 @@ record StreamOffset(String queue, Source.Context context) {
     }
   }
 
-  /// Saves offset 0, because all messages of a queue that is created later are new.
+  /// Called when the queue does not exist. Saves offset 0, so that if the queue is created later,
+  /// the source reads it from its first message.
   void onQueueMissing() throws IOException, InterruptedException {
     save(0);
   }

@@ -77,7 +77,9 @@ final class Candidacy {
   }
 
   /// Whether to grant a pre-vote that Ratis has refused because it still considers the leader
-  /// alive. If this node has the longer log, it becomes a candidate itself instead.
+  /// alive. The pre-vote is granted only if this node also suspects that the leader is down. If
+  /// this node's log is more up to date than the candidate's, this node becomes a candidate itself
+  /// instead.
   synchronized boolean supports(RaftServer.Division division, RequestVoteRequestProto preVote) {
     if (!doubts(division)) {
       return false;
@@ -90,8 +92,8 @@ final class Candidacy {
     return isUpToDate;
   }
 
-  /// Starts an election if it is this node's turn. Call this frequently while [#doubts] returns
-  /// true.
+  /// Starts an election if it is this node's turn among the voters. Call this frequently while the
+  /// leader is suspected to be down ([#doubts]).
   void poll(RaftServer.Division division) {
     if (isTurn(division)) {
       synchronized (division) {

@@ -163,7 +163,7 @@ final class Connections implements RaftServerRpc {
 
   @Override
   public InetSocketAddress getInetSocketAddress() {
-    return settings.bind(); // Ratis only prints it, so it needs no DNS lookup
+    return settings.bind(); // Ratis only prints this address, so it does not have to be resolved
   }
 
   @Override
@@ -172,7 +172,8 @@ final class Connections implements RaftServerRpc {
   }
 
   @Override
-  public void addRaftPeers(Collection<RaftPeer> peers) {} // the roster has the addresses
+  // does nothing, because addresses come from the cluster's member list (`Roster`)
+  public void addRaftPeers(Collection<RaftPeer> peers) {}
 
   @Override
   public void handleException(RaftPeerId peer, Exception e, boolean reconnect) {

@@ -11,18 +11,19 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the entries of an open log, for the replica and for followers. An entry that has been
-/// evicted from the cache is read individually, and is not cached again. Ratis would load the
-/// entry's whole segment, which takes five times the size of the largest entry in memory.
+/// Reads the entries of an open Raft log, both to apply them on this node and to send them to
+/// followers. An entry that has been evicted from the cache is read individually, and is not cached
+/// again. Ratis would load the entry's whole segment file instead, which needs five times as much
+/// memory as the largest entry.
 ///
 /// Owner: any thread.
 ///
 /// Limits: a batch has at most [#BATCH_ENTRIES_MAX] entries and [RaftSettings#ENTRY_BYTES_MAX]
 /// bytes.
 final class EntryReader {
-  /// The maximum number of entries in a batch. When a follower's write queue is full, the follower
-  /// holds a lock that its log writer needs in order to respond. So all requests in flight must fit
-  /// into half of that queue.
+  /// The maximum number of entries in one request to a follower. A follower can deadlock if its
+  /// write queue fills up: it waits for room while holding a lock that its log writer needs in
+  /// order to respond. So all requests in flight together must fit into half of that queue.
   static final int BATCH_ENTRIES_MAX =
       RaftSettings.QUEUED_ENTRIES_MAX / 2 / InFlightRequests.APPENDS_MAX;
 
@@ -38,8 +39,8 @@ final class EntryReader {
   private final long batchBytes;
 
   /// @param locations finds an entry by index, and returns null if the index is not in the log
-  /// @param heapBytes the heap size. A batch ends with the entry that brings it to 1/32 of this
-  ///   size
+  /// @param heapBytes the heap size. No further entry is added to a batch once the batch has
+  ///   reached 1/32 of this size
   EntryReader(LongFunction<@Nullable Location> locations, long heapBytes) {
     this.locations = locations;
     this.batchBytes = heapBytes / 32;
@@ -62,7 +63,8 @@ final class EntryReader {
     try {
       return Segment.readEntry(stored.file, stored.offset, stored.entry);
     } catch (FileNotFoundException e) {
-      // Ratis has truncated the segment, but its writer has not renamed the file yet.
+      // Ratis has truncated the segment and already uses its new name, but has not renamed the file
+      // yet. Find the file by its first index.
       for (Segment segment : Segment.allIn(stored.file.resolveSibling("."))) {
         if (segment.first() == stored.firstInFile) {
           return Segment.readEntry(segment.file(), stored.offset, stored.entry);

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 final class EntryStream implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EntryStream.class);
 
-  /// The maximum number of unsent entries that [#trySend] handles. Older entries may have to be
-  /// read from disk.
+  /// [#trySend] sends only if the follower is at most this many entries behind. Older entries may
+  /// have to be read from disk, which would block the caller.
   private static final int NEW_ENTRIES_MAX = 4;
 
   final InFlightRequests inFlight = new InFlightRequests();
@@ -38,7 +38,8 @@ final class EntryStream implements AutoCloseable {
   /// never held during a write.
   private final Object position = new Object();
 
-  // guarded by `writing`; too large to send without blocking the thread that built it
+  // A request that was too large to send without blocking, and is left for `sendAll`. Guarded by
+  // `writing`.
   private @Nullable PreparedRequest deferred;
   private volatile long lastSentCommit = -1; // the last commit index that was sent
   private volatile boolean hasEnded;
@@ -198,8 +199,9 @@ final class EntryStream implements AutoCloseable {
     sender.getEventAwaitForSignal().signal();
   }
 
-  /// Closes the connection and rewinds the follower's next index. Unconfirmed entries are sent
-  /// again even if they have arrived, because a heartbeat response does not confirm any entries.
+  /// Closes the connection, and rewinds the follower's next index to the first unconfirmed entry.
+  /// Those entries must be sent again even if the follower already has them, because it confirms
+  /// entries only in response to the entries themselves, not to a heartbeat.
   @Override
   public void close() {
     abort();

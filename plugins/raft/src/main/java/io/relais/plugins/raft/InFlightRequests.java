@@ -15,7 +15,8 @@ final class InFlightRequests {
   static final int APPENDS_MAX = 8;
   private static final int BYTES_MAX = 1 << 20;
 
-  /// A size that is smaller than a socket's buffer.
+  /// The number of unconfirmed bytes that can be written without blocking, because they fit into
+  /// the socket's buffer.
   private static final int BUFFERED_BYTES = 16 << 10;
 
   private static final long SILENCE_MILLIS = 4_000;

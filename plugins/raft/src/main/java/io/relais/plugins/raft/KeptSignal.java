@@ -15,8 +15,8 @@ final class KeptSignal extends AwaitForSignal {
 
   private final long waitNanosMin;
 
-  /// @param waitMin the minimum timeout of a timed wait, for a thread that polls frequently only
-  ///   because it could miss a signal
+  /// @param waitMin timed waits with a shorter timeout are extended to this one. Ratis uses short
+  ///   timeouts only to recover from lost signals, and this class loses none
   KeptSignal(Duration waitMin) {
     super("relais");
     waitNanosMin = waitMin.toNanos();

@@ -28,15 +28,17 @@ final class LogFolder {
   /// directory for changes.
   void sync() throws IOException {
     if (!areParentsSynced) {
-      // This folder is two levels below the log's folder, and Ratis has created both levels.
+      // Sync the two parent directories once, because Ratis has created this folder and its parent
+      // without syncing their directory entries.
       PrivateFiles.sync(folder.resolve("../.."));
       PrivateFiles.sync(folder.resolve(".."));
       areParentsSynced = true;
     }
     changes.ifChanged(
         () -> {
-          // Sync the directory first. Otherwise, deleted segments could reappear after a truncated
-          // one, which would look like a gap.
+          // Sync the directory before the files. Otherwise, a power failure could keep the
+          // truncation of one segment but undo the deletion of the later segments, and the log
+          // would have a gap.
           PrivateFiles.sync(folder);
           syncNewFiles();
         });
@@ -44,8 +46,8 @@ final class LogFolder {
 
   /// Syncs the segment files that have not been synced under their current name. A killed process
   /// can leave entries that it wrote but never synced. The next process reads them from the page
-  /// cache, and reports to the leader that it has them. A truncated file gets a new name, so it is
-  /// synced here too.
+  /// cache and confirms them to the leader, so they must be on disk by then. A truncated file gets
+  /// a new name, so it is synced here too.
   private void syncNewFiles() throws IOException {
     Set<Path> now = new HashSet<>();
     try (var files = Files.newDirectoryStream(folder, RaftLog.SEGMENT + "*")) {

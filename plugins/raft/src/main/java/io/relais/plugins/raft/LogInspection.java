@@ -14,10 +14,10 @@ import java.util.Properties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/// Checks the files of a closed log without modifying them. Ratis decides how to vote based on its
-/// last entry, so a node that has lost confirmed entries could elect a leader that lacks them. A
-/// node that has lost the record of its votes could vote twice in a term. Each check throws a
-/// [LogException] if it finds damage.
+/// Checks that a closed Raft log has lost nothing, without modifying its files. Ratis decides how
+/// to vote based on the log's last entry, so a node that has lost confirmed entries could elect a
+/// leader that lacks them. A node that has lost the file with its term and vote could vote twice in
+/// a term. Each check throws a [LogException] if it finds damage.
 ///
 /// Owner: the thread that starts the node.
 final class LogInspection {
@@ -62,7 +62,8 @@ final class LogInspection {
   private Segment.Contents checkSegment(Segment segment, boolean isLast) throws IOException {
     Segment.Contents contents = segment.read(this::onEntry);
     boolean isTorn = segment.last() == Segment.OPEN && contents.last() >= stored;
-    // To drop a former leader's entries, Ratis truncates a closed file before it renames the file.
+    // The last segment may end earlier than its name says. To drop a former leader's entries, Ratis
+    // first truncates the file and then renames it, and a crash can happen in between.
     boolean mayEndEarly = isLast && (isTorn || !contents.hasRest());
     if (contents.last() < segment.last() && !mayEndEarly) {
       throw damage(
@@ -85,7 +86,8 @@ final class LogInspection {
   void checkVotes(boolean hasJoined) throws IOException {
     Path file = folder.resolve("raft-meta");
     if (Files.notExists(file)) {
-      // A new cluster starts with a checkpoint at index 0, so only a higher index counts.
+      // The file must exist if the node has ever taken part in the log. A new cluster starts with a
+      // checkpoint at index 0, so only a higher index proves that.
       if (hasJoined || hasSegments || stored > 0) {
         throw damage("the record of its votes, %s, is missing".formatted(file));
       }

@@ -50,7 +50,8 @@ import org.slf4j.event.Level;
 public final class RaftLog implements Consensus.Log {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
   static final String SEGMENT = "log_"; // the prefix of Ratis's segment file names
-  // the log accepts no entries during a leadership transfer
+  // The timeout of a leadership transfer. It is short, because the log accepts no entries during a
+  // transfer.
   private static final long TRANSFER_MILLIS = 3_000;
   private static final long CHECKPOINT_MILLIS = 60_000;
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -75,7 +76,8 @@ public final class RaftLog implements Consensus.Log {
   /// Opens the log and starts passing its entries to the replica.
   ///
   /// @param failed called if the log cannot continue. The process must then exit immediately,
-  ///   because a log that keeps running after a failed write would corrupt the record of its votes
+  ///   because a log that keeps running after a failed write would corrupt the file with its term
+  ///   and vote
   /// @throws LogException if the log cannot be opened
   public RaftLog(Settings settings, Replica replica, Consumer<Throwable> failed) {
     this.settings = settings;
@@ -145,8 +147,9 @@ public final class RaftLog implements Consensus.Log {
         candidacy.poll(division);
         disk.poll(division);
         connections.serveOlderMembers();
-        // keep running, because members with a newer version may need this node
       } catch (LogException e) {
+        // The gRPC port for members with an older version is in use. Keep running, because members
+        // with a newer version may need this node.
         if (!hasWarned) {
           LOG.error("{}. The node keeps trying", e.getMessage());
         }
@@ -161,7 +164,7 @@ public final class RaftLog implements Consensus.Log {
     }
   }
 
-  /// Deletes all entries of a closed log, but keeps the record of its votes.
+  /// Deletes all entries of a closed log, but keeps the file with the node's term and vote.
   public static void empty(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.toList()) {
@@ -289,9 +292,9 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public boolean append(byte[] entry) {
     if (hasLostMajority()) {
-      // A Ratis leader only checks whether it still has a majority after an election timeout
-      // without new entries. Entries that are retried continually would therefore keep this node
-      // the leader forever.
+      // Refuse the entry, so that Ratis steps down. A Ratis leader checks whether it still has a
+      // majority only after an election timeout has passed without new entries. Entries that are
+      // retried continually would therefore keep this node the leader forever.
       return false;
     }
     RaftClientRequest request =
@@ -304,9 +307,10 @@ public final class RaftLog implements Consensus.Log {
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
             .build();
     try {
-      // The call returns once the entry is appended, and at that point only a rejection is known.
-      // Call the division directly, because the server would hand the request to another thread and
-      // wait for that thread.
+      // Do not wait for the commit: the call returns once the entry is appended locally, and by
+      // then the reply is available only if Ratis has rejected the entry. Call `division` (this
+      // node's group member) directly, because `server` would hand the request to another thread
+      // and wait for that thread.
       RaftClientReply early =
           ((RaftClientAsynchronousProtocol) division)
               .submitClientRequestAsync(request)
@@ -360,8 +364,8 @@ public final class RaftLog implements Consensus.Log {
 
   @Override
   public void setMembers(List<String> members) {
-    // A member keeps its role. A listener that became a voter would not take part in elections
-    // until it restarts.
+    // Each member stays a voter or a non-voter (a Ratis listener). A non-voter that became a voter
+    // would not take part in elections until it restarts.
     var change =
         SetConfigurationRequest.Arguments.newBuilder()
             .setServersInNewConf(peers(members.stream().filter(settings.votes()).toList()))
@@ -400,7 +404,9 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public void onBack(String node) {
     connections.forget(node);
-    LockSupport.unpark(watcher); // the node may now be running an older version
+    // the node may have restarted with an older version, so the watcher may have to start the gRPC
+    // server
+    LockSupport.unpark(watcher);
   }
 
   @Override

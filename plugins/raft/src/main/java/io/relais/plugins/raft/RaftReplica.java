@@ -72,13 +72,15 @@ final class RaftReplica extends BaseStateMachine {
     folder.sync();
     getLifeCycle()
         .startAndTransition(() -> setLastAppliedTermIndex(termIndex(replica.newestCheckpoint())));
-    // Keep the mark outside the folder of the entries, where each update would make LogFolder sync.
+    // Keep the `SyncedMark` file outside the folder of the segments. There, each update of the file
+    // would make `LogFolder` sync the folder.
     mark =
         new SyncedMark(
             root, () -> getLastAppliedTermIndex().getIndex(), e -> notifyLogFailed(e, null));
   }
 
-  /// Also called by the thread that receives entries from the leader.
+  /// Called by the thread that applies entries, and also by the thread that receives entries from
+  /// the leader.
   @Override
   public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
     ratis.dropCopy(requireNonNull(division), TermIndex.valueOf(entry));
@@ -167,7 +169,9 @@ final class RaftReplica extends BaseStateMachine {
         () -> {
           try {
             replica.fetchCheckpoint(leader);
-            return null; // Ratis keeps calling this method until the log is closed
+            // no result is needed: the node restarts its log to load the checkpoint, and Ratis
+            // repeats this call until then
+            return null;
           } catch (Exception e) {
             LOG.warn("The checkpoint of {} could not be fetched: {}", leader, e.toString());
             throw new CompletionException(e);

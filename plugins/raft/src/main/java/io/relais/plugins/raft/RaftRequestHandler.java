@@ -107,9 +107,9 @@ final class RaftRequestHandler {
     }
   }
 
-  /// Caps the commit index at the request's last entry if the request names no previous entry. In
-  /// that case, Ratis would commit one entry more than the request contains. The extra entry may
-  /// come from a former leader, and could then never be replaced.
+  /// Caps the commit index at the request's last entry if the request names no previous entry.
+  /// Without the cap, Ratis would also commit the next entry in this node's own log. That entry may
+  /// come from a former leader, and once committed, it could never be replaced.
   private static AppendEntriesRequestProto withoutUncheckedCommit(
       AppendEntriesRequestProto request) {
     if (request.hasPreviousLog()) {
@@ -119,9 +119,10 @@ final class RaftRequestHandler {
     return request.toBuilder().setLeaderCommit(Math.min(request.getLeaderCommit(), last)).build();
   }
 
-  /// Rejects two kinds of wrong confirmations. Ratis immediately confirms entries that arrive a
-  /// second time, even if it is still writing them. It also confirms entries after it has voted in
-  /// a later term without taking them into account.
+  /// Throws instead of returning a reply that wrongly confirms entries, which Ratis produces in two
+  /// cases. First, it immediately confirms entries that arrive a second time, even if it is still
+  /// writing them. Second, it confirms entries although it has meanwhile voted in a later term,
+  /// based on a log without those entries.
   private static AppendEntriesReplyProto checked(
       AppendEntriesReplyProto reply, long term, RaftServer.Division division) {
     if (reply.getMatchIndex() > division.getRaftLog().getFlushIndex()
@@ -148,8 +149,8 @@ final class RaftRequestHandler {
 
   private RaftServer.Division division(RaftRpcRequestProto head) throws IOException {
     if (!head.getReplyId().equals(server.getId().toByteString())) {
-      // If this node has taken over another node's IP address, the leader would count this node
-      // twice.
+      // Reject a request that is meant for another node. Otherwise, if this node has taken over
+      // that node's IP address, the leader would count this node twice.
       throw new IOException(
           "This is the node %s, not %s"
               .formatted(server.getId(), head.getReplyId().toStringUtf8()));

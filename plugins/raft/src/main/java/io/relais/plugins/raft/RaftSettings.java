@@ -30,8 +30,8 @@ final class RaftSettings {
     elections(all, settings.election());
     checkpoints(all);
     sizes(all);
-    // With this option on, a follower hands entries to another thread. [RaftRequestHandler] already
-    // keeps them in order.
+    // Turn this option off, because it makes a follower hand entries to another thread to keep them
+    // in order. [RaftRequestHandler] already keeps them in order.
     all.setBoolean(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, false);
     return all;
   }
@@ -64,7 +64,8 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(all, false);
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(all, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(all, false);
-    // These gaps are counted in entries, and each of our entries is a whole batch.
+    // Allow a checkpoint and a purge after any entry. Ratis measures the minimum distance between
+    // them in entries, and each of our entries is a whole batch of commands.
     RaftServerConfigKeys.Snapshot.setCreationGap(all, 1);
     RaftServerConfigKeys.Log.setPurgeGap(all, 1);
     // Otherwise, the other nodes could not compact their logs while a node is down.
@@ -75,8 +76,8 @@ final class RaftSettings {
   }
 
   private static void sizes(RaftProperties all) {
-    // Ratis caches whole segments on the heap. An entry that exceeds the segment size makes its
-    // segment larger.
+    // Keep the segments small, because Ratis caches whole segments on the heap. A larger entry
+    // still fits, because its segment then exceeds the configured size.
     long cacheBytes = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
     RaftServerConfigKeys.Log.setSegmentSizeMax(all, SizeInBytes.valueOf(cacheBytes / 2));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(all, 2);

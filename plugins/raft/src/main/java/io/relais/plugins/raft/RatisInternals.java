@@ -110,9 +110,10 @@ final class RatisInternals {
     call(changeToCandidate, division, false);
   }
 
-  /// Makes the node a follower and stops the threads of its role. Call this after the server has
-  /// closed. An election that finishes during or after the close would give the node a new role,
-  /// whose thread would run forever. A follower can neither win an election nor step down.
+  /// Makes the node a follower and stops the threads of its Raft role. Call this after the server
+  /// has closed. Otherwise, an election that finishes during or after the close would give the node
+  /// a new role, whose thread would run forever. A follower gets no new role, because it can
+  /// neither win an election nor step down.
   void endRole(RaftServer.Division division) {
     synchronized (division) {
       Object current = get(role, division);
@@ -122,8 +123,8 @@ final class RatisInternals {
     }
   }
 
-  /// Makes a follower respond directly on the thread that produces the response. Call this before
-  /// the server starts.
+  /// Makes Ratis run a follower's tasks, such as responding to the leader, on the calling thread
+  /// instead of in a thread pool. Call this before the server starts.
   void respondInline(RaftServer.Division division) {
     ((ExecutorService) get(executor, division)).shutdown();
     set(

@@ -68,9 +68,10 @@ final class Sender extends LogAppenderBase {
     member = follower.getId().toString();
   }
 
-  /// Starts the sender, unless its follower has left the cluster. If a node is elected while a
-  /// member is leaving, the new leader's first entry completes that change. But Ratis keeps the
-  /// sender for the former member, and then refuses to add that member again.
+  /// Starts the sender, unless its follower has left the cluster. This happens if a leader is
+  /// elected while a member is leaving, because the new leader's first entry completes the removal.
+  /// Ratis would keep the sender for the former member, and would then refuse to add that member
+  /// again.
   @Override
   public void start() {
     boolean hasLeft =

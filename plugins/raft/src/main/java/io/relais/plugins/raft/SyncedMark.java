@@ -32,7 +32,7 @@ final class SyncedMark implements AutoCloseable {
   private final Consumer<IOException> failed;
   private long written;
 
-  /// Starts to keep the mark up to date.
+  /// Starts the thread that writes the index of the last applied entry to the file once per second.
   SyncedMark(Path folder, LongSupplier applied, Consumer<IOException> failed) throws IOException {
     this.file = folder.resolve(FILE);
     this.applied = applied;
@@ -41,8 +41,8 @@ final class SyncedMark implements AutoCloseable {
     var unused = writer.scheduleWithFixedDelay(this::write, 1, 1, TimeUnit.SECONDS);
   }
 
-  /// @return the recorded index, or -1 if there is no valid mark. A missing or invalid mark does
-  ///   not count as damage, because no entry depends on the mark
+  /// @return the recorded index, or -1 if the file is missing or invalid. That does not count as
+  ///   damage, because the file is only used to check the log, and no entry depends on it
   static long read(Path folder) throws IOException {
     Path file = folder.resolve(FILE);
     String mark = Files.notExists(file) ? "" : Files.readString(file, ISO_8859_1).strip();
@@ -65,7 +65,8 @@ final class SyncedMark implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (!writer.isShutdown()) {
-      // Waits without reacting to an interrupt, which would make the write fail.
+      // Write on the writer thread, because an interrupt of the calling thread would make the write
+      // fail. `join` ignores interrupts.
       CompletableFuture<Void> last = CompletableFuture.runAsync(this::write, writer);
       writer.shutdown();
       last.join();

@@ -45,15 +45,16 @@ final class Votes {
     if (request.getPreVote() && candidacy.supports(division, request)) {
       reply.getServerReplyBuilder().setSuccess(true);
     }
-    // Ratis grants a vote again to the same name, but the name may now stand for a different
-    // candidate.
+    // Refuse a second vote for the same name in one term. Ratis would grant it, but this class
+    // renames unknown candidates, so the name may now stand for a different candidate.
     if (!request.getPreVote()
         && before.getTerm() == request.getCandidateTerm()
         && name.equals(before.getVotedFor())) {
       reply.getServerReplyBuilder().setSuccess(false);
     }
-    // Only the roster may shut down a node. A candidate that is not a voter may still be copying
-    // the log.
+    // Never tell the candidate to shut down, as Ratis does if the candidate is not a voter. It may
+    // be a new member that is still copying the log. Only its removal from the cluster's member
+    // list (`Roster`) may shut down a node.
     return reply.setShouldShutdown(false).build();
   }
 
@@ -85,9 +86,9 @@ final class Votes {
     server.appendEntries(heartbeat.build());
   }
 
-  /// Returns the candidate's name if it is known, or else the name of another voter. Never
+  /// Returns the candidate's name if it is a known voter, or else the name of another voter. Never
   /// substitutes this node's own name, because this node's votes for itself do not pass through
-  /// this class.
+  /// this class, which therefore could not prevent two votes under that name.
   private RaftPeerId knownName(RaftPeerId candidate, RaftServer.Division division) {
     var others =
         division.getRaftConf().getCurrentPeers().stream()

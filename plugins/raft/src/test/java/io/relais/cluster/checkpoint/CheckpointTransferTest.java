@@ -120,7 +120,8 @@ class CheckpointTransferTest {
   void an_interrupted_download_resumes_with_the_same_checkpoint() throws IOException {
     Path file = received.download().resolve("contents");
     breakDownload();
-    // differs from n1's file, which shows that these bytes are not sent again
+    // Overwrite the partial download with zeros. If the zeros are still there at the end, these
+    // bytes were not sent again.
     Files.write(file, new byte[100_000]);
     addCheckpoint(6);
     addCheckpoint(7);

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Starts n2 with each [Verdict] in a real cluster. Only n1 and n2 have all acknowledged data.
+/// Damages the data of n2 so that its inspection gives each kind of [Verdict], and starts n2 in a
+/// real cluster. Only n1 and n2 have all acknowledged data, because n3 missed the last writes.
 @Tag("modules")
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedStartTest {
@@ -103,7 +104,8 @@ class DamagedStartTest {
 
   @Test
   void a_leader_stops_if_it_cannot_read_the_entries_that_a_follower_needs() throws IOException {
-    for (int run = 0; run < 2; run++) { // each run adds a file, and Ratis caches the newest two
+    // each run adds a segment file, so two runs push the one that n3 needs out of Ratis's cache
+    for (int run = 0; run < 2; run++) {
       cluster.start("n1", "n2");
       cluster.stop("n1", "n2");
     }
@@ -111,7 +113,8 @@ class DamagedStartTest {
     String leader = requireNonNull(requireNonNull(cluster.logs.get("n1")).leader());
     for (Path segment : find(cluster.data(leader), "log/.*/log_[0-9-]*")) {
       byte[] entries = Files.readAllBytes(segment);
-      // damage the end, because n3 lacks only the end of the newest uncached file
+      // Damage the last entry of each closed segment file. n3 needs only the end of one uncached
+      // file, so the leader would not read any earlier damage.
       entries[entries.length - 1] ^= 1;
       Files.write(segment, entries);
     }

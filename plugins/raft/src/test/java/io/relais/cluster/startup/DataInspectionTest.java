@@ -35,14 +35,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Applies every [FileFault] to every kind of file and folder. Each table row has one letter per
-/// fault for the expected outcome, followed by a path pattern. The fault is applied to the last
+/// fault for the expected outcome, followed by a path pattern. The fault is applied to the longest
 /// path that matches the pattern. The letters mean:
 ///
-/// - `i` intact, `r` rebuild: the node then opens with all acknowledged data.
-/// - `s` intact, but a read or a scrub then finds the damage.
-/// - `w` witness, `d` damaged log, `u` unusable.
+/// - `i` intact, or `r` the tables are rebuilt: the node then opens with all acknowledged data.
+/// - `s` reported as intact, but a later read or checksum scan finds the damage.
+/// - `w` (witness) the node needs another node's data, but may vote with its intact log.
+/// - `d` (damaged log) the node needs another node's data, and must not vote.
+/// - `u` (unusable) the node refuses to start.
 /// - `e` a read error. Once the file is readable again, the node always opens with all data.
-/// - `X` an exception that docs/guarantees.md lists: the node opens without its newest data.
+/// - `X` a known limit that docs/guarantees.md lists: the node opens without its newest data.
 /// - `-` the fault does not apply.
 @Tag("modules")
 class DataInspectionTest {
@@ -81,8 +83,8 @@ class DataInspectionTest {
       dddddde log/.*/log_inprogress_.*
       """;
 
-  /// The outcomes after a power cut has lost the mark that records where the tables end, so that
-  /// the node needs its checkpoint.
+  /// The outcomes after a power cut has lost the `AppliedMark`, the file that records which log
+  /// position the tables have reached. Without it, the node must start from its checkpoint.
   private static final String MEMBER_AFTER_POWER_CUT =
       """
       ii---iu state
@@ -97,10 +99,11 @@ class DataInspectionTest {
       dddddde log/.*/log_inprogress_.*
       """;
 
-  /// The outcomes for a member with an external log, which always resumes from its checkpoint.
-  /// Older files in a checkpoint's folder are a known exception that docs/guarantees.md lists.
-  /// Without its `log` folder, the member counts as a single node (`a`), from which operators can
-  /// create a cluster in a new log.
+  /// The outcomes for a member with an external log, which always resumes from its checkpoint. The
+  /// inspection does not notice if a checkpoint's files are replaced by older ones, which
+  /// docs/guarantees.md lists as a known limit. The letter `a` means that the member counts as a
+  /// single node, because its `log` folder is gone. Operators can create a cluster in a new log
+  /// from such a node.
   private static final String MEMBER_WITH_EXTERNAL_LOG =
       """
       iiiiiie membership
@@ -187,8 +190,8 @@ class DataInspectionTest {
     check(MEMBER_AFTER_POWER_CUT, original);
   }
 
-  /// This test cannot count the documents, because only the external log's server has the newest
-  /// entries.
+  /// Unlike the other tests, this test does not check that the node has all documents, because only
+  /// the external log's server has the newest entries.
   @Test
   void faults_of_a_member_with_an_external_log_have_the_expected_outcomes(@TempDir Path home)
       throws IOException {

@@ -210,7 +210,7 @@ class PowerCutTest {
   void a_log_that_cannot_read_an_entry_closes_and_names_the_cause() throws IOException {
     prepare();
     write("e");
-    write("f"); // Ratis caches the two newest files
+    write("f"); // two newer segment files push `log_2-5` out of Ratis's cache
     Path second = root().resolve("current/log_2-5");
     onApplied = () -> assertThat(second.toFile().delete()).isTrue();
 
@@ -374,7 +374,8 @@ class PowerCutTest {
     }
   }
 
-  /// A flight recorder event that marks the moment when the other node learns of a change.
+  /// A flight recorder event that marks the moment when the other node learns of this node's new
+  /// term or vote.
   private static final class PeerNotified extends Event {}
 
   private static PeerNotified markNotification() {

@@ -292,8 +292,8 @@ class RaftLogTest {
 
   /// Waits until every running voter has at least one entry. Ratis ignores the vote of a node with
   /// an empty log, because that node may have lost its data. A real node copies the log before it
-  /// becomes a voter, but the three founders of these tests vote from the start. So a test must not
-  /// stop one founder while another founder's log is still empty.
+  /// becomes a voter, but the three initial members in these tests vote from the start. So a test
+  /// must not stop one of them while another one's log is still empty.
   private void awaitFirstEntryOf(Set<String> voters) {
     await(
         () ->
@@ -306,8 +306,8 @@ class RaftLogTest {
     links.values().forEach(nodeLinks -> nodeLinks.older = isUsed ? Set.copyOf(ALL) : Set.of());
   }
 
-  /// Ratis steps down like this when an election ends after the log was closed. A test cannot
-  /// arrange that timing from outside, so it calls the method directly.
+  /// Ratis calls `changeToFollowerAndPersistMetadata` when an election ends after the log was
+  /// closed. A test cannot arrange that timing from outside, so it calls the method directly.
   @Test
   void a_closed_log_that_steps_down_starts_no_thread() throws ReflectiveOperationException {
     add("a");
@@ -473,7 +473,8 @@ class RaftLogTest {
 
   @Test
   void all_nodes_learn_of_a_commit_long_before_the_next_heartbeat() {
-    restartWithLongTimeout(ALL, ALL); // one heartbeat per minute
+    // with the long election timeout, the leader sends only one heartbeat per minute
+    restartWithLongTimeout(ALL, ALL);
     long begin = System.nanoTime();
 
     for (int i = 0; i < 10; i++) {
@@ -540,7 +541,9 @@ class RaftLogTest {
     logs.remove(lost);
     checkpoints.remove(lost);
     add("c");
-    for (String node : others) { // either node can be the leader when the lost node rejoins
+    // create a checkpoint on both nodes, because either can be the leader when the lost node
+    // rejoins
+    for (String node : others) {
       await(() -> entries(node).contains("c"));
       log(node).requestCheckpoint();
       await(() -> checkpoints.containsKey(node));
@@ -736,8 +739,8 @@ class RaftLogTest {
         });
   }
 
-  /// Opens a node with a separate, initially empty log folder. The node gets no founders, because
-  /// it must not vote before it has caught up.
+  /// Opens a node with a separate, initially empty log folder. The node gets an empty list of
+  /// initial members, because it must not vote before it has caught up.
   private void openEmptied(String node) {
     var replica = new RecordingReplica(node);
     replicas.put(node, replica);

@@ -22,7 +22,8 @@ final class MissedEntries {
   private final String prefix;
   private final Source.Context context;
   private boolean canCount = true;
-  // entries that were read, were counted as missed, or predate the source
+  // the number of entries that were read, were counted as missed, or were added before the source
+  // started
   private long accounted = Long.MAX_VALUE;
   private long added;
   private long removed;

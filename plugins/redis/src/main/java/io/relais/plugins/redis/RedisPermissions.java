@@ -81,8 +81,9 @@ final class RedisPermissions implements PermissionSource {
             .toList());
   }
 
-  /// Converts a hash field into a permission row. EMQX reads only `action`, `qos` and `retain`. The
-  /// other known fields can only restrict access, so Relais applies them too.
+  /// Converts a hash field, whose value is an action or a JSON object, into a permission row. EMQX
+  /// reads only `action`, `qos` and `retain` from the JSON. Relais also applies the other
+  /// properties in [PermissionRow#COLUMNS], because they can only restrict access.
   static PermissionRow row(String topic, String value) {
     Map<String, String> columns = new HashMap<>(Map.of("permission", "allow"));
     if (!value.stripLeading().startsWith("{")) {
@@ -98,7 +99,9 @@ final class RedisPermissions implements PermissionSource {
         }
       }
     } catch (JacksonException e) {
-      columns.put("action", value); // the row reports the value as invalid and allows nothing
+      // use the invalid JSON as the action, so that the row is reported as invalid and allows
+      // nothing
+      columns.put("action", value);
     }
     return new PermissionRow(columns, List.of(topic));
   }

@@ -33,8 +33,9 @@ final class RedisSink implements Sink {
   /// fits into the socket's buffer.
   private static final int PART_BYTES = 128 << 10;
 
-  /// The lowest size limit that Redis can be configured with for a value or a command. Redis closes
-  /// the connection if its limit is exceeded.
+  /// Entries up to this size fit within even the lowest size limit that Redis can be configured
+  /// with for a value or a command. A larger entry may exceed the limit, which makes Redis close
+  /// the connection.
   private static final int SAFE_BYTES = 1_000_000;
 
   private static final int HANG_UPS_MAX = 3;

@@ -49,8 +49,8 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
       if (hasGroup(redis)) {
         missed.beforeRead();
       } else {
-        // A stream that was deleted and recreated has lost its groups, and all of its entries are
-        // new.
+        // If the source has connected before, a missing group means that the stream was deleted and
+        // recreated. The source has seen none of its entries, so read from the beginning.
         boolean fromBeginning = fromEarliest || context.hasConnected();
         createGroup(redis, fromBeginning ? "0" : "$");
         missed.onNewGroup(fromBeginning);
@@ -60,7 +60,9 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
       String from = UNACKNOWLEDGED;
       for (long reads = 1; context.isActive(); reads++) {
         if (reads % READS_PER_CHECK == 0) {
-          from = UNACKNOWLEDGED; // a former leader may have read entries after this run started
+          // check again for unacknowledged entries, because the former cluster leader may have read
+          // some after this node took over
+          from = UNACKNOWLEDGED;
         }
         List<?> entries =
             from.equals(NEW) ? readNew(redis, count, missed) : read(redis, from, count);

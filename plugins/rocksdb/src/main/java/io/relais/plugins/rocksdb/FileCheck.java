@@ -37,7 +37,8 @@ final class FileCheck {
   static void ofUsedTables(Path folder) throws IOException {
     Manifest manifest = readManifest(folder);
     List<Path> logs = LogCheck.logsIn(folder);
-    // A restored store may have no WAL yet. Its IDENTITY file is created when it is first opened.
+    // A missing WAL is damage only if the store has been opened before, because a freshly restored
+    // store may have no WAL yet. RocksDB creates the IDENTITY file when it first opens a store.
     if (logs.isEmpty() && Files.exists(folder.resolve("IDENTITY"))) {
       throw StoreException.damage("The write-ahead log in " + folder + " is missing", null);
     }
@@ -51,9 +52,11 @@ final class FileCheck {
 
   /// Whether writes that precede the oldest WAL file are missing. A gap in the sequence numbers is
   /// not sufficient evidence, because a flush drops deletions that cancel a write. The file numbers
-  /// must also show that a flush is missing from the manifest. A running store creates the next WAL
-  /// file and then flushes to an SST file. A starting store first flushes, then creates a WAL file,
-  /// and then a manifest.
+  /// must also show that the manifest lacks the SST file of a flush.
+  ///
+  /// Files are numbered in the order of their creation, which differs between two cases. A running
+  /// store creates the next WAL file and then the SST file. A starting store creates the SST file,
+  /// then a WAL file, and then a manifest.
   private static boolean lacksWritesBefore(Path oldestLog, Manifest manifest, List<Long> tableFiles)
       throws IOException {
     long log = numberOf(oldestLog.getFileName().toString());

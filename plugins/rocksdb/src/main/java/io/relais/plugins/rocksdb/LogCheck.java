@@ -101,8 +101,8 @@ public final class LogCheck {
     LogCheck check = read(logs);
     Damage damage = check.damage;
     if (damage != null && !check.wasSynced && cuts) {
-      // Do not truncate if a newer WAL file has batches, because RocksDB may no longer need the
-      // older, damaged file.
+      // Do not truncate if a newer WAL file has batches. RocksDB may already have flushed the
+      // older, damaged file and ignore it, so truncating there would discard valid batches.
       if (check.firstAfterDamage < 0 || damage.file().equals(logs.getLast())) {
         cut(damage, logs);
       }

@@ -55,14 +55,15 @@ public final class RocksTables implements Tables {
   // filter from disk.
   private static final int CACHE_SHARD_BITS = 0;
 
-  // Both sizes are multiples of the memtable size. A compaction merges four level-0 files with the
-  // next level, which is equally large, while one more file of each is written. Other compactions
-  // are limited to the same total.
+  // The size of the level below level 0, and the maximum size of a compaction, both as multiples of
+  // the memtable size. A compaction merges four level-0 files with the next level, which is equally
+  // large. Meanwhile, one more file may be written to each of the two levels. Other compactions are
+  // limited to the same total.
   private static final int LEVEL_BASE_MEMTABLES = 4;
   private static final int COMPACTION_MEMTABLES = 12;
 
-  // With more level-0 files than this and no space to compact them, `reclaim` does nothing, because
-  // too many level-0 files would stop writes.
+  // With more level-0 files than this and no space to compact them, `reclaim` does nothing. Its
+  // flush would add another level-0 file, and RocksDB stops writes if there are too many.
   private static final int LEVEL0_FILES_MAX = 16;
 
   private static final Pattern READ_ERROR =
@@ -123,7 +124,8 @@ public final class RocksTables implements Tables {
     Options options =
         options(cache, bloom, writeBufferBytes)
             .setSstFileManager(files)
-            // With fallocate, the WAL preallocates as much disk space as a memtable takes.
+            // Allow fallocate only if there is enough free space, because the WAL then preallocates
+            // as much disk space as a memtable takes.
             .setAllowFAllocate(folder.toFile().getUsableSpace() > 4 * writeBufferBytes)
             .setCreateIfMissing(!readOnly);
     try {
@@ -181,7 +183,8 @@ public final class RocksTables implements Tables {
         .setTableFormatConfig(table)
         .setWriteBufferSize(writeBufferBytes)
         .setMaxWriteBufferNumber(2)
-        // Many lookups are for keys that do not exist yet, for example new topics.
+        // Give the memtable a Bloom filter, because many lookups are for keys that do not exist
+        // yet, for example new topics.
         .setMemtableWholeKeyFiltering(true)
         .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_BLOOM)
         .setTargetFileSizeBase(writeBufferBytes)
@@ -192,7 +195,8 @@ public final class RocksTables implements Tables {
         .setMaxBackgroundJobs(2)
         .setMaxOpenFiles(512)
         .setParanoidChecks(true)
-        // LogCheck has already checked the WAL
+        // Stop reading the WAL at the first damaged record. LogCheck has already verified that this
+        // loses no synced data.
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setRecycleLogFileNum(0) // LogCheck only reads the non-recycled WAL format
         .setAllowConcurrentMemtableWrite(false) // there is one writer
@@ -240,8 +244,8 @@ public final class RocksTables implements Tables {
 
   static StoreException failure(String operation, Path folder, RocksDBException e) {
     String message = "Cannot %s the store in %s: %s".formatted(operation, folder, e.getMessage());
-    // Only the message distinguishes these cases, because RocksDB also reports some I/O errors as
-    // corruption.
+    // Use the error message instead of the status code to tell a read error from damaged data,
+    // because RocksDB also reports some I/O errors as corruption.
     if (READ_ERROR.matcher(message).find()) {
       return StoreException.readError(message, e);
     }
@@ -258,8 +262,9 @@ public final class RocksTables implements Tables {
     long free = folder.toFile().getUsableSpace();
     long stored = files.getTotalSize();
     long toFlush = number("rocksdb.cur-size-all-mem-tables");
-    // Leave room for the WAL while a memtable is being flushed. A limit below the stored size would
-    // fail the next flush and all later writes.
+    // Limit the space for SST files, leaving room for the WAL while a memtable is being flushed.
+    // The limit must stay above the current size of the files, because otherwise the next flush and
+    // all later writes would fail.
     files.setMaxAllowedSpaceUsage(stored + Math.max(free / 2 + 1, free - 2 * writeBufferBytes));
     return free - toFlush - compactionBytes(stored);
   }
@@ -276,7 +281,8 @@ public final class RocksTables implements Tables {
     }
   }
 
-  /// Estimates the WAL size from the memtables, which are about as large.
+  /// Returns the size of the SST files plus the WAL, or empty while space is being reclaimed. The
+  /// WAL size is estimated from the memtables, which are about as large.
   @Override
   public OptionalLong settledBytes() {
     return reclaiming.get()

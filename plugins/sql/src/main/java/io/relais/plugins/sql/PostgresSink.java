@@ -30,10 +30,11 @@ import org.postgresql.util.ServerErrorMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes points to PostgreSQL, with one transaction for each part of a batch.
+/// Writes points to PostgreSQL. A large batch is split into parts, and each part is one
+/// transaction.
 ///
-/// The driver runs on a virtual thread, because an interrupt only aborts a blocked socket read or
-/// write on a virtual thread.
+/// The JDBC driver runs on a virtual thread, because on a platform thread an interrupt would not
+/// abort a blocked socket read or write.
 ///
 /// Owner: the thread of the sink's follower. The connection belongs to the virtual thread.
 public final class PostgresSink implements Sink {
@@ -79,7 +80,8 @@ public final class PostgresSink implements Sink {
 
   /// Whether an error was caused by a row: invalid data, a constraint, a view's check option, a
   /// limit, a trigger, or row-level security. A row-level security violation has the same SQLSTATE
-  /// as a missing privilege, so it is recognized by the reporting routine.
+  /// as a missing privilege, so it is recognized by the name of the PostgreSQL function that
+  /// reported it.
   private static boolean concernsRow(SQLException e) {
     ServerErrorMessage serverError =
         e instanceof PSQLException known ? known.getServerErrorMessage() : null;
@@ -164,7 +166,8 @@ public final class PostgresSink implements Sink {
     properties.setProperty("ApplicationName", "Relais");
     properties.setProperty("socketTimeout", String.valueOf(destination.timeout().toSeconds() + 5));
     properties.setProperty("maxResultBuffer", "1M");
-    // no server-side prepared statements: the columns change, and connection poolers require this
+    // Disable server-side prepared statements, because the table's columns change and connection
+    // poolers do not support such statements.
     properties.setProperty("prepareThreshold", "0");
     // the error detail would contain whole rows
     properties.setProperty("logServerErrorDetail", "false");

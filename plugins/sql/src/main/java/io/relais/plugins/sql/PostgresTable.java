@@ -47,8 +47,8 @@ final class PostgresTable {
       Map.of(
           "int2", (long) Short.MAX_VALUE, "int4", (long) Integer.MAX_VALUE, "int8", Long.MAX_VALUE);
 
-  /// The SQL comment that marks a text column as renamable. If numbers arrive for the same field,
-  /// the text column is renamed, and the numbers get the plain name.
+  /// The SQL comment that marks a text column as renamable. If numbers later arrive for the same
+  /// field, the text column `x` is renamed to `x_text`, and the numbers go into a new column `x`.
   private static final String RENAMABLE_COMMENT =
       "Relais adds _text to this name if numbers arrive";
 
@@ -71,7 +71,7 @@ final class PostgresTable {
   private final Map<String, String> identifiers = new HashMap<>();
   private final Set<String> used = new LinkedHashSet<>(KEY);
   private final List<String> additions = new ArrayList<>();
-  // the maximum value of each integer column
+  // for each integer column, the largest value that its type can hold
   private final Map<String, Long> integers = new HashMap<>();
   // the fields that have numeric values in the points being inserted
   private final Set<String> numbers = new HashSet<>();
@@ -79,7 +79,7 @@ final class PostgresTable {
   private final List<String> addedTextColumns = new ArrayList<>();
   private final MessageDigest digest;
   private int width; // the number of columns, excluding system columns
-  private String unplaced = ""; // the last column that could not be added because of the limit
+  private String unplaced = ""; // the last column refused because of COLUMNS_MAX
 
   private PostgresTable(Connection connection, String schema, String measurement) {
     try {
@@ -191,8 +191,8 @@ final class PostgresTable {
             .formatted(table, unplaced, COLUMNS_MAX));
   }
 
-  /// Renames a field's text column when numbers arrive for the field, so that the numbers get the
-  /// plain column name even if a string arrived first.
+  /// Renames a field's text column from `x` to `x_text` when numbers arrive for the field, so that
+  /// the numbers get the column name `x` even if a string arrived first.
   private void preferNumbers(List<Point> points) throws SQLException {
     for (Point point : points) {
       for (Field field : point.fields()) {
@@ -256,8 +256,10 @@ final class PostgresTable {
   }
 
   /// Puts a value into the column with the given name, and adds the column if needed. If the row
-  /// already has a value in that column, or the column has another type, a suffix is added to the
-  /// name.
+  /// already has a value in that column, or the column has another type, the value goes into
+  /// `NAME_text` or `NAME_number` instead.
+  ///
+  /// @return false if the table has no room for another column
   private boolean place(Map<String, Object> row, String name, Kind kind, Object value) {
     String column = identifiers.computeIfAbsent(name, this::identifier);
     if (!columns.containsKey(column)) {

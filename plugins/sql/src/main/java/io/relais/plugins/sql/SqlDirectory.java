@@ -25,7 +25,8 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
     implements Directory {
   static final String POSTGRESQL = "postgresql";
 
-  /// Parses a database URL; see [ServerUrl#parse]. The URL's path is the database name.
+  /// Parses a PostgreSQL, MySQL or MariaDB URL with [ServerUrl#parse]. The URL's path is the
+  /// database name.
   public static ServerUrl url(String given) {
     String text =
         given.replaceFirst("^postgres:", "postgresql:").replaceFirst("^mariadb:", "mysql:");

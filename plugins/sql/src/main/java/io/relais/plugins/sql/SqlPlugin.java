@@ -4,7 +4,8 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// Provides PostgreSQL as a sink, and PostgreSQL, MySQL or MariaDB as a user directory.
+/// Provides PostgreSQL as a sink, and PostgreSQL, MySQL or MariaDB as a user directory or a
+/// permission source.
 public final class SqlPlugin implements Plugin {
   @Override
   public String name() {

@@ -66,7 +66,8 @@ record SqlServer(Remote remote, boolean isVerified) {
     properties.setProperty("connectTimeout", String.valueOf(timeoutSeconds()));
     properties.setProperty("socketTimeout", String.valueOf(timeoutSeconds() + 1));
     properties.setProperty("maxResultBuffer", RESPONSE_BYTES_MAX);
-    // for connection poolers; parameters are still bound
+    // Disable server-side prepared statements, for the sake of connection poolers. Parameters are
+    // still sent separately from the SQL text.
     properties.setProperty("prepareThreshold", "0");
     properties.setProperty("logServerErrorDetail", "false"); // the error detail could contain a row
     String database = URLEncoder.encode(remote.url().path(), UTF_8);
@@ -105,7 +106,7 @@ record SqlServer(Remote remote, boolean isVerified) {
     properties.setProperty("permitRedirect", "false");
     properties.setProperty(
         "restrictedAuth", "mysql_native_password,caching_sha2_password,client_ed25519,parsec");
-    // MySQL 8 needs this without TLS.
+    // Without TLS, MySQL 8 accepts a login only if the driver may fetch the server's public key.
     properties.setProperty("allowPublicKeyRetrieval", String.valueOf(!isVerified));
     properties.setProperty("connectTimeout", String.valueOf(remote.timeoutMillis()));
     properties.setProperty("socketTimeout", String.valueOf((timeoutSeconds() + 1) * 1_000));

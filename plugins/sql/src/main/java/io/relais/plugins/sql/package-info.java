@@ -1,4 +1,5 @@
-/// Provides PostgreSQL as a sink, and PostgreSQL, MySQL or MariaDB as a user directory.
+/// Provides PostgreSQL as a sink, and PostgreSQL, MySQL or MariaDB as a user directory or a
+/// permission source.
 @NullMarked
 package io.relais.plugins.sql;
 

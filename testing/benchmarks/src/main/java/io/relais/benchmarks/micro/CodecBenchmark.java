@@ -19,8 +19,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /// Measures the encoding and decoding of a 256-byte PUBLISH at QoS 1 and of its PUBACK. In MQTT
-/// 5.0, the PUBLISH has a content type and a user property. The message path decodes packets into
-/// views, and all other code decodes them into records.
+/// 5.0, the PUBLISH has a content type and a user property. Decoding is measured in both forms:
+/// into a reused view of the bytes, as the message path does, and into a new record, as all other
+/// code does.
 ///
 /// Owner: JMH's single thread.
 @State(Scope.Benchmark)

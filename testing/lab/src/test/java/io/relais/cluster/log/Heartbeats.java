@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the simulation the real [Leadership] of a node, without the threads of an [ExternalLog].
+/// Lets the simulation use a node's real [Leadership], which determines the leader from the
+/// heartbeats in an external log, without the threads of an [ExternalLog].
 ///
 /// Owner: the simulation's thread.
 public final class Heartbeats {

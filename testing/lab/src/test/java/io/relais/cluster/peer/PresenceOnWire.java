@@ -6,12 +6,13 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// Gives the simulation the real encoding of a [Presence].
+/// Lets the simulation use the real wire encoding of a [Presence], the status that a node reports
+/// to other nodes.
 public final class PresenceOnWire {
   private PresenceOnWire() {}
 
-  /// Returns a presence as another node would read it from the network. Its
-  /// [Presence#clockAheadMillis] comes from the real clock.
+  /// Encodes and decodes a node's status, as if it had been sent over the network. In the result,
+  /// [Presence#clockAheadMillis] comes from the real clock, not the simulated one.
   public static Presence received(Presence sent) throws IOException {
     var bytes = new ByteArrayOutputStream(256);
     sent.write(new DataOutputStream(bytes));

@@ -48,7 +48,9 @@ final class Faults {
   private final SimulatedCluster cluster;
   private final Scheduler scheduler;
   private final boolean isAlone;
-  private boolean isRemoving; // stays true after the removal has finished
+  // Set when the removal of a node begins, and never reset. From then on, no fault removes another
+  // node, or erases or damages a node's data.
+  private boolean isRemoving;
 
   /// @param isAlone whether each fault must occur alone, without triggering a second fault
   Faults(SimulatedCluster cluster, boolean isAlone) {
@@ -89,7 +91,8 @@ final class Faults {
         durationMillis,
         () -> {
           end.run();
-          // The fault's effects, such as a restart or a repair, outlast the fault.
+          // Count the fault as active for a while longer, because its effects, such as a restart or
+          // a repair, outlast it.
           scheduler.after(AFTERMATH_MILLIS, () -> cluster.activeFaults--);
         });
     return victims.getFirst().name;
@@ -164,8 +167,9 @@ final class Faults {
   }
 
   private Runnable move(SimulatedNode victim) {
-    // A move is not possible in these cases: a clone could not be told apart from the member, and
-    // moved nodes need current member lists to find each other.
+    // Skip the change of address in two cases. While a clone (a second process with a member's name
+    // and data) runs, it could not be told apart from a member that has moved. And nodes that have
+    // moved cannot find each other if their configured member lists are outdated.
     if (cluster.hasClone() || cluster.hasOutdatedLists) {
       return Faults::nothing;
     }
@@ -179,8 +183,8 @@ final class Faults {
     return Faults::nothing;
   }
 
-  /// Damages the victim's data. In half of the cases, another node also loses its data, so that it
-  /// needs a copy at that moment.
+  /// Damages the victim's data. In half of the cases, `other` also loses its data, so that `other`
+  /// needs a copy of the data while the victim's copy is damaged.
   private Runnable damage(SimulatedNode victim, SimulatedNode other) {
     if (!canSpare(victim) || !victim.disk.hasGoodData()) {
       return Faults::nothing;
@@ -221,7 +225,8 @@ final class Faults {
     }
     isRemoving = true;
     operate(control -> control.remove(victim.name, Faults::nothing));
-    return () -> resume(victim.name); // in case the removal has failed
+    // If the removal has failed, let the node accept clients again.
+    return () -> resume(victim.name);
   }
 
   private Runnable drain(String name) {

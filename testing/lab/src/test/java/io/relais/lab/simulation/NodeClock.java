@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
-/// The clock of one run of a node. Its [#nanos] value overflows within the first minute.
+/// The clock of one run of a node. Its [#nanos] value deliberately overflows within the first
+/// minute, to expose code that compares such values incorrectly.
 ///
 /// Owner: the simulation's thread.
 final class NodeClock implements Clock {

@@ -43,7 +43,7 @@ final class NodeConnections implements Effects {
     return List.copyOf(byClientId.values());
   }
 
-  /// The ID of the queue of the only shared group.
+  /// The ID of the shared queue. The simulation has only one shared subscription group.
   long sharedQueue() {
     return sharedQueue;
   }

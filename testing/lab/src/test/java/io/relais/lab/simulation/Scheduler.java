@@ -43,7 +43,7 @@ final class Scheduler {
       millis = next.millis;
       next.action.run();
     }
-    // a task that paused has run the scheduler itself, possibly past `end`
+    // A task that waits runs the scheduler recursively, so the time may already be past `end`.
     millis = Math.max(millis, end);
   }
 

@@ -6,9 +6,9 @@ import java.util.List;
 final class SeedSearch {
   private SeedSearch() {}
 
-  /// Prints a line for each seed.
+  /// Runs the simulation for a range of seeds, and prints a line for each seed.
   ///
-  /// @param arguments the first seed, the number of seeds, and the rules whose violation ends the
+  /// @param arguments the first seed, the number of seeds, and the kinds of violation that end the
   ///   search
   public static void main(String[] arguments) {
     long first = Long.parseLong(arguments[0]);
@@ -23,8 +23,8 @@ final class SeedSearch {
     }
   }
 
-  /// Returns a one-line summary of a run. Its hash covers all events, including the one with the
-  /// log's checksum.
+  /// Returns a one-line summary of a run: the seed, a hash of all events, and the violations. One
+  /// event contains the checksum of the replicated log, so the hash also covers the log.
   static String summary(long seed, Recorder history) {
     return seed + " " + history.lines().hashCode() + " " + history.checker.violations();
   }

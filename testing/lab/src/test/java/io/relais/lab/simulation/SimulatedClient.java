@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 /// The parts that all simulated clients share: a name in the history, and methods to connect to
 /// random nodes.
 record SimulatedClient(SimulatedCluster cluster, String name) {
-  /// The session expiry. It is longer than any simulation run, but shorter than a clock jump, which
-  /// must not make sessions expire.
+  /// The session expiry. It is longer than any simulation run. It is shorter than an injected clock
+  /// jump, to test that a jump does not make sessions expire.
   private static final int EXPIRY_SECONDS = 3_600;
 
   private static final int VISIT_MILLIS_MAX = 12_000;

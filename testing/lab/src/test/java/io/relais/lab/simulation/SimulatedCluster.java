@@ -27,8 +27,8 @@ final class SimulatedCluster {
 
   /// A second process with the name and the data of a member.
   ///
-  /// @param disturbances the value of [#disturbances] when the clone started, or -1 if another
-  ///   fault was active
+  /// @param disturbances the number of faults that had begun when the clone started
+  ///   ([#disturbances]), or -1 if another fault was active at that time
   private record Clone(SimulatedNode node, int disturbances) {}
 
   final Scheduler scheduler;
@@ -49,7 +49,8 @@ final class SimulatedCluster {
   /// How far NTP has corrected the clocks of all machines.
   Duration clockCorrection = Duration.ZERO;
 
-  /// The node whose disk has entries that the cluster has lost, or null if there is none.
+  /// The name of the node whose disk has log entries that the other nodes lost when they were
+  /// restored from older snapshots, or null if there is no such node.
   @Nullable String diverged;
 
   private final List<SimulatedNode> nodes = new ArrayList<>(); // the latest run of each node
@@ -73,7 +74,8 @@ final class SimulatedCluster {
     int format = isNew ? newest : scheduler.random.nextInt(ClusterFormats.OWN.oldest(), newest);
     roster = new Roster(0, format, Roster.ofFounders(founders).seats());
     history.note("cluster", founders.size() + " nodes, " + log.type + ", format " + format);
-    // Only an earlier release can have created a cluster with an older format.
+    // A cluster with an older format must have been created by an earlier release. So it starts as
+    // an existing cluster, in which all nodes are already voters.
     if (!isNew) {
       log.setFounders(founders.keySet());
     }
@@ -98,7 +100,7 @@ final class SimulatedCluster {
     return InetSocketAddress.createUnresolved("host" + ports + ".invalid", ports);
   }
 
-  /// Returns the newest roster that any node has seen.
+  /// Returns the newest member list of the cluster that any node has seen.
   Roster roster() {
     return roster;
   }
@@ -161,8 +163,8 @@ final class SimulatedCluster {
 
   /// Restarts a dead node, unless it has already been restarted or was removed from the cluster.
   ///
-  /// @param address the address to listen on. A node without data uses its address from the roster
-  ///   instead
+  /// @param address the address to listen on. A node without data uses the address in the cluster's
+  ///   member list instead
   void restart(SimulatedNode dead, InetSocketAddress address) {
     Roster.Seat seat = roster.seats().get(dead.name);
     if (nodes.contains(dead) && seat != null) {
@@ -214,8 +216,9 @@ final class SimulatedCluster {
     clone = new Clone(node, activeFaults == 1 ? disturbances : -1);
   }
 
-  /// Checks that a clone does not take a member's place in the log. This is allowed only if another
-  /// fault has hidden the real node, because the clone then looks like a node that has moved.
+  /// Checks that a clone (a second process with a member's name and data) does not take that
+  /// member's place in the log. This is allowed only if another fault has made the real member
+  /// unreachable, because the clone then looks like the member at a new address.
   void onLogOpened(SimulatedNode node) {
     if (clone == null || clone.node != node) {
       return;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A model of a client connection and of the broker code that handles it. Instead of a packet, a
 /// client sends the command that the broker would create from that packet. Each direction preserves
-/// order, and each side learns only after a delay that the other side has closed.
+/// order. When one side closes the connection, the other side notices it only after a delay.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedConnection {

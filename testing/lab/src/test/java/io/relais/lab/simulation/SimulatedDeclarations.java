@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Simulates two administrators who apply declarations at the same moment, each based on the
-/// revision that their node has. A declaration creates a document and a user that are named after
-/// it, and removes the document and user of the previous declaration. So a node must always have
-/// all parts of exactly one declaration.
+/// Simulates two administrators who apply declarations (declarative configurations) at the same
+/// moment, each based on the revision that their node has. Each declaration has a name. It creates
+/// a document and a user with that name, and removes the document and user of the previous
+/// declaration. So a node must always have all parts of exactly one declaration.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedDeclarations {
@@ -33,7 +33,8 @@ final class SimulatedDeclarations {
   // for each revision, the declaration that created it
   private final Map<Integer, String> winners = new HashMap<>();
   private final Set<String> rejected = new HashSet<>();
-  private long appliedMillis = -1; // when the newest acknowledged declaration was submitted
+  // The time at which the newest acknowledged declaration was submitted.
+  private long appliedMillis = -1;
 
   SimulatedDeclarations(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -77,7 +78,8 @@ final class SimulatedDeclarations {
       changes.add(new Command.DropDocument(COLLECTION, previous));
       changes.add(new Command.DropUser(previous));
     }
-    // the conditional command need not come first
+    // Shuffle the changes, because the store must apply all or none of them even if the change that
+    // checks the revision does not come first.
     Collections.shuffle(changes, cluster.scheduler.random);
     long startMillis = cluster.scheduler.millis();
     node.lane()
@@ -130,8 +132,9 @@ final class SimulatedDeclarations {
     return Integer.parseInt(documents.getOrDefault(VERSION, "0"));
   }
 
-  /// Records that a declaration has created a revision, which is known once the declaration is
-  /// acknowledged or any node has it.
+  /// Records that the declaration `name` has created `revision`, and reports a violation if another
+  /// declaration has created the same revision. Called when the declaration is acknowledged, or is
+  /// found on any node.
   private void onWon(String name, int revision) {
     String winner = winners.computeIfAbsent(revision, _ -> name);
     if (!winner.equals(name)) {

@@ -24,8 +24,8 @@ record SimulatedFeature(SimulatedCluster cluster, String name) {
         cluster.scheduler.random.nextInt(pauseMillisMax), () -> repeat(pauseMillisMax, task));
   }
 
-  /// Reads a page of a stream. The first entry can be before `from`, or after it if the store has
-  /// deleted entries.
+  /// Reads a page of a stream. The first entry can be before `from`, because the stream is read in
+  /// whole blocks. It can be after `from` if the store has deleted entries.
   void readStream(
       SimulatedNode node,
       long stream,
@@ -37,8 +37,8 @@ record SimulatedFeature(SimulatedCluster cluster, String name) {
     node.lane().readStream(stream, from, bytesMax, asTask(node, decode));
   }
 
-  /// Wraps a callback so that it runs as a separate task, where an exception ends the simulation. A
-  /// lane would only log an exception from its callback.
+  /// Wraps a callback so that it runs as a separate task, where an exception ends the simulation.
+  /// If the lane called the callback directly, it would only log the exception.
   static <T> Consumer<T> asTask(SimulatedNode node, Consumer<T> callback) {
     return result -> node.after(0, () -> callback.accept(result));
   }

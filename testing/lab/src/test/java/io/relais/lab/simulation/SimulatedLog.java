@@ -90,7 +90,8 @@ final class SimulatedLog {
     return members;
   }
 
-  /// Whether this run of the node has its log open, and a leader would send it entries.
+  /// Whether this run of the node has its log open, and is a node to which a leader would send
+  /// entries.
   boolean isSentTo(SimulatedNode node) {
     Reader reader = readers.get(node.name);
     return reader != null
@@ -147,8 +148,8 @@ final class SimulatedLog {
   }
 
   private void append(String from, String to, Stored record) {
-    // Only a Raft log knows the members, so only Raft rejects entries from nodes that are not
-    // members.
+    // Raft rejects entries from nodes that are not members. An external log accepts them, because
+    // it does not know the members.
     if (isSealed
         || !to.equals(logHost())
         || !cluster.links.carries(from, to)
@@ -165,8 +166,8 @@ final class SimulatedLog {
     readers.values().forEach(Reader::readSoon);
   }
 
-  /// A stub server that only tells a node the type of its log. The [Reader] replaces its
-  /// connections.
+  /// A stub server that only tells a node the type of its log. Nodes do not connect to it, because
+  /// they use a simulated [Reader] instead.
   private record NamedServer() implements LogServer {
     @Override
     public String type() {
@@ -253,8 +254,9 @@ final class SimulatedLog {
       readSoon();
     }
 
-    /// Whether the node can take another entry. A real log blocks its own thread while the node
-    /// applies no entries, as happens late during startup.
+    /// Whether the node can take another entry, which it can while fewer than `UNAPPLIED_MAX` are
+    /// waiting to be applied. This models a real log, whose thread blocks while the node applies no
+    /// entries, as happens in the late stages of startup.
     private boolean hasRoom() {
       unapplied.removeIf(index -> index <= node.disk.appliedIndex() || node.disk.isWitness());
       return unapplied.size() < UNAPPLIED_MAX;

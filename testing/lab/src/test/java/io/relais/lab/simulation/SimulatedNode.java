@@ -119,7 +119,8 @@ final class SimulatedNode implements SteppedStore.Surroundings {
     }
   }
 
-  /// Schedules the next step, and cancels the step that was scheduled before.
+  /// Schedules the next step of the node's startup or applier, and cancels the step that was
+  /// scheduled before.
   private void stepAfter(long delayMillis) {
     long planned = ++steps;
     after(

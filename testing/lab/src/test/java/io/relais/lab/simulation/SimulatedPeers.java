@@ -56,8 +56,9 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
     return checks.addresses().keySet().stream().filter(name -> !name.equals(node.name)).toList();
   }
 
-  /// Whether this exact run of the other node responded to the last check, and neither node has
-  /// paused its part in the log.
+  /// Whether log entries can travel from this node to `other`. This requires that `other` responded
+  /// to the last peer check and has not restarted since, and that neither node has paused its log
+  /// because it is unhealthy.
   boolean carriesLogTo(SimulatedNode other) {
     return !isLogPaused
         && (other == node
@@ -94,7 +95,8 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
     SimulatedNode other = connect(address);
     reached.put(other.name, other);
     Presence reported = other.peers().duties.presence();
-    if (cluster.scheduler.onceIn(20)) { // only sometimes, because encoding is slow
+    // Test the wire encoding too, but only sometimes, because it is slow.
+    if (cluster.scheduler.onceIn(20)) {
       reported = PresenceOnWire.received(reported);
     }
     return new Presence(
@@ -140,8 +142,9 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
         });
   }
 
-  /// Returns the presences sorted by node, because the iteration order of an immutable map differs
-  /// between JVMs.
+  /// Returns the statuses that the other nodes have reported. They are sorted by node name to keep
+  /// the simulation deterministic, because the iteration order of an immutable map differs between
+  /// JVMs.
   @Override
   public Map<String, Presence> present() {
     return new TreeMap<>(checks.present());

@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Republishes the source stream on each node that believes it is the leader, so sometimes on two
-/// nodes at once. The copy of an entry carries that entry's offset as its message number. If each
-/// entry is republished exactly once, copy number N is therefore at offset N of the stream of
-/// copies.
+/// Simulates a data rule that republishes the messages of the source stream. It runs on each node
+/// that believes it is the leader, so sometimes on two nodes at once.
+///
+/// The copy of an entry carries that entry's offset as its message number. If each entry is
+/// republished exactly once, copy number N is therefore at offset N of the stream of copies.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedRepublisher {
@@ -32,7 +33,8 @@ final class SimulatedRepublisher {
   private final SimulatedCluster cluster;
   private final SimulatedFeature feature;
   private final Set<SimulatedNode> busy = new HashSet<>(); // nodes that are waiting for their store
-  private final BitSet acknowledged = new BitSet(); // offsets in the source stream
+  // The offsets of the source stream's entries that the store has confirmed as republished.
+  private final BitSet acknowledged = new BitSet();
 
   SimulatedRepublisher(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -70,8 +72,8 @@ final class SimulatedRepublisher {
         from,
         PAGE_BYTES,
         page -> {
-          // If the page starts after `from`, another node has advanced, and the store has deleted
-          // entries.
+          // If the page starts after `from`, another node has already republished those entries,
+          // and the store has deleted them. There is nothing to do in that case.
           if (page.isEmpty() || page.getFirst().offset() > from) {
             busy.remove(node);
           } else {

@@ -27,7 +27,8 @@ final class SimulatedStreams {
   static final String SOURCE = "source";
   static final String COPIES = "copies";
 
-  /// The topic of the messages that enter the source stream without being published.
+  /// The topic of the messages that are added directly to the source stream, without being
+  /// published to subscribers.
   private static final String RECORDED = "lab/recorded";
 
   private static final List<String> PUBLISHED =
@@ -71,14 +72,15 @@ final class SimulatedStreams {
     return checkedMillis >= millis;
   }
 
-  /// Maintains the streams, as the `StreamKeeper` of a real node does.
+  /// Creates and trims the streams, as the `StreamKeeper` of a real node does.
   private void maintain(SimulatedNode node) {
     StreamState stream = node.applier.store().streams().get(SOURCE);
     if (stream == null || !stream.wanted().containsKey(node.name)) {
       want(node);
     } else if (node.applier.store().leads()) {
       forgetRemovedNodes(node, stream.wanted().keySet());
-      // with no limits, trimming may delete only entries that all followers have read
+      // This command sets no size or age limit, so it may delete only entries that all followers
+      // have read.
       if (cluster.scheduler.onceIn(8)) {
         node.lane().submitLater(new Command.TrimStreams(Long.MAX_VALUE, 0), _ -> {});
       }
@@ -103,8 +105,9 @@ final class SimulatedStreams {
             });
   }
 
-  /// Withdraws the stream requests of removed nodes, but only once a current member wants the
-  /// streams, because a stream is deleted when no node wants it.
+  /// Tells the store that removed nodes no longer want the streams (`Command.WantStreams`). This
+  /// happens only once a current member wants the streams, because the store deletes a stream that
+  /// no node wants.
   private void forgetRemovedNodes(SimulatedNode leader, Set<String> wanting) {
     Roster roster = cluster.roster();
     if (wanting.stream().anyMatch(roster::has)) {
@@ -116,8 +119,9 @@ final class SimulatedStreams {
     }
   }
 
-  /// Adds a message to the source stream, either as a QoS 0 publisher does or as an import does.
-  /// Older cluster formats refuse the import.
+  /// Adds a message to the source stream, either as a QoS 0 publisher does (`RecordMessage`) or as
+  /// a history import does (`AddToStream`). A cluster with an older format refuses the import
+  /// command.
   private void record(SimulatedNode node) {
     StreamState stream = node.applier.store().streams().get(SOURCE);
     int number = ++records;
@@ -142,8 +146,8 @@ final class SimulatedStreams {
     }
   }
 
-  /// Makes a random node catch up, and then checks that its streams contain every message that was
-  /// acknowledged before this call.
+  /// Makes a random node catch up with the log, and then checks that its streams contain every
+  /// message that was acknowledged before this call.
   void checkOnAnyNode() {
     feature.onAnyNode(
         node -> {

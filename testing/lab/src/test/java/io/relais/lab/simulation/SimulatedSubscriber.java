@@ -16,7 +16,8 @@ import java.util.Set;
 final class SimulatedSubscriber {
   private final SimulatedClient client;
   private final SubscriptionFilter filter;
-  // queue sequence numbers, which determine the packet IDs
+  // The messages that were received but not yet finally acknowledged. They are identified by their
+  // sequence numbers in the queue, from which packet IDs are derived.
   private final Set<Long> unreleased = new HashSet<>();
   private boolean isSubscribed;
 
@@ -49,8 +50,8 @@ final class SimulatedSubscriber {
     }
   }
 
-  /// Requests all entries of the group for this member. Every member does this, so the store must
-  /// choose between them.
+  /// Asks the store to assign the entries of the group's shared queue to this member. Every member
+  /// asks for the same entries, so the store must give each entry to only one of them.
   private void dispatch(SimulatedNode node) {
     node.lane()
         .readShared(

@@ -19,7 +19,8 @@ final class Simulation {
   private static final String NAME = "simulation";
   private static final int POLL_MILLIS = 500;
   private static final int SICK_MILLIS = 15_000;
-  private static final int RESTORE_MILLIS = 20_000; // longer than an entry can be in flight
+  // How long to wait for the cluster to settle. This is longer than a log entry can be in flight.
+  private static final int RESTORE_MILLIS = 20_000;
   private static final int WAIT_MILLIS_MAX = 120_000;
 
   private final SimulatedCluster cluster;
@@ -83,7 +84,8 @@ final class Simulation {
     history.record(NAME, Kind.DEADLINE, 1, "");
     workload.checkAtEnd();
     if (cluster.scheduler.onceIn(4)) {
-      cluster.scheduler.runFor(2 * Command.GRACE_MILLIS); // a duplicate will may still arrive
+      // Keep running, because a will could still be published a second time.
+      cluster.scheduler.runFor(2 * Command.GRACE_MILLIS);
     }
   }
 
@@ -97,8 +99,8 @@ final class Simulation {
     Fault fault = cluster.scheduler.anyOf(faults);
     String sick = new Faults(cluster, true).begin(fault, SICK_MILLIS + POLL_MILLIS);
     cluster.scheduler.runFor(SICK_MILLIS);
-    // The log may lose an entry at any time, and the node that proposed it is then briefly not
-    // ready.
+    // Require only half of the healthy nodes to be ready. The log may lose an entry at any time,
+    // and the node that proposed the entry is then briefly not ready.
     expect(
         "the healthy nodes are ready during " + fault,
         () -> 2 * readyOthers(sick).size() >= cluster.members().size() - 1);
@@ -122,7 +124,8 @@ final class Simulation {
   }
 
   /// Restores the nodes from snapshots of different ages, and starts the node with the newest
-  /// snapshot last. That node must stop with its data intact, and the other nodes must stay ready.
+  /// snapshot last. That node has log entries that the others have lost, so it must stop with its
+  /// data intact, and the other nodes must stay ready.
   private void restoreSnapshotsOfDifferentTimes() {
     List<SimulatedNode> older = new ArrayList<>(cluster.members());
     SimulatedNode newest = older.remove(cluster.scheduler.random.nextInt(older.size()));
@@ -162,7 +165,9 @@ final class Simulation {
     requireAllReady();
   }
 
-  /// Checks that the log time follows the real elapsed time, even while all nodes are down.
+  /// Shifts the system clocks of all nodes, replaces one node's disk, and then restarts the whole
+  /// cluster. Checks that the log time still follows the real elapsed time, including the time when
+  /// all nodes are down.
   private void replaceDiskAfterClocksWereCorrected() {
     SimulatedNode victim = cluster.anyNode();
     SimulatedDisk replacement =

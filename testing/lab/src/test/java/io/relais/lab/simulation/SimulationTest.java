@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// See docs/internals/simulation.md.
+/// Runs the deterministic cluster simulation with many seeds, and checks that it detects deliberate
+/// bugs. See docs/internals/simulation.md.
 @Tag("modules")
 class SimulationTest {
   private static final int SEEDS = 500;
@@ -39,7 +40,8 @@ class SimulationTest {
     }
   }
 
-  /// Another JVM has different identity hash codes, and a different iteration order in `Set.of`.
+  /// The result must not depend on identity hash codes or on the iteration order of `Set.of`, both
+  /// of which differ between JVMs.
   @Test
   void a_seed_gives_the_same_history_in_another_jvm() {
     List<String> here =
@@ -50,8 +52,9 @@ class SimulationTest {
     assertThat(search(CLASS_PATH, "0", "20")).isEqualTo(here);
   }
 
-  /// `NO_SYNC` is excluded because syncing happens inside the real log, which the simulation
-  /// replaces. `FaultLabTest` covers that bug.
+  /// Checks that the simulation detects each deliberate bug. The `NO_SYNC` bug is excluded because
+  /// syncing happens inside the real log, which the simulation replaces. `FaultLabTest` covers that
+  /// bug.
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NO_SYNC")
   void a_planted_bug_is_noticed_and_its_seed_fails_again(Weakening bug, @TempDir Path home)

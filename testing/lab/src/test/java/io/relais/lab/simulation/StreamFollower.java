@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Reads one stream from changing nodes, and advances its offset so that the store deletes entries.
-/// It checks that the offsets have no gaps, that an offset always has the same message, and that
-/// acknowledged messages are in the stream.
+/// Reads one stream, each time from a random node, and advances its follower offset so that the
+/// store deletes entries. It checks that the offsets have no gaps, that an offset always has the
+/// same message, and that acknowledged messages are in the stream.
 ///
 /// Owner: the simulation's thread.
 final class StreamFollower {
@@ -42,11 +42,12 @@ final class StreamFollower {
 
   /// Reads to the end of the stream.
   ///
-  /// @param stream the stream's state on the node after the node has caught up
-  /// @param due for each topic, the message numbers that were acknowledged before the node began to
-  ///   catch up
+  /// @param stream the stream's state on `node`, after that node has caught up with the log
+  /// @param due for each topic, the numbers of the messages that must be in the stream, because
+  ///   they were acknowledged before the node began to catch up
   void follow(SimulatedNode node, StreamState stream, Map<String, BitSet> due, Runnable done) {
-    // The slowest follower can be behind this one, so some entries are read and compared again.
+    // Start at the offset of the slowest follower. That offset can be behind this follower's, so
+    // some entries are read and compared again.
     long from = stream.passed();
     feature.readStream(
         node,

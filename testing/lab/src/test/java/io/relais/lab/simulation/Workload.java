@@ -118,7 +118,8 @@ final class Workload {
     return connection;
   }
 
-  /// Reads a retained message as a node without leases does, by catching up with the log first.
+  /// Reads a retained message after catching up with the log, as a real node does when it has no
+  /// `Barrier` leases.
   private void read(SimulatedClient client, SimulatedConnection connection, String topic) {
     client.record(Kind.READING, 0, topic);
     Consumer<List<Message>> onResponse =
@@ -157,9 +158,10 @@ final class Workload {
     return connection;
   }
 
-  /// Performs operations that depend on the cluster format: it supersedes a retained will with a
-  /// newer message, and sends commands from later formats. The replicas must agree, and no command
-  /// may enter the log before the cluster format allows it.
+  /// Performs operations whose handling depends on the cluster format. The client publishes a
+  /// retained message on the topic of its own retained will, and sends commands that only newer
+  /// formats support. The replicas must agree, and no command may enter the log before the cluster
+  /// format allows it.
   private SimulatedConnection useNewerFormats(SimulatedClient client) {
     SimulatedConnection connection = client.dial("device-" + ++devices);
     var will = new Command.StoredWill(Message.of("online", new byte[] {0}, 1, true), 0, -1);

@@ -40,8 +40,8 @@ class AccessPolicyTest {
 
   private final Clients clients = relais.clients();
 
-  /// Returns a new topic whose first level is `prefix`, which determines the verdict of
-  /// [PrefixPolicy].
+  /// Returns a new topic whose first level is `prefix`. [PrefixPolicy] decides by that level
+  /// whether to allow a request.
   private String topic(String prefix) {
     return prefix + "/" + clients.topic();
   }
@@ -367,8 +367,8 @@ class AccessPolicyTest {
     awaitPolicyRequest(late);
     publisher.cut();
 
-    // The broker may stop reading while it waits for the verdict, and so notice the closed
-    // connection only now.
+    // The broker may stop reading while it waits for the policy's decision, so it may notice the
+    // closed connection only after that decision.
     POLICY.setVerdict(late, Verdict.DENY);
 
     assertThat(text(subscriber.receive())).isEqualTo("gone");

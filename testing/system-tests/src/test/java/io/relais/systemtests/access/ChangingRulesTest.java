@@ -64,7 +64,8 @@ class ChangingRulesTest {
         .succeedsWithin(Duration.ofSeconds(10));
   }
 
-  /// Changes the rules while the broker waits for a verdict, and then allows the request.
+  /// Changes the access rules while the broker waits for the old policy to decide on a request, and
+  /// then lets the old policy allow the request.
   private void changeBeforeAnswering(String subject) {
     assertThat(policy.requested(subject)).succeedsWithin(Duration.ofSeconds(10));
     change(STRICT);

@@ -105,7 +105,7 @@ class ClientIdsTest {
     assertThat(connect("bobby", "bob")).isEqualTo(NOT_AUTHORIZED);
     assertThat(connect("guest-1", null)).isEqualTo(SUCCESS);
     assertThat(connect("guest-1", "bob")).isEqualTo(NOT_AUTHORIZED);
-    // The broker assigns a client ID, which no rule matches.
+    // For an empty client ID, the broker generates one, and no access rule allows that ID.
     assertThat(connect("", "bob")).isEqualTo(NOT_AUTHORIZED);
   }
 

@@ -26,9 +26,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A node with a configuration file and a data directory. After [#retainMessages], the tenants
+/// A test node with a configuration file and a data directory. After [#retainMessages], the tenants
 /// `acme` and `globex` each have a retained message that contains the tenant's name. A user named
-/// `token-G` belongs to group G, as if a token had granted it.
+/// `token-G` is accepted as a member of group G, as if a login token had named that group.
 final class HostingNode implements AutoCloseable {
   static final GeneratedPassword PASSWORD = GeneratedPassword.next();
   static final String CONFIGURATION = "/api/v1/configuration";

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 /// Tests what happens to clients that guess passwords, or that disconnect while their password is
 /// being checked.
 class LoginLimitsTest {
-  /// A source that leaves the logins of one user pending until the test replies, and abstains for
-  /// all other users.
+  /// An authentication source that leaves the logins of one user pending until the test replies. It
+  /// leaves all other users to the next source.
   private static final class PendingSource implements AuthenticationSource {
     final LinkedBlockingQueue<Reply> pendingReplies = new LinkedBlockingQueue<>();
 

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A client that loses its tenant must never see the other tenants.
+/// Checks that a client whose tenant is removed, or whose user leaves its tenant, never sees the
+/// messages of other tenants.
 class LostTenantTest {
   private static final String ACME = "'acme': {'groups': ['acme']}";
   private static final String ANN = user("ann", "acme");

@@ -7,10 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// A policy that decides by the prefix of a topic, filter or client ID. `denied` is denied. `later`
-/// is decided on another thread, once the test has given its verdict. `unseen` may be published and
-/// subscribed to, but is never delivered. `bobs` is allowed only for the user bob. Everything else
-/// is allowed.
+/// A policy that allows or denies by the prefix of a topic, filter or client ID. The prefix
+/// `denied` is denied. The prefix `later` is decided on another thread, once the test has called
+/// [#setVerdict]. Topics that start with `unseen` may be published and subscribed to, but their
+/// messages are never delivered. The prefix `bobs` is allowed only for the user bob. Everything
+/// else is allowed.
 ///
 /// Owner: any thread.
 final class PrefixPolicy implements Policy {
@@ -22,13 +23,15 @@ final class PrefixPolicy implements Policy {
   private final Map<String, CompletableFuture<Verdict>> verdicts = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<Boolean>> requests = new ConcurrentHashMap<>();
 
-  /// Sets the verdict for all past and future requests about this topic, filter or client ID.
+  /// Allows or denies all waiting and future requests about `subject`, which is a topic, filter or
+  /// client ID that starts with `later`.
   void setVerdict(String subject, Verdict verdict) {
     verdict(subject).complete(verdict);
   }
 
-  /// Returns a future that completes when the broker has requested a verdict on this topic, filter
-  /// or client ID, which means that the broker is or was waiting for it.
+  /// Returns a future that completes once the broker has asked this policy about `subject`, which
+  /// is a topic, filter or client ID that starts with `later`. The broker then waits until the test
+  /// calls [#setVerdict], unless the test has already done so.
   CompletableFuture<Boolean> requested(String subject) {
     return requests.computeIfAbsent(subject, _ -> new CompletableFuture<>());
   }

@@ -26,8 +26,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// responses. The broker omits the explanations, but not the reason codes, for clients that accept
 /// only small packets or do not request problem information.
 class ProblemsConformanceTest {
-  /// A maximum packet size that fits a CONNACK with the server's limits, but no response with a
-  /// reason string or an acknowledgement level.
+  /// A Maximum Packet Size, in bytes, that is large enough for a CONNACK that lists the server's
+  /// limits. It is too small for any response that includes a reason string or the acknowledgement
+  /// level.
   private static final int SMALL = 28;
 
   @RegisterExtension

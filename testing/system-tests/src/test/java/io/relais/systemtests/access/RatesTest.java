@@ -106,8 +106,9 @@ class RatesTest {
     for (int i = 0; i < 18; i++) {
       subscriber.receive();
     }
-    // The total is 180 kB, and the burst allows 100 kB at once. The broker also accepts each
-    // connection's last message before it pauses that connection.
+    // The total is 180 kB. About 100 kB pass at once as a burst, and each connection gets one more
+    // message through before the broker pauses it. The remaining 50 kB or so must wait for the rate
+    // limit.
     assertThat(System.nanoTime() - start).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(400));
     assertThat(relais.count(Counter.RATE_LIMITED_READS)).isPositive();
   }
@@ -151,7 +152,8 @@ class RatesTest {
     assertThat(answer.reasons().get(2))
         .isEqualTo(
             switch (version) {
-              case MQTT_3_1 -> ReasonCode.GRANTED_QOS_1; // MQTT 3.1 has no failure code in SUBACK
+              // MQTT 3.1 has no failure code in SUBACK, so the refusal looks like a success
+              case MQTT_3_1 -> ReasonCode.GRANTED_QOS_1;
               case MQTT_3_1_1 -> ReasonCode.UNSPECIFIED_ERROR;
               case MQTT_5 -> ReasonCode.QUOTA_EXCEEDED;
             });

@@ -152,7 +152,8 @@ class TenantsTest {
     assertThat(tenant().stored().bytes()).isBetween(2_500L, 3_100L);
     MqttSocket back = accepted(connect(MQTT_5, "alice", "forgotten", Connecting::persistent));
     long evicted = relais.count(Counter.DROPPED_TENANT_FULL);
-    for (long i = evicted - 1; i < 100; i++) { // the copy of the retained message was evicted first
+    // `evicted` also counts the queued copy of the retained message, which was evicted first
+    for (long i = evicted - 1; i < 100; i++) {
       assertThat(MqttSocket.text(back.receive())).isEqualTo(Long.toString(i));
     }
     assertThat(device.subscribe("kept", 1).receive().retain()).isTrue();

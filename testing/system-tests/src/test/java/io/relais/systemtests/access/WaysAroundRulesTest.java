@@ -145,7 +145,7 @@ class WaysAroundRulesTest {
           .containsExactly(ReasonCode.NOT_AUTHORIZED);
     }
 
-    // Publish once for each member of a shared group.
+    // Publish several times, so that each member of a shared group would get its turn.
     for (int i = 0; i < 4; i++) {
       keeper.publish("secret/x", "hidden", 1).publish("secret/x", "hidden", 0);
     }

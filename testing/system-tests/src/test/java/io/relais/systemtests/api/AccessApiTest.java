@@ -40,7 +40,8 @@ class AccessApiTest {
 
   @Test
   void a_user_can_log_in_from_its_creation_until_its_removal() {
-    assertThat(connect("ann", "whatever")).isEqualTo(ReasonCode.SUCCESS); // there are no users yet
+    // any login is accepted while no users exist
+    assertThat(connect("ann", "whatever")).isEqualTo(ReasonCode.SUCCESS);
 
     Api.Answer created =
         api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);

@@ -132,8 +132,8 @@ public final class Api implements AutoCloseable {
     return send("GET", path, null);
   }
 
-  /// Repeats a GET until no cluster node is missing from the response. On a busy machine, a node
-  /// can respond late.
+  /// Repeats a GET until the response includes the data of every cluster node. On a busy machine, a
+  /// node can respond too late, and the response then lists that node in its `missing` field.
   public Answer getFromAllNodes(String path) {
     return await()
         .atMost(Duration.ofSeconds(60))
@@ -155,7 +155,8 @@ public final class Api implements AutoCloseable {
   public Answer send(String method, String path, @Nullable String body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path))
-            .timeout(Duration.ofMinutes(3)) // a sign-in may wait for many hashes on a busy machine
+            // on a busy machine, a sign-in may wait behind many other password checks
+            .timeout(Duration.ofMinutes(3))
             .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
     if (token != null) {
       request.header("Authorization", "Bearer " + token);

@@ -182,7 +182,8 @@ class BackupDrillTest {
     return !client.sendPublish(topic, "x", 1, 1).expect(Packet.Puback.class).reason().isError();
   }
 
-  /// Runs the manual's commands up to, but not including, the one that starts the restored copy.
+  /// Creates a backup and restores it with the commands from "Try a backup" in the manual. Stops
+  /// before `relais start`, so the restored copy is not started.
   private String restoreAsInTheManual(EmbeddedRelais node, Api api) throws IOException {
     String drill =
         Files.readString(Commands.inRepository("docs/backup-and-upgrade.md"))

@@ -95,7 +95,8 @@ class ClockStepTest {
       stepClock(relais, "+0", "forward");
 
       Map<String, Instant> times = storedTimes(api);
-      times.remove("dueAt minus delay"); // the delay did not elapse while the node was stopped
+      // A delayed message's timer pauses while the node is stopped, so its due time has moved.
+      times.remove("dueAt minus delay");
       times.forEach(
           (name, time) ->
               assertThat(time).as(name).isCloseTo(storedTimes.get(name), within(1, SECONDS)));
@@ -132,7 +133,8 @@ class ClockStepTest {
     setClock(offset);
     return RelaisProcess.start(
         Map.of(
-            "LD_PRELOAD", "/usr/$LIB/faketime/libfaketimeMT.so.1", // the loader replaces $LIB
+            // the dynamic loader expands $LIB to the library directory
+            "LD_PRELOAD", "/usr/$LIB/faketime/libfaketimeMT.so.1",
             "FAKETIME_TIMESTAMP_FILE", folder.resolve("clock").toString(),
             "FAKETIME_CACHE_DURATION", "1",
             "FAKETIME_DONT_FAKE_MONOTONIC", "1",

@@ -107,7 +107,7 @@ class DevicesApiTest {
         byte[] packet =
             Wire.encode(MqttSocket.publishing("picture", "x".repeat(2_000_000), qos, qos), version);
 
-        // Some libraries send the fixed header separately.
+        // Send the fixed header separately, as some client libraries do.
         camera.send(Arrays.copyOf(packet, 4)).send(Arrays.copyOfRange(packet, 4, 100));
 
         camera.expectRefused(ReasonCode.PACKET_TOO_LARGE);

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Checks that the explain endpoints predict what the broker actually does.
+/// Checks that the `/api/v1/explain` endpoints, which predict the outcome of a publish or
+/// subscribe, match what the broker actually does.
 class ExplainApiTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -91,8 +92,8 @@ class ExplainApiTest {
     alone.expectSilence();
   }
 
-  /// With random rules, a client publishes and subscribes, and the results must match what explain
-  /// predicts.
+  /// Under random access rules, a client publishes and subscribes. Each result must match the
+  /// prediction of the `/api/v1/explain` endpoints.
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void rules_decide_as_explained(int seed) {

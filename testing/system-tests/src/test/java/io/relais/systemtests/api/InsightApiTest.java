@@ -78,7 +78,8 @@ class InsightApiTest {
     await()
         .atMost(TIMEOUT)
         .until(
-            // each further message lets the broker notice that the first is still unacknowledged
+            // Keep publishing, because each new message lets the broker notice that the first
+            // message is still unacknowledged.
             () -> {
               publisher.publish("plant/2", "y", 1);
               quick.receive();
@@ -191,7 +192,7 @@ class InsightApiTest {
     api.post(COUNTS, json("{'filter': 'plant/+'}")).is(201);
     api.post(COUNTS, json("{'filter': 'plant/1'}")).is(201);
     List<MqttSocket> subscribers = new ArrayList<>();
-    for (int i = 0; i < 4; i++) { // on two loops
+    for (int i = 0; i < 4; i++) { // enough subscribers to use both event loops
       subscribers.add(clients.connected(version).subscribe("plant/#", 2));
     }
     MqttSocket publisher = clients.connected(version);

@@ -52,13 +52,13 @@ class MessagesApiTest {
         api.post(PUBLISH, json("{'topic': 't/1', 'payload': 'é', 'qos': 1}")).is(200);
 
     assertThat(response.get("matched").intValue()).isEqualTo(4);
-    // because the store is in memory
+    // The store is in memory, so `received` is the highest possible acknowledgement level.
     assertThat(response.text("acknowledged")).isEqualTo("received");
     assertThat(text(plain.receive())).isEqualTo("é");
     assertThat(text(persistent.receive())).isEqualTo("é");
     assertThat(api.get("/api/v1/clients/" + offlineId).get("queuedMessages").intValue())
         .isEqualTo(1);
-    // includes one member of the shared group
+    // Three clients get the message: `plain`, `persistent` and one member of the shared group.
     Awaitility.await().until(() -> relais.count(Counter.PUBLISH_SENT) == 3);
   }
 
@@ -142,7 +142,8 @@ class MessagesApiTest {
 
   @Test
   void all_retained_messages_of_a_filter_are_removed_and_no_others() {
-    for (int i = 0; i < 1_100; i++) { // more than the broker reads in one page
+    // more retained messages than the broker reads from the store at once
+    for (int i = 0; i < 1_100; i++) {
       api.post(PUBLISH, json("{'topic': 'r/%d', 'payload': 'x', 'retain': true}".formatted(i)))
           .is(200);
     }

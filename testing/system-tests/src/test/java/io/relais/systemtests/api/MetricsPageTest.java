@@ -113,8 +113,8 @@ class MetricsPageTest {
         .collect(Collectors.joining("", HEAD, ""));
   }
 
-  /// Describes the labels of `metric`. If a label has only one value, that value is a name or a
-  /// version, so the page omits it.
+  /// Lists the labels of `metric` with their values. A label that has only one value is listed
+  /// without it, because such a value is a name or a version that is specific to this test node.
   private static String labels(String metric, String scraped) {
     Map<String, Set<String>> values = new TreeMap<>();
     scraped

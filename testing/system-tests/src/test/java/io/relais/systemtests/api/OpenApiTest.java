@@ -161,7 +161,8 @@ class OpenApiTest {
                 .at("/get/responses/200/content/application~1json/schema");
         if (schema.isMissingNode()
             || !schema.has("$ref") && !schema.has("properties") && !schema.has("items")) {
-          continue; // the response is a stream, a file, or the OpenAPI document itself
+          // no schema to check: the response is a stream, a file, or the OpenAPI document itself
+          continue;
         }
         String requestPath =
             path.replace("{clientId}", "c")
@@ -239,8 +240,9 @@ class OpenApiTest {
         .startsWith("The result of an `SqlQuery`.");
   }
 
-  /// Returns the strings that the description of a property must contain. The period rules out an
-  /// empty description.
+  /// Returns the strings that the description of a property must contain: "null" if the property is
+  /// optional, and the unit if its name implies one. The list always includes ".", so that an empty
+  /// description fails.
   private static List<String> expectedWords(String property, boolean isRequired) {
     List<String> words = new ArrayList<>(List.of("."));
     if (!isRequired) {

@@ -109,8 +109,8 @@ class OperatorTest {
       MqttSocket sleeper = clients.open(MQTT_3_1_1);
       sleeper.connect("sleeper", options -> options.persistent());
       sleeper.subscribe("t", 1).close();
-      // Wait for the first alarm check, which starts the minute in which drops and refusals are
-      // counted.
+      // Drops and refusals count toward an alarm only in the minute that starts with the first
+      // alarm check. Wait for that check, which raises `certificate-expires`.
       await().until(() -> api.get("/api/v1/alarms").body().contains("certificate-expires"));
       MqttSocket publisher = clients.connected(MQTT_5);
       for (int i = 0; i < 300; i++) {

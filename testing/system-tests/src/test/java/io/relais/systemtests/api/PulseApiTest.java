@@ -207,7 +207,8 @@ class PulseApiTest {
     FakeHttpServer.Handler receiver =
         request -> {
           if (!request.header("Content-Type").equals("application/json")) {
-            return new Response(415); // like a receiver that was written for Relais 1.0.0
+            // accept only JSON, like a receiver that was written for Relais 1.0.0
+            return new Response(415);
           }
           posts.add(
               new Post(request.header("Authorization"), Json.MAPPER.readTree(request.body())));

@@ -144,7 +144,9 @@ class RewriteTest {
         .isEqualTo(ReasonCode.NO_MATCHING_SUBSCRIBERS);
     client.sendPublish("elsewhere", "x", 1, 2);
     assertThat(client.expect(Packet.Puback.class).reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
-    client.sendPublish("me", "x", 1, 3); // the rule needs a user name, and the client has none
+    // The rewrite rule for `me` puts the user name into the topic, but this client has no user
+    // name.
+    client.sendPublish("me", "x", 1, 3);
     assertThat(client.expect(Packet.Puback.class).reason())
         .isEqualTo(ReasonCode.TOPIC_NAME_INVALID);
     client.sendPublish("me", "x", 0, 0);

@@ -441,8 +441,8 @@ class RightsTest {
     assertThat(refused.text("detail")).contains("webhooks.0.headers.0.value");
   }
 
-  /// Uses a revision as it was stored by earlier versions, which allowed the API to set webhook
-  /// headers.
+  /// Stores a configuration revision as earlier versions wrote it. Those versions let the API set
+  /// webhook headers, so their revisions can contain secrets.
   @Test
   void secrets_in_old_revisions_stay_in_effect_but_are_not_shown() {
     String hook =

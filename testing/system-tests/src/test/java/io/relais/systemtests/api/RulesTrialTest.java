@@ -29,7 +29,9 @@ class RulesTrialTest {
     return api.post(RULES + "/try", json(rules)).is(200);
   }
 
-  /// Formats each change like `publish c1 a/b allow->deny null->0`.
+  /// Formats each changed access decision like `publish c1 a/b allow->deny null->0`: the action,
+  /// the client ID, the topic, the old and new decision, and the old and new access rule that
+  /// decides.
   private static List<String> changes(Api.Answer trial) {
     List<String> descriptions = new ArrayList<>();
     for (JsonNode change : trial.get("changes")) {
@@ -58,7 +60,8 @@ class RulesTrialTest {
     connected("here").subscribe("plant/+/state", 1).subscribe("office", 1);
     connected("away").subscribe("$share/g/plant/#", 1).disconnect();
     MqttSocket press = connected("press");
-    // QoS 0 goes first, so that the next PUBACK proves that it has arrived
+    // Publish at QoS 0 first, so that the PUBACK of the next message proves that the broker has
+    // received the QoS 0 message too.
     press.publish("other", "x", 0);
     press.publish("plant/7/state", "x", 1);
     press.publish("plant/7/state", "y", 1);
@@ -198,8 +201,9 @@ class RulesTrialTest {
         .containsExactlyInAnyOrderElementsOf(changed);
   }
 
-  /// Returns what explain says about publishing and subscribing to each topic. [ExplainApiTest]
-  /// checks that explain matches what the broker does.
+  /// Returns whether publishing and subscribing to each topic is allowed, according to the
+  /// `/api/v1/explain` endpoints. [ExplainApiTest] checks that these endpoints match what the
+  /// broker does.
   private List<String> explainAccess(String... topics) {
     List<String> verdicts = new ArrayList<>();
     for (String topic : topics) {

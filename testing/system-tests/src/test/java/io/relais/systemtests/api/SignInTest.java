@@ -199,7 +199,9 @@ class SignInTest {
               json("{'username': 'bob', 'role': 'viewer', 'password': 'bobs password'}"))
           .is(201);
       List<Integer> statuses = new ArrayList<>();
-      do { // each failure doubles the delay, so an attempt soon arrives before the delay is over
+      // Each failed sign-in doubles the required wait, so an attempt soon comes too early and gets
+      // 429.
+      do {
         statuses.add(api.post(SESSION, signIn("admin", "wrong")).status());
       } while (!statuses.contains(429) && statuses.size() < 12);
 

@@ -166,8 +166,8 @@ class TimelineApiTest {
     assertThat(timeline("press-7")).anyMatch(words -> words.startsWith("in PUBLISH"));
   }
 
-  /// A payload of this size is written separately, not through the buffer in which the other
-  /// packets are collected.
+  /// The broker writes a large payload to the socket separately, not through the buffer that
+  /// collects the other packets. The timeline must still show the message as one entry.
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
   void a_large_message_is_one_entry_and_later_packets_are_decoded_correctly() throws Exception {
@@ -196,7 +196,7 @@ class TimelineApiTest {
     MqttSocket offline = clients.open(MQTT_5);
     offline.connect("away", io.relais.testkit.Connecting::persistent);
     offline.subscribe("t/1", 1).disconnect();
-    // The socket closes before the store records the disconnect.
+    // The socket closes before the store records the disconnect, so wait for the store.
     Awaitility.await()
         .until(() -> api.get("/api/v1/clients/away").body().contains("\"connected\":false"));
     MqttSocket publisher = clients.open(MQTT_5);

@@ -62,7 +62,8 @@ class TracesApiTest {
 
       api.post(TRACES, json("{'name': 'b', 'clientId': 'b'}")).is(201);
       Awaitility.await().atMost(TIMEOUT).until(() -> Files.notExists(orphan));
-      api.get(TRACES).is(200); // waits until the cleanup has released its lock
+      // this request blocks until the cleanup of orphaned trace files has finished
+      api.get(TRACES).is(200);
 
       assertThat(file("a.jsonl")).exists();
     }
@@ -239,8 +240,9 @@ class TracesApiTest {
     }
   }
 
-  /// A directory simulates the file `One.jsonl` on a case-insensitive file system. A regular file
-  /// would not work, because the node deletes unknown files.
+  /// On a case-insensitive file system, the file `One.jsonl` of a trace named `One` also occupies
+  /// the path `one.jsonl`. The test simulates this with a directory at that path, because the node
+  /// would delete an unknown regular file.
   @Test
   void a_name_whose_file_belongs_to_another_trace_is_a_conflict() throws IOException {
     try (EmbeddedRelais relais = start();

@@ -184,7 +184,7 @@ class WebhooksTest {
 
     clients.connected(MQTT_5).publish("a", "1", 1);
 
-    // On a busy machine, later requests can time out too.
+    // On a busy machine, the retries can time out too, so allow plenty of time.
     await().atMost(Duration.ofMinutes(1)).until(() -> count("sentEvents") == 1);
     assertThat(count("retries")).isPositive();
     assertThat(state().get("lastError").stringValue()).contains("100 ms");

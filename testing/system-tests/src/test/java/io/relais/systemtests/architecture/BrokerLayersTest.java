@@ -40,7 +40,7 @@ class BrokerLayersTest {
   /// package.
   private static final Set<String> SHARED_TYPES =
       Set.of(
-          // Promised types, see docs/frozen-types.md.
+          // Types whose names must stay the same for compatibility, see docs/frozen-types.md.
           "AckLevel",
           "AckRule",
           "BrokerSettings",
@@ -53,7 +53,8 @@ class BrokerLayersTest {
           "Tap",
           // The type of a setting in BrokerSettings.
           "MaintenanceReasonCodes",
-          // This type's name is also the name of a service file, which fat jar builds may list.
+          // This type cannot move, because its full name is also the name of a `META-INF/services`
+          // file that users may list in their fat jar builds.
           "MessageCopier");
 
   static final DescribedPredicate<JavaClass> IN_A_LAYER =

@@ -181,7 +181,7 @@ class ConventionsTest {
   void logs_go_through_slf4j() {
     noClasses()
         .that()
-        .doNotHaveSimpleName("StderrLog") // StderrLog uses it to silence libraries
+        .doNotHaveSimpleName("StderrLog") // StderrLog uses java.util.logging to silence libraries
         .should(USE_JAVA_UTIL_LOGGING)
         .check(Product.CLASSES);
   }

@@ -60,7 +60,7 @@ class LayersTest {
           new Stack(
               "io.relais.cluster",
               "peer log membership state time health checkpoint ordering startup",
-              // Promised types, see docs/frozen-types.md.
+              // Types whose names must stay the same for compatibility, see docs/frozen-types.md.
               "ClusterView",
               "Lane",
               "Replication",
@@ -69,7 +69,8 @@ class LayersTest {
               "io.relais.node",
               "extension tenant declared feature secrets settings listener authentication store"
                   + " configuration context builtin",
-              // This type's name is also the name of a service file, which fat jar builds may list.
+              // This type cannot move, because its full name is also the name of a
+              // `META-INF/services` file that users may list in their fat jar builds.
               "FeatureFactory"),
           new Stack("io.relais.plugins.history", "duckdb table summary retention write file query"),
           new Stack(

@@ -46,7 +46,8 @@ class MessageCostTest {
   /// Distinguishes the threads of this broker from the threads of other tests.
   private final ThreadGroup threads = new ThreadGroup("measured");
 
-  /// Tracing is set to its minimum, because it samples messages by time.
+  /// The broker under test. Tracing is limited to one message per second, because it samples
+  /// messages by time and would make the measurements depend on the machine's speed.
   @RegisterExtension
   private final EmbeddedRelais relais =
       CompletableFuture.supplyAsync(
@@ -70,7 +71,8 @@ class MessageCostTest {
   /// A batch is the group of messages that the publisher sends in one write.
   @ParameterizedTest
   @CsvSource({
-    // load, QoS, messages per batch, bytes per delivery, writes per batch
+    // load, QoS, messages per batch, max. allocated bytes per delivery, max. socket writes per
+    // batch
     "PAIR,               0,  1,    8,  1",
     "PAIR,               1,  1,   72,  2",
     "PAIR,               0, 32,    8,  1",
@@ -112,8 +114,8 @@ class MessageCostTest {
         .isLessThanOrEqualTo(bytesMax);
   }
 
-  /// Connects a subscriber with a Receive Maximum. Such a client is not paced, so its in-flight
-  /// window does not depend on timing.
+  /// Connects a subscriber that sets a Receive Maximum. The broker then uses this fixed in-flight
+  /// limit, instead of adapting the limit to the timing of the client's acknowledgements.
   private MqttSocket subscriber(Load load) {
     return relais
         .clients()

@@ -54,8 +54,9 @@ class ModulesTest {
     "server.config"
   };
 
-  /// Supertypes that are in the modules of their subtypes, but keep the names that programs written
-  /// for earlier releases use.
+  /// Types that are exempt from the dependency rules. They are in the package `server.config`,
+  /// because programs written for earlier releases use these names, but they are built in the same
+  /// modules as their subtypes.
   private static final DescribedPredicate<HasName> RELEASED_SUPERTYPES =
       name(BridgeConfiguration.class.getName()).or(name(HistoryConfiguration.class.getName()));
 
@@ -180,7 +181,9 @@ class ModulesTest {
     var kernel =
         resideInAnyPackage(
                 Stream.of(KERNEL).map(name -> "io.relais." + name + "..").toArray(String[]::new))
-            .and(not(resideInAPackage("io.relais.api.."))) // the published records of all endpoints
+            // exempt, because it has the request and response records of all endpoints, including
+            // those of features
+            .and(not(resideInAPackage("io.relais.api..")))
             .or(resideInAPackage("io.relais.admin.."));
     Set<String> found = new TreeSet<>();
 
@@ -321,7 +324,8 @@ class ModulesTest {
             .and()
             .resideOutsideOfPackages("io.relais.cluster.log", "io.relais.cluster.peer")
             .and()
-            .haveSimpleNameNotStartingWith("Cluster") // these classes locate the other nodes
+            // exempt, because these classes locate the other nodes on the network
+            .haveSimpleNameNotStartingWith("Cluster")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..", "java.net..", "org.apache.ratis..");

@@ -33,7 +33,7 @@ class PublishedInterfaceTest {
     String plugin = settings.getPackageName() + ".";
     Set<String> used = new TreeSet<>();
     collect(settings.getName(), plugin, used);
-    // This annotation names the cluster format that introduced a setting. The settings of
+    // `@NewKey` is exempt. It marks settings that older nodes in a cluster do not know, and
     // third-party plugins do not need it.
     used.remove(NewKey.class.getName());
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SuitesTest {
   private static final String SYSTEM_TESTS = "testing/system-tests/";
 
-  /// The suite for the slow tests of all other modules.
+  /// The name of the suite for the slow tests of all modules except `system-tests`.
   private static final String MODULES = "modules";
 
   /// The only tag that a method may have if its class is tagged too. It overrides the tag of the
@@ -48,7 +48,8 @@ class SuitesTest {
   private static final Pattern METHOD_TAG_NOT_RELEASE =
       Pattern.compile("(?m)^  @Tag\\((?!\"" + RELEASE + "\")");
 
-  /// Matches two tags with no method body or class body between them.
+  /// Matches two `@Tag` annotations on the same declaration, that is, with no method body or class
+  /// body between them.
   private static final Pattern TAGGED_TWICE =
       Pattern.compile("(?m)^  @Tag\\(.*\\n(?:.*[^{\\n]\\n)*  @Tag\\(");
 

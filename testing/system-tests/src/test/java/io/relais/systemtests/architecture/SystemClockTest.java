@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Checks that classes are given their clock instead of using the system clock. The lists of
-/// exceptions in `system-clock` may only shrink.
+/// Checks that classes are given their clock instead of using the system clock. The exempt classes
+/// are listed in `src/test/resources/system-clock`. Do not add classes to those lists.
 @Tag("repository")
 class SystemClockTest {
   private static final Pattern READING =

@@ -20,7 +20,8 @@ class WrongServerTest {
               server.address(),
               ("fan-out --subscribers 3 --rate 100 --duration 1s -q " + qos).split(" ", -1));
 
-      // Each fault hits 10 of the 100 messages, for each of the 3 subscribers.
+      // The server loses 10 of the 100 messages, duplicates 10 and reorders 10. Each of the 3
+      // subscribers sees every fault.
       result.exitsWith(code).has("sent", 100).has("expected", 300).has("received", 270);
       result.has("lost", 30).has("duplicates", 30).has("reordered", 30).has("foreign", 0);
     }

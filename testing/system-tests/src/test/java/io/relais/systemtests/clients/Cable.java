@@ -70,7 +70,8 @@ final class Cable implements AutoCloseable {
       broker.setTcpNoDelay(true);
       client.setTcpNoDelay(true);
     } catch (IOException e) {
-      client.close(); // A load balancer does the same when the broker is down.
+      // close the client's connection, as a load balancer does when the broker is down
+      client.close();
       return;
     }
     Thread.ofVirtual().start(() -> carry(client, broker));

@@ -52,8 +52,9 @@ final class ClusterEvents {
                     .allSatisfy((_, state) -> assertThat(state).isEqualTo("ready")));
   }
 
-  /// Drains n1. A real load balancer's health check takes time, so every client first reconnects to
-  /// the draining node once.
+  /// Drains n1, so that it sends its clients away. The load balancer keeps using n1 until every
+  /// client has tried to reconnect once, because a real load balancer's health check would also
+  /// take time to notice.
   Map<ConnectOptions, Observation> drain(List<Setup> setups) {
     Map<ConnectOptions, Observation> observations =
         observe(

@@ -44,7 +44,8 @@ final class DriverProcess {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + command, e);
     }
-    // A driver whose library is stuck does not notice the end of its input.
+    // Kill the driver when this JVM exits. If its library hangs, the driver does not notice that
+    // its standard input has closed.
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     // Use platform threads, because reading a process's pipe would block a virtual thread's
     // carrier.

@@ -58,7 +58,8 @@ final class Fleet implements AutoCloseable {
     }
   }
 
-  /// Declares that the event has closed every connection, so every client must reconnect.
+  /// Records that the restart or cluster event has closed every connection, so a client passes only
+  /// if it reconnects.
   void requireReconnect() {
     connectionsRequired = 2;
   }
@@ -71,8 +72,8 @@ final class Fleet implements AutoCloseable {
   }
 
   /// Waits for the clients to reconnect, and checks what each has received. Keeps publishing
-  /// meanwhile, because a client with a clean session misses messages until it has subscribed
-  /// again.
+  /// meanwhile, because a client with a clean session misses all messages that are published before
+  /// it has subscribed again.
   Map<ConnectOptions, Observation> observeRecovery() {
     int firstAfterEvent = published;
     Polling.until(
@@ -99,7 +100,7 @@ final class Fleet implements AutoCloseable {
         .anyMatch(client -> client.events().isConnected() && !hasReceived(client, number));
   }
 
-  /// Whether the client has received this number or a later one.
+  /// Whether the client has received the message with this number or a later message.
   private static boolean hasReceived(RealClient client, int number) {
     return client.events().payloads().stream().anyMatch(text -> Integer.parseInt(text) >= number);
   }
@@ -118,7 +119,8 @@ final class Fleet implements AutoCloseable {
     if (!options.setup().persistent()) {
       return connection;
     }
-    // QoS 1 may repeat a message whose acknowledgement was lost with the connection.
+    // Ignore duplicates, because QoS 1 may repeat a message whose acknowledgement was lost with the
+    // connection.
     List<String> received = events.payloads().stream().distinct().toList();
     return connection.and(Observation.ofSequence(received, MessageFlows.numbers(published)));
   }

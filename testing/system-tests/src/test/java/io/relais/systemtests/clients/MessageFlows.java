@@ -52,8 +52,8 @@ final class MessageFlows implements AutoCloseable {
     }
   }
 
-  /// No other traffic follows the retained messages, so nothing wakes a library that has left some
-  /// of them in its TLS buffer.
+  /// Checks that 30 retained messages arrive although no other traffic follows them. A library that
+  /// leaves some of the messages in its TLS buffer until more data arrives would stall.
   Observation manyRetained() {
     List<String> payloads = numbers(30).stream().map(number -> number + " ".repeat(300)).toList();
     retainEach(rawClient(), payloads, 1);
@@ -62,7 +62,7 @@ final class MessageFlows implements AutoCloseable {
       client.subscribe(topic + "/#", 0);
       client.awaitMessages(payloads.size());
 
-      // The standard does not order messages of different topics.
+      // Sort the payloads, because MQTT does not order messages of different topics.
       List<String> received = client.events().payloads().stream().sorted().toList();
       long flagged = client.events().messages().stream().filter(Message::retained).count();
       return Observation.ofSequence(received, payloads.stream().sorted().toList())
@@ -207,7 +207,8 @@ final class MessageFlows implements AutoCloseable {
         client.awaitMessages(number);
         client.acknowledgeOldest();
       }
-      // mosquitto 2.0.11 sends a few more messages than its in-flight limit.
+      // Accept more than the limit, because mosquitto 2.0.11 exceeds its in-flight limit by a few
+      // messages.
       return new Observation(held >= IN_FLIGHT_LIMIT, held + " unacknowledged at once")
           .and(Observation.ofSequence(events.payloads(), numbers(total)))
           .and(Observation.ofConnection(client));

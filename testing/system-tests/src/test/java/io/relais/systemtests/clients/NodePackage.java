@@ -54,7 +54,8 @@ public record NodePackage(Path interpreter, Path home) {
   }
 
   private void fill(Path sources, Path npm) throws IOException {
-    // npm writes this file last, so an interrupted installation is repeated.
+    // npm writes this file last. If the file is missing, the installation never ran or was
+    // interrupted, so it runs now.
     Path done = home.resolve("node_modules/.package-lock.json");
     if (Files.exists(done) && Files.mismatch(home.resolve(LOCK), sources.resolve(LOCK)) >= 0) {
       Files.delete(done);

@@ -71,8 +71,8 @@ final class PahoJava3Driver implements Driver {
             return;
           }
           events.onError("connect: " + failure);
-          // Paho gives the WebSocket upgrade one second, which a busy machine can exceed. Automatic
-          // reconnect applies only after the first connection.
+          // Paho gives the WebSocket upgrade one second, which a busy machine can exceed. Retry
+          // here, because Paho reconnects automatically only after it has connected once.
           if (failure.getCause() instanceof SocketTimeoutException) {
             connect(paho);
           }
@@ -153,7 +153,7 @@ final class PahoJava3Driver implements Driver {
 
     @Override
     public void deliveryComplete(IMqttDeliveryToken token) {
-      // The listener of each publish reports this.
+      // Nothing to do: each publish has its own listener, which reports its completion.
     }
   }
 }

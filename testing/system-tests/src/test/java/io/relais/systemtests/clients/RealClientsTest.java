@@ -39,14 +39,16 @@ class RealClientsTest {
     return setups().filter(setup -> setup.transport() == Transport.TCP);
   }
 
-  /// The persistent setups that [CompatibilityTest] leaves out.
+  /// The combinations of library, transport and MQTT version that [CompatibilityTest] does not test
+  /// with a persistent session.
   static Stream<Setup> otherPersistentSetups() {
     return setups()
         .map(Setup::withPersistentSession)
         .filter(setup -> !Setup.pairwise().contains(setup));
   }
 
-  /// The setups over TCP that [CompatibilityTest] leaves out.
+  /// The combinations of library and MQTT version that [CompatibilityTest] does not test over TCP
+  /// with a clean session.
   static Stream<Setup> otherSetupsOverTcp() {
     return setupsOverTcp().filter(setup -> !Setup.pairwise().contains(setup));
   }

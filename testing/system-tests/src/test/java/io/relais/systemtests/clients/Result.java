@@ -13,14 +13,15 @@ record Result(
     Observation relais,
     @Nullable Observation mosquitto) {
 
-  /// Whether the scenario passed. mosquitto is the control: if it fails, the scenario demands more
-  /// than applications can rely on.
+  /// Whether the scenario passed with both brokers. mosquitto serves as the reference: if the
+  /// scenario fails with mosquitto, it demands more than applications can rely on.
   boolean passes() {
     return relais.isCorrect() && (mosquitto == null || mosquitto.isCorrect() || mosquittoMayFail());
   }
 
-  /// In MQTT 5, libmosquitto announces a Receive Maximum of 20. mosquitto then lets the new values
-  /// overtake the retained messages that are waiting for an in-flight slot.
+  /// Whether this is the one case in which mosquitto is known to fail. In MQTT 5, libmosquitto
+  /// announces a Receive Maximum of 20, so some retained messages wait for an in-flight slot.
+  /// mosquitto lets newer QoS 0 values overtake them, and the client ends up with outdated values.
   private boolean mosquittoMayFail() {
     return scenario == Scenario.CHANGING_RETAINED
         && setup.library() == Library.LIBMOSQUITTO

@@ -63,11 +63,11 @@ enum Scenario {
       // This is the most expensive scenario, so only MQTT 5, which adds Receive Maximum, runs it on
       // every transport.
       case BURST -> setup.version().isV5() || setup.transport() == Transport.TCP;
-      // An MQTT 5 client sets the limit itself, with its Receive Maximum.
+      // Skip MQTT 5, where the client sets the in-flight limit itself with its Receive Maximum.
       case LATE_ACKNOWLEDGEMENTS, LATE_ACKNOWLEDGEMENTS_IN_GROUP ->
           setup.library().hasManualAcknowledgement() && !setup.version().isV5();
-      // The network loop of libmosquitto 2.0.11 exits if a TLS peer dies, even if that peer is
-      // mosquitto.
+      // Skip libmosquitto over TLS. In version 2.0.11, its network loop exits if a TLS broker dies,
+      // even if that broker is mosquitto.
       case FAIL_OVER -> setup.library() != Library.LIBMOSQUITTO || !setup.transport().secure();
     };
   }

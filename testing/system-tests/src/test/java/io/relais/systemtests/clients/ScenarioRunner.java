@@ -121,7 +121,9 @@ final class ScenarioRunner {
     return brokers.computeIfAbsent("relais", name -> Broker.relais(directory.resolve(name)));
   }
 
-  /// Setting the limit turns pacing off, so the other scenarios cannot share this broker.
+  /// Returns a separate Relais broker with a fixed `limits.max-inflight`. The other scenarios
+  /// cannot share this broker, because the setting stops Relais from adapting the in-flight limit
+  /// to each client.
   private Broker relaisWithInFlightLimit() {
     String limit = "limits.max-inflight=" + MessageFlows.IN_FLIGHT_LIMIT;
     return brokers.computeIfAbsent(

@@ -17,8 +17,8 @@ record Setup(Library library, Transport transport, ProtocolVersion version, bool
     List<Setup> setups = new ArrayList<>();
     for (Library library : Library.values()) {
       for (Transport transport : library.transports()) {
-        // Only this library depends on TLS record boundaries, so only it gets both secure
-        // transports.
+        // Only Paho Python with asyncio is sensitive to TLS record boundaries, so only this library
+        // is tested over secure WebSocket as well as TLS.
         if (transport != Transport.SECURE_WEBSOCKET || library == Library.PAHO_PYTHON_ASYNCIO) {
           setups.add(new Setup(library, transport, MQTT_3_1_1, !transport.secure()));
           setups.add(new Setup(library, transport, MQTT_5, transport.secure()));

@@ -38,7 +38,8 @@ class SmallDevicesTest {
   private final String topic = clients.topic();
   private final String id = clients.id();
 
-  /// PubSubClient ignores a message that is larger than its buffer.
+  /// Simulates PubSubClient, which ignores a message that is larger than its buffer, and so never
+  /// acknowledges it.
   @ParameterizedTest
   @CsvSource({"false, 1, ''", "true, 1, ''", "true, 2, ''", "true, 1, $share/g/"})
   @Tag("faults")
@@ -73,7 +74,8 @@ class SmallDevicesTest {
         .forEach(CompletableFuture::join);
   }
 
-  /// lwmqtt subscribes after each CONNACK, and gives up if the SUBACK takes too long.
+  /// Simulates lwmqtt, which subscribes after each CONNACK and gives up if the SUBACK takes too
+  /// long.
   @Test
   void a_suback_does_not_wait_behind_the_queue() {
     MqttSocket before = clients.open(MQTT_3_1_1);
@@ -93,7 +95,9 @@ class SmallDevicesTest {
     }
 
     assertThat(ahead)
-        .isLessThan(100); // normally 20, but doubles for each second that the machine stalls
+        // normally 20 messages precede the SUBACK, but the number doubles for each second that the
+        // machine stalls
+        .isLessThan(100);
   }
 
   @Test
@@ -114,13 +118,14 @@ class SmallDevicesTest {
     MqttSocket publisher = clients.connected(MQTT_5);
 
     IntStream.range(0, 80).forEach(_ -> publisher.publish(topic, "x".repeat(1_000), 1));
-    // reads, but does not acknowledge either
+    // The collector reads its messages, but like the modem it never acknowledges them.
     IntStream.range(0, 80).forEach(_ -> collector.expectPublish());
 
     assertThat(relais.administration().clients().inFlight(id).join()).hasSize(20);
   }
 
-  /// Flutter's `mqtt_client` sends UNSUBSCRIBE in this form.
+  /// Flutter's `mqtt_client` sends UNSUBSCRIBE with QoS 0 in the fixed header, although MQTT 3.1
+  /// specifies QoS 1.
   @Test
   void a_client_of_3_1_may_unsubscribe_without_a_qos() {
     MqttSocket app = clients.connected(MQTT_3_1).subscribe("a", 0);

@@ -27,7 +27,8 @@ class TlsRecordSizeTest {
   private static final int CONNACK_BYTES = 4;
   private static final int PUBLISH_BYTES = 308;
 
-  /// A listener with a single cipher suite uses the JDK's TLS engine.
+  /// The `tls.ciphers` row tests the JDK's TLS engine, which a listener uses instead of BoringSSL
+  /// if it allows only one cipher suite.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -54,7 +55,8 @@ class TlsRecordSizeTest {
     }
   }
 
-  /// `s_client` exits when Relais closes the connection after the keep-alive timeout.
+  /// The client sets a short keep-alive, because `openssl s_client` exits only when Relais closes
+  /// the connection.
   @Test
   @Tag("clients")
   void a_client_that_asks_for_smaller_records_gets_everything(@TempDir Path folder) {

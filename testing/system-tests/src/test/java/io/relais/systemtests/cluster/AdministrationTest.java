@@ -43,7 +43,8 @@ class AdministrationTest {
   private final Clients firstNodeClients = new Clients(nodes.getFirst());
   private final Clients lastNodeClients = new Clients(nodes.getLast());
 
-  /// Starts all nodes at the same time, so that none of them finds an existing account.
+  /// Starts all nodes at the same time, so that none of them finds an existing administrator
+  /// account and they race to create it.
   @BeforeAll
   static void start() throws IOException {
     nodes =

@@ -126,7 +126,8 @@ class BarrierTest {
     MqttSocket subscriber = connected(0).subscribe("near", 1);
     MqttSocket publisher = connected(0);
 
-    // After a start, or on a very busy machine, a node has no leases for a moment.
+    // Retry, because a message bypasses the log only while its node holds a lease from every other
+    // node (see `Barrier`). Leases can be missing briefly after a start, or on a very busy machine.
     await()
         .until(
             () -> {
@@ -143,7 +144,9 @@ class BarrierTest {
     MqttSocket publisher = connected(1);
     var state = cluster.node(0).administration().store();
 
-    // After a start, or on a very busy machine, a node has no leases for a moment.
+    // Retry, because a SUBSCRIBE bypasses the log only while its node holds a lease from every
+    // other node (see `Barrier`). Leases can be missing briefly after a start, or on a very busy
+    // machine.
     await()
         .until(
             () -> {
@@ -167,7 +170,9 @@ class BarrierTest {
     MqttSocket subscriber = open(1);
     subscriber.connect("away", Connecting::persistent);
     subscriber.subscribe("t", 1).disconnect();
-    connected(1).subscribe("other", 0); // now n1 knows that the client has disconnected
+    // A SUBACK waits for the other nodes, so after this one n1 knows that the client has
+    // disconnected.
+    connected(1).subscribe("other", 0);
 
     publisher.sendPublish("t", "kept", 1, 1).expectSilence();
     cluster.log.heal("n1");
@@ -208,7 +213,9 @@ class BarrierTest {
     MqttSocket publisher = connected(0);
     cluster.log.lag("n1");
     connected(1).subscribe("$queue/q/t", 1).disconnect();
-    connected(1).subscribe("other", 0); // now n1 knows that the client has disconnected
+    // A SUBACK waits for the other nodes, so after this one n1 knows that the client has
+    // disconnected.
+    connected(1).subscribe("other", 0);
 
     publisher.sendPublish("t", "kept", 1, 1).expectSilence();
     cluster.log.heal("n1");
@@ -245,7 +252,8 @@ class BarrierTest {
     MqttSocket subscriber = connected(1).subscribe("state", 0);
     MqttSocket device = connected(0);
 
-    for (int round = 0; round < 100; round++) { // each node applies the log at its own pace
+    // Repeat many times, because the race depends on how fast each node applies the log.
+    for (int round = 0; round < 100; round++) {
       device.publishRetained("state", "offline", 1).publishRetained("state", "online", 0);
 
       assertThat(List.of(text(subscriber.receive()), text(subscriber.receive())))
@@ -330,7 +338,9 @@ class BarrierTest {
     MqttSocket member = connected(1).subscribe("$share/g/t", 1);
     MqttSocket device = connected(0, options -> options.will("t", "will", 1, false));
     cluster.bus.cut("n1", "n2");
-    member.subscribe("other", 0); // now the member's node has noticed the broken link
+    // A SUBACK waits for the other nodes, so after this one the member's node has noticed the
+    // broken link.
+    member.subscribe("other", 0);
 
     device.cut();
 

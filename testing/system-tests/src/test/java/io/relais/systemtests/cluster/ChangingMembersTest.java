@@ -66,7 +66,9 @@ class ChangingMembersTest {
     cluster.awaitReady("n4");
     assertThat(cluster.ctl("n2", "transfer", "n4")).contains("n4 leads");
     assertThat(cluster.ctl("n2", "rebalance", "--stop")).contains("Rebalancing is not running");
-    cluster.launch("n3", "n1", "n2", "n3"); // n4's log starts after the last entry that n3 has
+    // n3 cannot catch up from the log of the leader n4, because that log starts after n3's last
+    // entry.
+    cluster.launch("n3", "n1", "n2", "n3");
     cluster.awaitReady("n3");
     isDone.set(true);
     int count = acknowledged.join();
@@ -142,7 +144,7 @@ class ChangingMembersTest {
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("kept", 1).disconnect();
     cluster.connect("n1", "publisher", options -> options).publish("kept", "acknowledged", 1);
     cluster.kill("n2");
-    // Simulate a crash right after the node became a voter.
+    // Simulate a crash after n2 became a voter, but before it recorded that in its membership file.
     Path membership = cluster.home().resolve("n2/log/cluster");
     Files.writeString(membership, Files.readString(membership).replace("MEMBER", "COPYING"));
 
@@ -152,7 +154,8 @@ class ChangingMembersTest {
     assertThat(text(cluster.connect("n2", "keeper", Connecting::persistent).receive()))
         .isEqualTo("acknowledged");
 
-    // Without a majority, the cluster cannot revoke the vote of the node that lost its data.
+    // n2 loses its data, and must give up its vote before it opens a new log. That needs a
+    // majority, which n1 alone is not, so n2 has to wait.
     cluster.kill("n2");
     DataDirectory.delete(cluster.home().resolve("n2"));
     cluster.launch("n2", "n1", "n2");

@@ -52,7 +52,8 @@ class CrossingTest {
     cluster.close();
   }
 
-  /// Returns the payloads received up to and including `last`, without the probes.
+  /// Returns the payloads received up to and including `last`. Omits the probe messages that the
+  /// test sends while it waits for the direct link to be used.
   private static List<String> receivedUpTo(String last, MqttSocket socket) {
     List<String> all = new ArrayList<>();
     while (!all.contains(last)) {

@@ -32,7 +32,8 @@ class DiscoveryTest {
   void nodes_form_one_cluster_and_keep_it_when_their_addresses_change() throws IOException {
     cluster.run("certs", "--cluster", "all", "--dir", certs.toString());
 
-    // Two nodes see only each other, but they are not the pair that may create the cluster.
+    // r-1 and r-2 see only each other. They must not create a cluster, because with
+    // `cluster.discovery.nodes=2` only r-0 and r-1 may do so.
     publish(Map.of("r-1", 11, "r-2", 12));
     launch("r-1");
     launch("r-2");

@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// refused.
 @Tag("cluster")
 class JoiningTest {
-  // the node first waits without responding
+  // How long a node without a majority may take to close a new connection. The node first waits for
+  // the store, without responding to the client.
   private static final Duration STORE_MAX = Duration.ofSeconds(15);
   private static final String TOPIC = "kept";
 

@@ -24,7 +24,8 @@ class LateWillsTest {
     connect("n1", "drained-gone");
     connect("n2", "killed-back");
     connect("n2", "killed-gone");
-    // This message is published before the node dies, so it does not supersede the will.
+    // The controller publishes this retained message before n2 dies, so the device's will must
+    // still replace it.
     cluster
         .connect("n3", "controller", options -> options)
         .publishRetained("state/killed-gone", "busy", 1);

@@ -111,7 +111,7 @@ public final class LoopbackCluster implements AutoCloseable {
     return Objects.requireNonNull(apis.get(name));
   }
 
-  /// See [ProcessCluster#connect].
+  /// Connects an MQTT 5 client to the named node, retrying while the cluster has no leader.
   MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> customizer) {
     return ProcessCluster.connect(
         () -> node(name).clients().open(MQTT_5).timeout(TIMEOUT), clientId, customizer);

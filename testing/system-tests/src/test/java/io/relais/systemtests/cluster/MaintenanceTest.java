@@ -54,7 +54,8 @@ class MaintenanceTest {
       watcher.sendPublish("wills", "needs a majority", 2, 1);
       older.expectClosed();
       sendConnect(cluster, "n2", MQTT_5).expectClosed();
-      watcher.expectClosed(Duration.ofMinutes(1)); // its PUBREC is overdue after 30 seconds
+      // without a majority there is no PUBREC, and the node closes the connection after 30 seconds
+      watcher.expectClosed(Duration.ofMinutes(1));
     }
   }
 

@@ -91,7 +91,9 @@ public final class MemoryBus {
   private static final class Way {
     final End from;
     final End to;
-    volatile boolean usable; // whether the sender has learned that the previous link has closed
+    // whether the sender may use this link, which it may once it has learned that the previous link
+    // has closed
+    volatile boolean usable;
     volatile boolean broken;
 
     Way(End from, End to) {

@@ -36,7 +36,8 @@ public final class MemoryLog {
     this(seed, true);
   }
 
-  /// @param loses whether some entries are lost. Each lost entry delays its node by a second
+  /// @param loses whether some entries are lost. Each loss delays the sending node by a second,
+  ///   until it resends the entry
   MemoryLog(long seed, boolean loses) {
     this.loses = loses;
     this.seed = seed;
@@ -178,7 +179,8 @@ public final class MemoryLog {
       }
     }
 
-    /// Nodes that are killed or cut off count as silent immediately.
+    /// On the leader, returns the nodes that are killed or cut off, without waiting for `since` to
+    /// pass. On other nodes, returns an empty set.
     @Override
     public Set<String> silent(Duration since) {
       synchronized (entries) {

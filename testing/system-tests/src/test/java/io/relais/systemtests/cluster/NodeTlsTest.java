@@ -118,7 +118,8 @@ class NodeTlsTest {
   void nodes_trust_each_other_at_each_step_of_a_ca_rotation() throws Exception {
     Path current = certificates("made");
     Path old = copy(current, current, "old");
-    Files.delete(current.resolve("cluster-ca.key")); // earlier versions did not keep the CA key
+    // simulate an earlier version, which did not keep the CA's private key
+    Files.delete(current.resolve("cluster-ca.key"));
     certificates("made", "--new-authority");
     Path first = copy(current, old, "first");
     Path second = copy(current, current, "second");

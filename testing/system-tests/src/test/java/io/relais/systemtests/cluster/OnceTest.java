@@ -81,7 +81,8 @@ class OnceTest {
 
       greedy.publish("t", "x".repeat(60_000), 0);
 
-      // Ten small messages per second are far below the limit.
+      // `modest` sends ten small messages per second, far below the limit. It can only be throttled
+      // because of what `greedy` sent to the other node from the same address.
       await()
           .until(
               () -> {

@@ -202,7 +202,8 @@ class OneApiTest {
     }
 
     MqttSocket mover = connect(third, "mover");
-    for (int i = 0; i < 12; i++) { // more data than a node sends in one response
+    // more trace data than one node sends to another in a single response
+    for (int i = 0; i < 12; i++) {
       mover.publish("moves/before", "x".repeat(60_000), 1);
     }
     connect(second, "mover").publish("moves/after", "hello", 1);

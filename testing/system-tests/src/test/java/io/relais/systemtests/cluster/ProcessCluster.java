@@ -120,7 +120,8 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
                 .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         apis.remove(name);
       } else {
-        // Only the first node gets the password, because every node that knows it would hash it.
+        // Only the first node gets the initial admin password, because every node that has it would
+        // spend time hashing it.
         launchProcess(name, name.equals(names[0]) ? FIRST_PASSWORD : Map.of(), settings);
       }
     }

@@ -70,7 +70,8 @@ class RebalanceTest {
 
       cluster.api("n2").post("/api/v1/cluster/rebalance?perSecond=3", "").is(200);
 
-      for (int moved : List.of(3, 1)) { // first the trial batch, then the remaining client
+      // Rebalancing first moves three clients as a trial, and then the one remaining client.
+      for (int moved : List.of(3, 1)) {
         soon(
             () ->
                 assertThat(api.get("/api/v1/clients?connected=true").is(200).get("items"))
@@ -100,7 +101,8 @@ class RebalanceTest {
       assertThat(watcher.receive().payload()).asString(UTF_8).isEqualTo("none");
       devices
           .values()
-          .forEach(MqttSocket::expectSilence); // all are connected, and got no duplicate
+          // all devices are still connected, and none got a duplicate message
+          .forEach(MqttSocket::expectSilence);
     }
   }
 

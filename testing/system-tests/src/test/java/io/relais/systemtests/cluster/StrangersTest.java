@@ -41,7 +41,7 @@ class StrangersTest {
       var in = new DataInputStream(socket.getInputStream());
       ClusterFormats.read(in);
       in.readUTF(); // the node's name
-      in.readUTF(); // the node's standing
+      in.readUTF(); // which data the node has (`Presence.Standing`)
       return in.readUTF();
     }
   }

@@ -134,7 +134,8 @@ class ThreeNodesTest {
     }
     await().until(() -> node.count(Counter.CONNECTIONS_CLOSED) - closedBefore == ids.size());
     long accepted = node.count(Counter.CONNECTIONS_ACCEPTED) - acceptedBefore;
-    // Once a client has reconnected, its earlier connection is known to have released the session.
+    // Reconnect with each client ID. The CONNACK proves that the earlier connection has released
+    // its session, so any will precedes the `end` message.
     ids.forEach(id -> clients.getFirst().open(MQTT_5).connect(id));
 
     publisher.publish(topic, "end", 1);
@@ -215,7 +216,7 @@ class ThreeNodesTest {
     List<String> all = new ArrayList<>();
     for (MqttSocket member : members) {
       int before = all.size();
-      // ensures that the log has been read up to here
+      // The PUBACK for this message proves that n1 has applied all earlier log entries.
       connected(0).publish(topic + "/after", "", 1);
       all.addAll(received(member));
       assertThat(all.size() - before).as("the share of one member").isPositive();
@@ -273,7 +274,8 @@ class ThreeNodesTest {
       publisher.publish(topic, "m" + i, 1);
     }
 
-    clients.getFirst().open(MQTT_5).connect(id); // the persistent session ends
+    // a clean start with the same ID ends the persistent session
+    clients.getFirst().open(MQTT_5).connect(id);
     publisher.publish(topic, "last", 1);
 
     assertThat(receive(slow, 41)).contains("last").doesNotHaveDuplicates();
@@ -313,7 +315,8 @@ class ThreeNodesTest {
     for (int i = 0; i < 40; i++) {
       publisher.publish(topic, "m" + i, 1);
     }
-    bus.cut("n1", "n3"); // the link would break like this after a few seconds of silence
+    // in a real cluster, the link to a dead node breaks after a few seconds of silence
+    bus.cut("n1", "n3");
 
     assertThat(receive(lives, 40)).doesNotHaveDuplicates().allMatch(text -> text.startsWith("m"));
   }
@@ -327,7 +330,8 @@ class ThreeNodesTest {
     before.disconnect();
     MqttSocket subscriber = connected(0).subscribe(topic, 0);
     bus.open("n1", "n2");
-    // once n2 knows this subscription, it knows all earlier ones
+    // Subscribe to another topic. Once n2 knows this subscription, it also knows all earlier
+    // subscriptions on n1.
     connected(0).subscribe(clients.getFirst().topic(), 0);
 
     connected(1).publish(topic, "heard", 0);
@@ -359,7 +363,8 @@ class ThreeNodesTest {
 
       MqttSocket subscriber = all.get((i + 1) % 3).subscribe(topic, 1);
 
-      // A lagging node sends the retained message as a live message once it learns of it.
+      // Do not check the RETAIN flag. A node that lags behind sends the message as a live message,
+      // once it has applied the log entry.
       assertThat(text(subscriber.receive())).isEqualTo("kept");
     }
   }

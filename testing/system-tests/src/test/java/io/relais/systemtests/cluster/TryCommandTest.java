@@ -52,7 +52,8 @@ class TryCommandTest {
         assertThat(subscriberOutput.readLine()).isEqualTo("plant/lyon hello");
       }
 
-      // No node becomes ready on its own, so they must all be restarted together.
+      // Kill all nodes. A single node cannot become ready without a majority, so `relais cluster
+      // try` must restart them all together.
       nodes().forEach(ProcessHandle::destroyForcibly);
       assertThat(out.lines().filter(line -> line.contains(" is back")).limit(3)).hasSize(3);
     } finally {
@@ -96,8 +97,8 @@ class TryCommandTest {
         .start();
   }
 
-  /// Returns a base port whose derived ports are all free. They stay below 32768, where the
-  /// system's ephemeral ports begin.
+  /// Returns a base port for which all ports that `relais cluster try` derives from it are free.
+  /// These ports stay below 32768, where the system's ephemeral ports begin.
   private static int port() {
     var random = new Random();
     while (true) {

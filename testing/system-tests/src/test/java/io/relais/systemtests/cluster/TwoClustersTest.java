@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the setup that docs/internals/scale.md describes as working today, using the configuration
-/// from that page.
+/// Tests two clusters that are behind one load balancer and connected by a bridge, using the
+/// configuration from "Running several clusters" in docs/internals/scale.md.
 @Tag("cluster")
 class TwoClustersTest {
   @TempDir Path folder;
@@ -50,7 +50,9 @@ class TwoClustersTest {
       }
       second.api("n1").get("/api/v1/clients/2-pump").is(200);
       first.api("n1").get("/api/v1/clients/2-pump").is(404);
-      second.stop("n1"); // n1 created the cluster, so it runs the bridge
+      // n1 created the cluster and therefore runs the bridge, so another node must now take the
+      // bridge over
+      second.stop("n1");
 
       try (MqttSocket backEnd = connect("back-end")) {
         backEnd.publish("device/1/pump", "for 1", 2);

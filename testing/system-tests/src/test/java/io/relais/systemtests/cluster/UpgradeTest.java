@@ -28,9 +28,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests a rolling upgrade from each earlier cluster format. This build also simulates the earlier
-/// version, by running on data that is marked with the older format. `testing/system-tests/upgrade`
-/// uses the real earlier build for the last of these formats.
+/// Tests a rolling upgrade from each earlier cluster format. By default, the current build stands
+/// in for the earlier version, by running on data that is marked with the older format. The script
+/// `testing/system-tests/upgrade` uses a real earlier build instead, but only for the most recent
+/// of the earlier formats.
 @Tag("cluster")
 class UpgradeTest {
   private static final ConfigurationSchema SCHEMA = new ConfigurationSchema(Plugins.onClassPath());
@@ -127,7 +128,8 @@ class UpgradeTest {
     change(api, "'limits.topic-alias': 7").is(200);
   }
 
-  /// An old node fails on the name of an unknown setting, regardless of its value.
+  /// Checks that the API refuses a new setting before the upgrade is finalized, even if the setting
+  /// has its default value. An old node would fail on the unknown name, regardless of the value.
   private static void refusesNewKeysThatChangeNothing(Api api) {
     String sink = "'telemetry.sinks.h': {'type': 'http', 'url': 'http://127.0.0.1:1'";
     List<String> settings = new ArrayList<>();
@@ -160,7 +162,7 @@ class UpgradeTest {
           membership,
           Files.readString(membership)
               .replace("\n0 6\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
-      // older versions do not write this copy
+      // Older versions do not write this second copy of the membership file.
       Files.delete(cluster.home().resolve(name + "/membership"));
       Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");
     }

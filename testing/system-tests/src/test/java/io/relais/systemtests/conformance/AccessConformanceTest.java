@@ -46,8 +46,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class AccessConformanceTest {
   private static final String METHOD = "THREE-STEPS";
 
-  /// Accepts the user `user` with the password `right`, and abstains for clients without
-  /// credentials. Its authentication method has two challenges, with the responses `one` and `two`.
+  /// Accepts the user `user` with the password `right`, and leaves the decision to other sources if
+  /// a client sends no credentials. It also offers enhanced authentication with two challenges,
+  /// whose correct responses are `one` and `two`.
   private record Gatekeeper() implements AuthenticationSource {
     @Override
     public String name() {
@@ -72,6 +73,9 @@ class AccessConformanceTest {
     }
   }
 
+  /// An enhanced authentication exchange in which the client must send `begin`, and then answer two
+  /// challenges with `one` and `two`.
+  ///
   /// Owner: the connection that runs this exchange.
   private static final class TwoChallenges implements AuthenticationSource.Exchange {
     private int steps;
@@ -139,7 +143,7 @@ class AccessConformanceTest {
 
     wrong.sendConnect(id, options -> options.persistent().username("user").password("wrong"));
 
-    // The client checks that a refusal has Session Present 0.
+    // The test client itself checks that a refusing CONNACK has Session Present 0.
     assertThat(wrong.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED)).isNotNull();
   }
 
@@ -284,7 +288,7 @@ class AccessConformanceTest {
     "MQTT-3.1.2-24"
   })
   void acks_omit_details_that_would_exceed_the_maximum_packet_size() {
-    // The client checks the size of each packet.
+    // The test client itself checks that no packet exceeds its Maximum Packet Size.
     List<Packet> acks = failures(options -> options.property(Property.MAXIMUM_PACKET_SIZE, 20L));
 
     assertThat(acks).hasSize(6).allMatch(packet -> properties(packet).isEmpty());
@@ -323,7 +327,8 @@ class AccessConformanceTest {
         options ->
             options.username("user").password("wrong").property(Property.MAXIMUM_PACKET_SIZE, 8L));
 
-    // The client checks the size: the five-byte CONNACK fits, but a reason string would not.
+    // The test client itself checks its Maximum Packet Size: the five-byte CONNACK fits, but would
+    // not fit with a reason string.
     socket.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED);
   }
 

@@ -65,7 +65,8 @@ class AckLevelTest {
     onDisk = start("store=disk", "data=" + folder);
   }
 
-  /// Listeners 0 and 1 use `mqtt.acknowledge`. Listeners 2 and 3 have their own levels.
+  /// Starts a node with the given store settings. Listeners 0 and 1 use the default acknowledgement
+  /// level, `mqtt.acknowledge`. Listeners 2 and 3 override it.
   private static EmbeddedRelais start(String... store) {
     List<String> settings = new ArrayList<>(List.of(store));
     settings.addAll(

@@ -426,7 +426,7 @@ class ConnectConformanceTest {
   }
 
   @EachVersion
-  @Execution(ExecutionMode.SAME_THREAD) // all versions use the same IDs
+  @Execution(ExecutionMode.SAME_THREAD) // the runs for all MQTT versions use the same client IDs
   @Conforms({"MQTT-3.1.3-5", "v3:MQTT-3.1.3-5"})
   void ids_of_1_to_23_letters_and_digits_are_accepted(ProtocolVersion version, Clients clients) {
     List<String> ids =

@@ -216,8 +216,8 @@ class ErrorsConformanceTest {
             new Bytes().raw("01 00 01 00"), // Payload Format Indicator twice
             new Bytes().raw("01 02"), // Payload Format Indicator beyond 1
             new Bytes().raw("02 00000001 02 00000001"), // Message Expiry Interval twice
-            new Bytes().raw("11 00000001"), // Session Expiry Interval
-            new Bytes().raw("24 01"), // Maximum QoS
+            new Bytes().raw("11 00000001"), // Session Expiry Interval, which PUBLISH does not allow
+            new Bytes().raw("24 01"), // Maximum QoS, which belongs to CONNACK
             new Bytes().raw("80 01"), // an identifier that is not minimally encoded
             new Bytes().raw("26 0001 61")); // a user property without its value
 

@@ -146,7 +146,7 @@ class FlowControlConformanceTest {
       publisher.publish(topic, "fills", 2).publish(topic, "waits", 2);
       Packet.Publish fills = subscriber.expectPublish();
 
-      subscriber.expectSilence(); // a ping is answered
+      subscriber.expectSilence(); // the broker must still answer a ping while the window is full
       subscriber.subscribe(other, 0);
       publisher.publish(other, "qos 0", 0);
       assertThat(text(subscriber.expectPublish())).isEqualTo("qos 0");

@@ -336,8 +336,8 @@ class QosConformanceTest {
     publisher.sendPubrel(9);
     publisher.expectAck(PacketType.PUBCOMP, 9);
 
-    // A server that delivers on PUBLISH has started the delivery in time. A server that delivers on
-    // PUBREL finds the message expired.
+    // The message may or may not arrive. A server that forwards it on PUBLISH does so before it
+    // expires, while a server that forwards it on PUBREL finds it expired.
     subscriber.sendPing();
     if (subscriber.expectPacket() instanceof Packet.Publish message) {
       subscriber.expect(Packet.Pingresp.class);

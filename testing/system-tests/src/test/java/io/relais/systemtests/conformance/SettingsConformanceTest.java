@@ -58,7 +58,8 @@ class SettingsConformanceTest {
     socket.expectRefused(Duration.ofSeconds(4), ReasonCode.KEEP_ALIVE_TIMEOUT);
   }
 
-  /// As the setting's description specifies, the value is the prefix followed by the client id.
+  /// The Response Information in CONNACK is the configured prefix followed by the client id, as the
+  /// setting's documentation promises.
   @Test
   void response_information_starts_with_the_prefix_and_ends_with_the_client_id() {
     String id = clients.id();

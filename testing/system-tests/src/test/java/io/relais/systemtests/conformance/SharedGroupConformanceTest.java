@@ -92,7 +92,8 @@ class SharedGroupConformanceTest {
     for (int i = 0; i < 5; i++) {
       publisher.publish(topic, "" + i, 1);
     }
-    // never acknowledged, so the other messages have to wait
+    // `slow` has a Receive Maximum of 1 and never acknowledges this message, so the other messages
+    // have to wait.
     Packet.Publish first = slow.expectPublish();
     MqttSocket other = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 1);
 

@@ -195,8 +195,10 @@ class SubscribeConformanceTest {
     assertThat(retained).isEqualTo(11);
   }
 
-  /// Subscribes twice, and checks that only the first `expected` subscriptions deliver the retained
-  /// message.
+  /// Subscribes twice with the Retain Handling option `handling`, and checks how often the retained
+  /// message is delivered.
+  ///
+  /// @param expected 0 for never, 1 for only the first SUBSCRIBE, 2 for both
   private static void expectRetainedAtTwoSubscribes(Clients clients, int handling, int expected) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(MQTT_5).publishRetained(topic, "kept", 1);

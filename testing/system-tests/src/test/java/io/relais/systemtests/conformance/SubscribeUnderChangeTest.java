@@ -75,7 +75,8 @@ class SubscribeUnderChangeTest {
   void retained_messages_arrive_even_if_another_filter_is_unsubscribed_meanwhile(Clients clients) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(MQTT_5);
-    for (int i = 0; i < 1_500; i++) { // more than the broker reads in one batch
+    // more retained messages than the broker reads from the store at once
+    for (int i = 0; i < 1_500; i++) {
       publisher.publishRetained(topic + "/many/" + i, "x", 0);
     }
     publisher.publishRetained(topic + "/one", "kept", 1);
@@ -87,7 +88,8 @@ class SubscribeUnderChangeTest {
         new Packet.Unsubscribe(3, Properties.NONE, List.of(topic + "/many/+")));
 
     String last = "";
-    while (!last.equals("kept")) { // or until the read times out
+    // if the message never arrives, the read times out and the test fails
+    while (!last.equals("kept")) {
       if (subscriber.expectPacket() instanceof Packet.Publish got) {
         last = text(got);
       }

@@ -156,7 +156,8 @@ class TopicConformanceTest {
   @Conforms({"MQTT-4.7.3-3", "v3:MQTT-4.7.3-3"})
   void a_topic_may_take_65535_bytes(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
-    String mountPoint = clients.broker().mountPoint(); // counts towards the limit
+    // the tenant's topic prefix, if any, which counts toward the length limit
+    String mountPoint = clients.broker().mountPoint();
     String longest = topic + "/" + "x".repeat(65_535 - mountPoint.length() - topic.length() - 1);
     assertThat((mountPoint + longest).getBytes(UTF_8)).hasSize(65_535);
     MqttSocket subscriber = clients.connected(version).subscribe(longest, 0);

@@ -340,7 +340,8 @@ class WillConformanceTest {
   @Conforms({"MQTT-3.1.2-22", "v3:MQTT-3.1.2-24"})
   void any_packet_keeps_the_connection_open(ProtocolVersion version, Clients clients) {
     MqttSocket socket = clients.connected(version, options -> options.keepAlive(3));
-    Duration pause = Duration.ofMillis(2_400); // two pauses together exceed the allowed 4.5 s
+    // One pause is within the keep-alive timeout of 4.5 s, but two pauses together exceed it.
+    Duration pause = Duration.ofMillis(2_400);
 
     socket.expectNothingFor(pause);
     socket.expectSilence();

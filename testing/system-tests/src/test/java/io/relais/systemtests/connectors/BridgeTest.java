@@ -650,7 +650,8 @@ class BridgeTest {
     soon(
         () ->
             assertThat(relais.administration().store().sizes().retainedMessages())
-                .isEqualTo(3_001)); // includes the bridge's state message
+                // the extra one is the retained message in which the bridge reports its state
+                .isEqualTo(3_001));
   }
 
   @Test

@@ -80,7 +80,7 @@ class DirectoriesTest {
   @AutoClose private static RealServer redis;
   @AutoClose private static RealServer slapd;
 
-  /// The target of an LDAP referral.
+  /// The socket that an LDAP referral points to. Relais must never connect to it.
   @AutoClose private static ServerSocket elsewhere;
 
   enum Kind {
@@ -364,7 +364,8 @@ class DirectoriesTest {
     }
   }
 
-  /// The direct bind uses StartTLS here, and the search uses `ldaps`.
+  /// Covers both ways to use TLS with LDAP: `LDAP_DIRECT` uses StartTLS, and `LDAP_SEARCH` uses
+  /// `ldaps`.
   @ParameterizedTest
   @EnumSource
   void tls_requires_the_right_ca_and_host_name(Kind kind) {
@@ -392,7 +393,8 @@ class DirectoriesTest {
     }
   }
 
-  /// Certificate verification is the default for a database on another machine.
+  /// By default, Relais verifies the certificate of a database on another machine. The test's
+  /// database is local, so the test turns verification on explicitly.
   @ParameterizedTest
   @EnumSource(names = {"POSTGRESQL", "MARIADB"})
   void without_a_ca_a_database_needs_a_certificate_that_java_trusts(Kind kind) {

@@ -48,6 +48,8 @@ final class Flows {
     return all.toArray(String[]::new);
   }
 
+  /// Returns the state that the API reports for the bridge, source or sink called `name`.
+  ///
   /// @param list `bridges`, `sources` or `sinks`
   static JsonNode state(Api api, String list, String name) {
     return api.get("/api/v1/" + list)
@@ -191,7 +193,9 @@ final class Flows {
     publish(client, "p/good", 1, 500, 999);
   }
 
-  /// Waits until the state of the entry named `s` in `list` contains `part`.
+  /// Waits until the JSON state of the bridge, source or sink named `s` contains `part`.
+  ///
+  /// @param list `bridges`, `sources` or `sinks`
   static void awaitState(Api api, String list, String part) {
     soon(() -> assertThat(state(api, list, "s").toString()).contains(Api.json(part)));
   }

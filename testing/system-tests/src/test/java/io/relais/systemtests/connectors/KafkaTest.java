@@ -176,8 +176,9 @@ class KafkaTest {
     }
   }
 
-  /// The release archive contains only part of the JDK, and keeps native libraries outside their
-  /// jars.
+  /// Runs Relais from the release archive, where compression or TLS could break although they work
+  /// in other tests: the archive contains only part of the JDK, and keeps native libraries outside
+  /// their jars.
   @Test
   void the_archive_reads_every_compression_over_tls_with_a_password(@TempDir Path home)
       throws Exception {
@@ -258,8 +259,8 @@ class KafkaTest {
                     .start()
                     .waitFor())
             .isZero();
-        // Mosquitto acknowledges a message before saving it. Once Mosquitto has served another
-        // client, the message is saved.
+        // Mosquitto acknowledges a message before saving it. Connect another client before the
+        // kill, because Mosquitto has saved the message by the time it serves that client.
         try (var clients = new Clients(new BrokerUnderTest.Elsewhere(mosquitto.address()))) {
           clients.connected(MQTT_5).disconnect();
         }

@@ -130,7 +130,8 @@ class PermissionsTest {
                 .connected(
                     MQTT_5, options -> options.id("me2").will("own/me2/will", "x", 0, false));
         redis.hdel("mqtt_acl:", "own/${clientid}/#");
-        redis.clientKill(new ClientKillParams().type(ClientType.NORMAL)); // the pool is now stale
+        // closes the connections in Relais's connection pool, so Relais must reconnect
+        redis.clientKill(new ClientKillParams().type(ClientType.NORMAL));
         api.delete("/api/v1/authorization/cache").is(204);
         assertThat(leaving.sendPublish("own/me2/a", "x", 1, 1).expect(Packet.Puback.class).reason())
             .isEqualTo(ReasonCode.NOT_AUTHORIZED);

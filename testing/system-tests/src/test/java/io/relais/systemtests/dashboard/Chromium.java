@@ -20,7 +20,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 final class Chromium implements BeforeAllCallback {
   private static final List<Path> EXECUTABLES =
       List.of(
-          // The same engine without the browser UI, which is more expensive than most pages.
+          // Prefer the headless shell. It has the same engine but no browser UI, which costs more
+          // to run than most pages.
           Path.of("/usr/bin/chromium-headless-shell"),
           Path.of("/usr/bin/chromium"),
           Path.of("/usr/bin/chromium-browser"),

@@ -71,7 +71,7 @@ class ClientsPageTest {
     for (int i = 100; i <= 200; i++) {
       connect("lamp-" + i);
     }
-    // A refused client has no session.
+    // Expect a 404, because a refused client has no session that the page could load.
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("status of 404")).signedIn()) {
       Locator main = visitor.switchTo("/devices").page().locator("main");

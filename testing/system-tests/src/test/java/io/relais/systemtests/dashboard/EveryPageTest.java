@@ -250,8 +250,8 @@ class EveryPageTest {
       assertThat(section.locator("#charts-and-rates")).isInViewport();
       section.close();
 
-      // Only the visitor's main page, not the popup, reports failed requests and violations of the
-      // content security policy.
+      // Open the manual in the visitor's main page, because failed requests and violations of the
+      // content security policy are not recorded for a popup.
       page.navigate(visitor.base() + page.locator(".page-help").getAttribute("href"));
       assertThat(page).hasURL(manual + "configuration.html");
       page.navigate(manual + "dashboard.html");

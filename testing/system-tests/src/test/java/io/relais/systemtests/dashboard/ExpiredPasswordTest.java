@@ -58,7 +58,7 @@ class ExpiredPasswordTest {
           Files.writeString(folder.resolve("later"), "+61m"),
           clock,
           StandardCopyOption.ATOMIC_MOVE);
-      // The clock jump closes open connections.
+      // Retry, because the clock jump makes the server close open connections.
       await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(

@@ -233,7 +233,8 @@ class FirstStepsTest {
     }
   }
 
-  /// Through an SSH tunnel, the listener's port number refers to a port on the user's own machine.
+  /// Simulates a dashboard that is opened through an SSH tunnel. The browser then looks for the
+  /// MQTT listener's port on the user's own machine, where a different broker may be running.
   @Test
   void lessons_and_the_sample_home_use_the_dashboard_port_if_the_listener_port_is_another_broker() {
     try (var relais = EmbeddedRelais.start("node.id=server");

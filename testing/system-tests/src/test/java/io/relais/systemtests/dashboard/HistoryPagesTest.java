@@ -122,7 +122,8 @@ class HistoryPagesTest {
     }
   }
 
-  /// Announces a device with one value, records it, and publishes some readings.
+  /// Announces a device with one value through Home Assistant discovery, turns on the history for
+  /// that device, and publishes `readings`.
   private static void record(
       Api api, String name, String platform, String settings, String... readings) {
     String id = name.replace(' ', '_');
@@ -215,7 +216,8 @@ class HistoryPagesTest {
       input(visitor, "nantes").check();
       visitor.button("Show").click();
       page.reload();
-      assertThat(page.locator(".chart-key")).hasCount(4); // either chart can be drawn first
+      // wait for both charts, because either can be drawn first
+      assertThat(page.locator(".chart-key")).hasCount(4);
       assertThat(curve.locator(".chart-key")).containsText("nantes");
       visitor.button("Download").first().click();
       Path file = page.waitForDownload(() -> visitor.button("CSV").click()).path();

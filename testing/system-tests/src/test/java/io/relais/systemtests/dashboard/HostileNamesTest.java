@@ -88,7 +88,8 @@ class HostileNamesTest {
                   "/slow-subscribers",
                   "/explain?tab=messages"));
       ids.stream()
-          .limit(2) // a URL of 60,000 characters is too long for the server
+          // skip the long client ID, because the server rejects a URL of 60,000 characters
+          .limit(2)
           .map(
               id -> "/clients/" + URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20"))
           .forEach(pages::add);

@@ -101,8 +101,9 @@ class NodesPageTest {
     visitor.button("Remove").click();
     assertThat(rows).hasCount(3);
 
-    // Fake the response after n2 has restarted during an upgrade, with one node as a non-voting
-    // learner. UpgradeTest covers a real upgrade.
+    // Fake the node list of a cluster in the middle of an upgrade, in which n2 does not respond
+    // because of its restart and one node is a non-voting learner. UpgradeTest covers a real
+    // upgrade.
     String upgraded =
         api.get("/api/v1/nodes")
             .body()

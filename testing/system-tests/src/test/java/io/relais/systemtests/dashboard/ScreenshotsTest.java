@@ -75,7 +75,8 @@ class ScreenshotsTest {
                 api.get("/api/v1/metrics").get("counters").get("messagesReceived").asLong() > 600);
 
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      // The lesson comes last, so that its clients do not appear in the other screenshots.
+      // The `learn` page comes last, so that the clients of its lesson do not appear in the other
+      // screenshots.
       for (String name : List.of("topics", "history", "explain", "client", "learn")) {
         // Tall enough to show the chart below the payload.
         visitor.page().setViewportSize(1_440, name.equals("topics") ? 1_240 : 1_040);

@@ -82,7 +82,8 @@ final class Changer {
       return false;
     }
     for (int i = 0; i < FILTERS; i++) {
-      // The fence has arrived, so the prober's earlier messages have been delivered too.
+      // The marker message on `FENCE` was sent last and has arrived, so the prober's earlier
+      // messages have been delivered too.
       boolean subscribed = session.count("x/" + i + " " + Book.head("x/" + i, numbers[i])) > 0;
       if (subscribed && states[i] == State.OFF) {
         history.violation("changer: x/" + i + " is subscribed, its UNSUBACK was seen");

@@ -80,7 +80,8 @@ class ChaosTest {
       chaos.begin();
       assertNoViolations(chaos);
 
-      // On a slow machine, a round writes so little that a power cut may keep all of it.
+      // Try several rounds. On a slow machine, a round can write so little that the power cut
+      // happens to lose nothing.
       for (int round = 0; round < 5 && chaos.history().violations().isEmpty(); round++) {
         chaos.disk().lie();
         chaos.round(Crash.POWER_CUT);

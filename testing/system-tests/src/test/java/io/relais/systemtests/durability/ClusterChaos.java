@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 /// between nodes. The guarantees that [Chaos] checks for a single killed broker must also apply
 /// here.
 ///
-/// A cluster may close any connection: if the client's earlier connection to another node appears
-/// later in the log, that earlier connection gets the session. Clients therefore keep reconnecting
-/// until they have received everything they should.
+/// A cluster may close any connection, even a client's newest: if the client's earlier CONNECT to
+/// another node reaches the log later, that earlier connection takes over the session. Clients
+/// therefore keep reconnecting until they have received everything they should.
 ///
 /// Owner: the test thread. The seed determines the actions and when nodes are killed, but not how
 /// the threads interleave.
@@ -32,7 +32,8 @@ final class ClusterChaos implements AutoCloseable {
     CALM,
     KILL_ONE,
     KILL_LEADER,
-    /// Without a majority, nothing is acknowledged until one of the two nodes is back.
+    /// Two of the three nodes are killed. Without a majority, nothing is acknowledged until one of
+    /// them is back.
     KILL_TWO,
     KILL_ALL,
     /// Like `KILL_ONE`, but only the data that the node had synced is guaranteed to survive.
@@ -124,7 +125,8 @@ final class ClusterChaos implements AutoCloseable {
         threads.execute(() -> hop(consumer, threadRandom));
       }
       threads.execute(() -> change(new Random(seed - 1)));
-      // in a partition, other nodes may treat a client as gone before the client notices
+      // Skip the will checks during a partition, because the other nodes may treat a client as
+      // disconnected before the client notices.
       if (!isCut(event)) {
         threads.execute(() -> comeAndGo(new Random(seed - 2)));
       }
@@ -137,7 +139,8 @@ final class ClusterChaos implements AutoCloseable {
     }
     cutAll();
     leavers.crash();
-    if (random.nextBoolean()) { // otherwise, verify while the nodes are still down
+    // in half of the rounds, bring the nodes back before the checks instead of after them
+    if (random.nextBoolean()) {
       end(event, gone);
       gone = List.of();
     }
@@ -296,8 +299,9 @@ final class ClusterChaos implements AutoCloseable {
   private void comeAndGo(Random threadRandom) {
     while (!loadStopped) {
       InetSocketAddress to = randomAddress(threadRandom);
-      // The witness uses the same node as the leavers, so that its acknowledged messages follow
-      // their actions in the log.
+      // `witness` is a publisher whose acknowledged messages prove that the earlier actions of the
+      // `leavers` are in the log. It must use the same node as they do, so that its messages follow
+      // their actions.
       boolean connected = witness.resume(to);
       if (!connected) {
         pause(threadRandom, 50);

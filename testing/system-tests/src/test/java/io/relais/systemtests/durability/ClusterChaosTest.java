@@ -24,8 +24,8 @@ class ClusterChaosTest {
   /// The time limit in seconds, after which no new round is started.
   private static final long SECONDS = Long.getLong("relais.chaos.seconds", Integer.MAX_VALUE);
 
-  /// The maximum number of rounds per cluster. Further rounds use new clusters with the following
-  /// seeds.
+  /// The maximum number of rounds per cluster. After that many rounds, the test starts a new
+  /// cluster with the next seed.
   private static final int ROUNDS_MAX = 40;
 
   @TempDir private Path home;
@@ -62,8 +62,8 @@ class ClusterChaosTest {
   /// Runs one round for each event in `usual`, unless `relais.chaos.rounds` sets another number of
   /// rounds.
   ///
-  /// @param variants additional events that only longer runs reach, because `SimulationTest` covers
-  ///   them in every build
+  /// @param variants further events, which run only if `relais.chaos.rounds` asks for more rounds.
+  ///   They are skipped by default because `SimulationTest` covers them in every build
   static void rounds(Start start, Duration timeout, List<Event> usual, List<Event> variants)
       throws IOException {
     List<Event> events = Stream.concat(usual.stream(), variants.stream()).distinct().toList();

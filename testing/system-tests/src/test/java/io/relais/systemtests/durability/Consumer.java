@@ -245,8 +245,8 @@ final class Consumer {
     Received received = received(topic);
     BitSet numbers = received.numbers;
     if (!numbers.get(number)) {
-      // Messages from before the subscription was established arrive only if they are resent, so
-      // their order is not checked.
+      // The order is not checked for messages that were first sent before the subscription was
+      // established, because they arrive only if their publisher resends them.
       if (subscribed && number > received.from && number < numbers.length() - 1) {
         history.violation(
             "%s: %s came first after #%d"
@@ -294,7 +294,8 @@ final class Consumer {
     }
   }
 
-  /// Stops expecting the messages that are missing now, because they have already been reported.
+  /// Stops expecting the messages that are missing now, because they have already been reported as
+  /// violations.
   synchronized void forgive() {
     book.sent()
         .forEach(
@@ -316,7 +317,9 @@ final class Consumer {
     return firstNanos.get(key);
   }
 
-  /// Waits until the message with this key, as defined by [#count], has arrived.
+  /// Waits until a message outside the ordered topics has arrived.
+  ///
+  /// @param key the message's topic and the first two words of its payload
   synchronized boolean await(String key, long untilNanos) {
     while (count(key) == 0) {
       long millis = (untilNanos - System.nanoTime()) / 1_000_000;

@@ -231,7 +231,8 @@ class DiskFaultsTest {
         "slow disk: %,d of %,d messages of 64 KiB acknowledged in 6 s, resident %d MiB before, %d at most, %d collected%n",
         acknowledged, sent.get(), before, peak, peakAfterGc);
     assertThat(acknowledged).isPositive();
-    // The publishers have 5 GiB to send in total.
+    // The publishers try to send 5 GiB in total, so without backpressure the memory use would far
+    // exceed this limit.
     assertThat(peakAfterGc).as("resident MiB, %d before", before).isLessThan(before + 320);
     disk.heal();
   }

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A client connection that may end at any byte. Unlike in [io.relais.testkit.MqttSocket], this is
-/// not an error. Callers wait for the responses to CONNECT, SUBSCRIBE, UNSUBSCRIBE and PINGREQ, and
-/// all other packets go to a handler.
+/// A client connection that may end at any moment, even in the middle of a packet. Unlike
+/// [io.relais.testkit.MqttSocket], it does not treat that as an error. Callers wait for the
+/// responses to CONNECT, SUBSCRIBE, UNSUBSCRIBE and PINGREQ, and all other packets go to a handler.
 ///
 /// Owner: any thread may send; a virtual thread reads and calls the handler. Limits: waits up to
 /// one minute for a response, because the machine may be busy.
@@ -89,7 +89,7 @@ public final class Endpoint {
     } catch (RuntimeException | AssertionError e) {
       history.violation(name + ": " + e);
     } finally {
-      if (open) { // otherwise this side closed the connection and recorded the time
+      if (open) { // if the test closed the connection itself, `endedNanos` is already set
         open = false;
         endedNanos = System.nanoTime();
       }

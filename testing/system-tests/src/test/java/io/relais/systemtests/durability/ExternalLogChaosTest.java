@@ -183,7 +183,8 @@ class ExternalLogChaosTest {
     }
   }
 
-  /// @param key the setting that names the log; each cluster needs a new log
+  /// @param key the setting below `cluster.log` that holds the name of the log. Each new cluster
+  ///   gets a new name, because it needs a new log
   private void rounds(List<String> settings, String key, Runnable restartLog, Event... faults)
       throws IOException {
     List<Event> events = new ArrayList<>(List.of(Event.KILL_LOG));

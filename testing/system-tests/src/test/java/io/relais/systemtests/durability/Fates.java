@@ -12,10 +12,13 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Owner: guarded by `this`.
 final class Fates {
-  /// How late a message may arrive. If a node dies, a will is delayed by 10 s.
+  /// How long after its due time a message may still arrive. This allows for the 10 s that a
+  /// cluster waits before it publishes the wills of a dead node's clients.
   static final Duration GRACE = Duration.ofSeconds(15);
 
-  /// @param key the message key, as defined by [Consumer#count]
+  /// An expectation that a message arrives between `least` and `most` times.
+  ///
+  /// @param key the message's topic and the first two words of its payload
   /// @param earliestNanos the earliest allowed arrival, as a `System.nanoTime()` value
   /// @param deadlineUpNanos the deadline, measured in broker uptime
   private record Fate(String key, int least, int most, long earliestNanos, long deadlineUpNanos) {}
@@ -46,9 +49,9 @@ final class Fates {
     return up ? upBefore + System.nanoTime() - upSince : upBefore;
   }
 
-  /// Publishes a delayed message.
+  /// Publishes a delayed message, and records when it must arrive.
   ///
-  /// @return the result of [Producer#publish]
+  /// @return the message's number, or 0 if the connection ended before the message was sent
   int delay(Producer producer, int seconds, int qos) {
     String topic = "d/" + producer.id();
     long before = System.nanoTime();
@@ -60,8 +63,8 @@ final class Fates {
           1,
           qos == 2 ? 1 : Integer.MAX_VALUE,
           before + TimeUnit.SECONDS.toNanos(seconds),
-          // The message may be acknowledged only after the restart, in which case its delay starts
-          // then.
+          // Allow extra time, because the broker may accept the message only after its restart, and
+          // the delay starts only then.
           Duration.ofSeconds(seconds).plus(Chaos.TIMEOUT));
     }
     return sent;

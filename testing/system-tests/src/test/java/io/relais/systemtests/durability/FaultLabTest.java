@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Short runs of the fault lab, see docs/internals/fault-lab.md.
+/// Runs the fault lab briefly. The lab injects faults into real nodes and checks their guarantees,
+/// see docs/internals/fault-lab.md.
 @Tag("faults")
 class FaultLabTest {
   private static final int PASSED = 0;
@@ -46,7 +47,8 @@ class FaultLabTest {
     assertThat(live).contains(recorded);
   }
 
-  /// The other injectable bugs are in layers above the log, and `SimulationTest` covers them.
+  /// Injects a deliberate bug, a missing sync, to prove that the lab detects it. The other bugs
+  /// that can be injected are in layers above the log, and `SimulationTest` covers them.
   @Test
   void the_lab_notices_a_missing_sync() {
     Weakening bug = Weakening.NO_SYNC;

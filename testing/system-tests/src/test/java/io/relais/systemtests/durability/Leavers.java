@@ -71,8 +71,9 @@ final class Leavers {
 
   /// Connects one more client, and sometimes ends its connection right away.
   ///
-  /// @param acknowledged a producer that publishes a message to the watcher's session and waits for
-  ///   the ack, which proves that earlier events are in the log
+  /// @param acknowledged the producer that publishes a message after the client's DISCONNECT. The
+  ///   broker must store that message for a persistent subscriber, so its ack proves that the
+  ///   DISCONNECT is in the log too
   /// @return false if the new connection ended before CONNACK
   boolean connectOne(InetSocketAddress to, Random random, Producer acknowledged) {
     Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
@@ -119,7 +120,9 @@ final class Leavers {
               && acknowledged.publish("", "d/witness", 1, false, Book::payload) > 0
               && acknowledged.settle(Duration.ofSeconds(5));
       leaver.gone = true;
-      // DISCONNECT has no ack, so only a later acknowledged message proves that it was persisted.
+      // The will must not arrive if the DISCONNECT is known to be persisted. DISCONNECT has no ack,
+      // so only a later acknowledged message proves that. Without this proof, the will may arrive
+      // once.
       fates.expect(leaver.will(), 0, logged ? 0 : 1, System.nanoTime(), Duration.ofSeconds(2));
     } else if (kind != Kind.RETURNING && random.nextInt(3) == 0) {
       leaver.endpoint.cut();
@@ -171,7 +174,8 @@ final class Leavers {
           continue; // the restart took so long that the will may have been published
         }
         expectSession(to, leaver, true);
-        // [Fates] checks at any time that the will has not arrived, not only at the deadline.
+        // The will must never arrive. `Fates` verifies this at every check, not only at the
+        // deadline.
         fates.expect(
             leaver.will(), 0, 0, System.nanoTime(), Duration.ofSeconds(leaver.delaySeconds));
       } else if (leaver.kind == Kind.LASTING) {

@@ -27,7 +27,8 @@ final class ProcessNodes implements Nodes {
   private static final Pattern LEADS = Pattern.compile("(This node|n\\d) leads the cluster");
 
   private final List<FaultyDisk> disks = new ArrayList<>();
-  private final Map<Integer, String> cuts = new TreeMap<>(); // the last power cut of each node
+  // a description of each node's last power cut
+  private final Map<Integer, String> cuts = new TreeMap<>();
   private final List<String> settings = new ArrayList<>();
   private final AtomicReferenceArray<RelaisProcess> processes = new AtomicReferenceArray<>(COUNT);
 
@@ -156,8 +157,8 @@ final class ProcessNodes implements Nodes {
     return Duration.ofSeconds(12);
   }
 
-  /// The test cannot inspect the state of another process, so it relies on the nodes comparing
-  /// their digests.
+  /// The test cannot inspect the state of another process. The nodes compare hashes of their state
+  /// among themselves, so this method searches their output for a reported mismatch.
   @Override
   public String difference() {
     if (output().contains("differs from the data")) {

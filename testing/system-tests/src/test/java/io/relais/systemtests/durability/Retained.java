@@ -30,16 +30,19 @@ final class Retained {
     this.history = history;
   }
 
-  /// Publishes the retained fence message, which [#verify] receives last.
+  /// Publishes the retained marker message. [#verify] subscribes to it last, so its arrival shows
+  /// that all other retained messages have been read.
   void begin(Producer producer) {
     producer.publish("", FENCE, 1, true, Book::payload);
   }
 
-  /// Publishes a retained message to a random topic. Each topic uses a fixed QoS: after a
-  /// reconnect, resent QoS 1 messages are applied again but QoS 2 messages are not, so an older QoS
-  /// 1 message could legitimately replace a newer QoS 2 message.
+  /// Publishes a retained message to a random topic.
   ///
-  /// @return the result of [Producer#publish]
+  /// Each topic uses a fixed QoS, because mixing them would make the result unpredictable. After a
+  /// reconnect, the broker applies resent QoS 1 messages again but not resent QoS 2 messages, so an
+  /// older QoS 1 message could legitimately replace a newer QoS 2 message.
+  ///
+  /// @return the message's number, or 0 if the connection ended before the message was sent
   int publish(Producer producer, Random random) {
     int topic = random.nextInt(TOPICS);
     return producer.publish("", "r/" + topic, 1 + topic % 2, true, Retained::payload);

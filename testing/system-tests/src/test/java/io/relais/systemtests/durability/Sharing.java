@@ -34,7 +34,9 @@ final class Sharing {
     return members;
   }
 
-  /// @return the result of [Producer#publish]
+  /// Publishes a message for the group, randomly at QoS 1 or 2.
+  ///
+  /// @return the message's number, or 0 if the connection ended before the message was sent
   static int publish(Producer producer, Random random) {
     int qos = 1 + random.nextInt(2);
     return producer.publish("", TOPIC + producer.id() + "/q" + qos, qos, false, Book::payload);

@@ -150,7 +150,7 @@ class EarlyEndsTest {
                 assertThat(held.senders()).isPositive();
               } else {
                 while (!waiting.isEmpty()) {
-                  completeOneLogin(); // some logins may have started only now
+                  completeOneLogin(); // some connections may have reached their login only now
                 }
                 assertThat(held).isEqualTo(NOTHING);
               }

@@ -151,7 +151,8 @@ class HostileInputTest {
         continue;
       }
       if ((vector.bytes()[0] & 0xF0) == PacketType.CONNECT.headerByte()) {
-        // The format of the refusal depends on the protocol version in the CONNECT.
+        // The broker's response to a malformed CONNECT depends on the protocol version in that
+        // packet, so check only that the connection is closed.
         try (Socket socket = dial(broker.tcp())) {
           send(socket, vector.bytes());
           if (isWhole(vector)) {
@@ -175,8 +176,9 @@ class HostileInputTest {
     assertThat(refused).isGreaterThan(100);
   }
 
-  /// Whether the bytes form exactly one frame. With fewer or more bytes, the broker waits for the
-  /// rest of a frame.
+  /// Whether the broker can reject these bytes without waiting for more. They must form exactly one
+  /// MQTT packet or have an invalid fixed header. Otherwise, the broker waits for the rest of a
+  /// packet.
   private static boolean isWhole(PacketVectors.Vector vector) {
     byte[] bytes = vector.bytes();
     try {
@@ -347,7 +349,8 @@ class HostileInputTest {
   @Test
   void subscribers_that_never_read_cannot_use_up_the_memory_of_sockets() throws Exception {
     int many = 600;
-    // Use a Unix socket, because the kernel buffers little data for it.
+    // Use Unix sockets, because the kernel buffers little data for them, so the unread messages
+    // stay in the broker's memory.
     for (int i = 0; i < many; i++) {
       SocketChannel nonReader = SocketChannel.open(StandardProtocolFamily.UNIX);
       opened.add(nonReader);
@@ -372,10 +375,10 @@ class HostileInputTest {
       publisher.expect(Packet.Pingresp.class);
     }
 
-    // Allow for three quarters of the direct memory (384 MiB), plus the heap used while 600 MB pass
-    // through.
+    // Allow for 384 MiB, which is three quarters of the direct memory, plus the heap that the
+    // broker uses while 600 MB of messages pass through it.
     assertThat(memory.mebibytes()).isLessThan(before + 600);
-    before += 64; // the direct memory allocator keeps this much, but does not grow on repeats
+    before += 64; // the allocator keeps 64 MiB of direct memory, but no more on a repeat
   }
 
   @Test

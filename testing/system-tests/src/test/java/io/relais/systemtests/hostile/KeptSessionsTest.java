@@ -41,7 +41,7 @@ class KeptSessionsTest {
     assertThat(relais.count(Counter.STORE_REFUSED_CONNECTS)).isEqualTo(refused + 2);
     MqttSocket again = clients.open(MQTT_5);
     assertThat(again.connect(first, Connecting::persistent).sessionPresent()).isTrue();
-    clients.open(MQTT_5).connect(clients.id()); // needs no stored session
+    clients.open(MQTT_5).connect(clients.id()); // accepted, because it needs no stored session
     again.disconnect();
   }
 

@@ -51,7 +51,7 @@ class LongNamesTest {
   void long_topics_get_few_aliases() {
     MqttSocket client = clients.open(MQTT_5);
     client.connect(clients.id());
-    // replaces the first topic
+    // the second message gives alias 1 a new topic, which replaces the first topic
     client.send(withAlias("a" + LONG, 1)).send(withAlias("b" + LONG, 1));
     client.publish("still/there", "", 1);
 

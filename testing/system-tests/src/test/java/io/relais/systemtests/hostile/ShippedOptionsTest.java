@@ -46,7 +46,8 @@ class ShippedOptionsTest {
         var overlong = new MqttSocket("overlong", relais.link(), MQTT_5)) {
       honest.send(HEADER + "0004" + PLUG).connect("honest");
 
-      // The CONNECT is in the same write, so that the bytes after the name are valid text.
+      // The name is declared one byte too long. Send the CONNECT in the same write, so that a
+      // broker that reads past the PROXY header finds valid text there.
       overlong.send(HEADER + "0005" + PLUG + "100d00044d5154540502003c000000");
 
       assertThat(overlong.expectPacketOrClosed()).isNull();

@@ -81,7 +81,7 @@ class InfluxProtocolTest {
         assertThat(challenges(response)).doesNotContain("Basic");
       }
     }
-    // Grafana's proxy forwards this header.
+    // Grafana's proxy forwards `Sec-Fetch-Site: same-origin`, so this value must be accepted.
     anonymous
         .send("GET", QUERY, null, "Authorization", basic(key), "Sec-Fetch-Site", "same-origin")
         .is(200);

@@ -91,7 +91,8 @@ final class RandomQueries {
         chance(50));
   }
 
-  /// The choices that the clauses of one statement share.
+  /// Generates one statement, and holds the random choices that its clauses share, such as the
+  /// measurement and the time zone.
   private final class Statement {
     private final boolean isFromGrafana = chance(50);
     private final boolean isLowerCase = !isFromGrafana && chance(40);
@@ -161,8 +162,8 @@ final class RandomQueries {
         groups.add(buckets(length));
       }
       if (measurement.timing() == Timing.SIMULTANEOUS && !hasBuckets) {
-        // InfluxDB merges points with equal times in no defined order. Without buckets, that order
-        // also decides first() and last().
+        // InfluxDB merges points with equal times in no defined order. Without time buckets, that
+        // order also decides first() and last(). So group by tags to keep the series apart.
         groups.add(pick("*", tagReference(measurement.tags().getFirst())));
       } else if (chance(50)) {
         groups.add(chance(30) ? "*" : several(2, ", ", () -> tagReference(tag())));
@@ -198,11 +199,12 @@ final class RandomQueries {
       boolean hasBuckets = chance(60);
       boolean isRaw = !hasBuckets && chance(40);
       boolean isAggregated = chance(65);
-      // In InfluxDB, an outer aggregate without buckets is empty if an inner bucket starts before
-      // the outer time range.
+      // In InfluxDB, an outer aggregate without time buckets is empty if an inner bucket starts
+      // before the outer time range. So in that case, the time range goes into the subquery.
       boolean isRangeInside = !hasBuckets && ((isAggregated && !isRaw) || chance(50));
       String y = isAggregated && !isRaw ? "x" : "y";
-      // The outer buckets consist of whole inner ones.
+      // Choose the intervals so that each time bucket of the outer query consists of whole buckets
+      // of the subquery.
       boolean isDense = measurement.timing() == Timing.DENSE;
       String innerBuckets = isDense ? "time(10s)" : pick("time(15m)", "time(30m)", "time(1h)");
       String outerBuckets = isDense ? "time(1m)" : pick("time(1h)", "time(3h)", "time(1d)");
@@ -229,7 +231,8 @@ final class RandomQueries {
             pick("x > 5", y + " <= 50.5", "x + 1 > " + y, tag + " = 'lyon'", tag + " =~ /l/"));
       }
       List<String> groups = new ArrayList<>(hasBuckets ? List.of(outerBuckets) : List.of());
-      // Rows with equal times have no defined order.
+      // Rows with equal times have no defined order, so a query that returns raw rows always keeps
+      // the series apart with `GROUP BY *`.
       groups.addAll(!isMerged ? List.of("*") : chance(50) ? List.of(tag) : List.of());
       return "SELECT %s FROM (%s)%s%s%s"
           .formatted(
@@ -352,15 +355,15 @@ final class RandomQueries {
       };
     }
 
-    /// Uses a field with distinct values. InfluxDB's sort is not stable, so among equal values it
-    /// selects an arbitrary point.
+    /// Returns a `percentile` call on a field whose values all differ. InfluxDB's sort is not
+    /// stable, so among equal values it would select an arbitrary point.
     private String percentile() {
       return percentile(field(kind -> kind == Kind.DISTINCT_FLOAT));
     }
 
-    /// Uses percentiles below 50 only if there is a single group. A small group has no value of
-    /// such a low rank. InfluxDB mistakes this for the end of its input, and drops or misplaces the
-    /// later groups.
+    /// Returns a `percentile` call. It uses a percentile below 50 only if the query has a single
+    /// group, because a small group may have no value of such a low rank. InfluxDB mistakes the
+    /// missing value for the end of its input, and drops or misplaces the later groups.
     private String percentile(Field field) {
       String percent =
           hasOneGroup && chance(50) ? pick("5", "25") : pick("50", "75", "95", "99.9", "100");
@@ -377,15 +380,19 @@ final class RandomQueries {
       };
     }
 
-    /// Uses a field with distinct values, because InfluxDB's unstable sort decides between equally
-    /// frequent values.
+    /// Returns a `mode` call on a field whose values all differ. With repeated values, InfluxDB's
+    /// unstable sort would choose arbitrarily between equally frequent ones.
     private String mode() {
       return call("mode", reference(field(kind -> kind == Kind.DISTINCT_FLOAT)));
     }
 
-    /// Returns an integral, or another aggregate where InfluxDB is unreliable. Points with equal
-    /// times have no defined order. InfluxDB 1.6 also interpolates integers incorrectly, and mixes
-    /// up series unless the integral is the only column of the only series.
+    /// Returns an `integral` call on a float field, because InfluxDB 1.6 interpolates integers
+    /// incorrectly.
+    ///
+    /// Returns another aggregate instead in two cases where InfluxDB's integral is unreliable. One
+    /// is points with equal times, which have no defined order. The other is a result with several
+    /// series, because InfluxDB mixes up series unless the integral is the only column of the only
+    /// series.
     private String integral() {
       hasIntegral = true;
       return measurement.timing() == Timing.SIMULTANEOUS || !hasOneSeries
@@ -412,6 +419,7 @@ final class RandomQueries {
         return transform(function, percentile(field));
       }
       // If two buckets have the same mean, rounding decides whether their difference is negative.
+      // So avoid mean and stddev as input of the non_negative functions if values can repeat.
       boolean needsExactInput =
           function.startsWith("non_negative") && field.kind() != Kind.DISTINCT_FLOAT;
       return transform(function, needsExactInput ? exactAggregate(field) : aggregate(field));
@@ -441,9 +449,10 @@ final class RandomQueries {
     private String arithmetic(Supplier<String> operand) {
       String first = operand.get();
       return switch (random.nextInt(12)) {
-        // In InfluxDB 1.6, abs() does not change integers.
+        // In InfluxDB 1.6, abs() does not change integers, so add 0.5 to get a float.
         case 9 -> call(pick("abs", "sin", "cos", "atan", "sqrt"), first + " + 0.5");
-        // The offset avoids whole numbers, where rounding errors matter, and infinite logarithms.
+        // Adding 0.0123 avoids whole numbers, where a tiny error changes the result of floor or
+        // ceil, and avoids the logarithm of zero.
         case 10 -> call(pick("round", "floor", "ceil", "ln", "log2", "log10"), first + " + 0.0123");
         case 11 ->
             pick(
@@ -453,7 +462,7 @@ final class RandomQueries {
                 call(pick("tan", "asin", "acos"), first + " / 2000"),
                 call("exp", "atan(" + first + ")"));
         case 0 -> first + pick(" + ", " - ", " * ") + operand.get();
-        // the divisor is never close to zero
+        // adding 0.123 keeps the divisor away from zero
         case 1 -> first + " / (" + operand.get() + " + 0.123)";
         case 2 -> "(" + first + " - 32) * 5 / 9";
         case 3 -> pick("100 - ", "2 * ", "-", "1 + 0.5 * ") + first;
@@ -495,7 +504,8 @@ final class RandomQueries {
       List<String> parts = new ArrayList<>();
       if (chance(55)) {
         String condition = condition();
-        // InfluxDB applies a time range to the whole condition, even if OR binds less tightly.
+        // In `a OR b AND time > t`, InfluxDB applies the time range to `a` too, although AND binds
+        // more tightly. So put a condition with OR in parentheses.
         parts.add(
             isFromGrafana || condition.contains(word(" OR ")) ? "(" + condition + ")" : condition);
       }
@@ -585,7 +595,8 @@ final class RandomQueries {
           + time(to);
     }
 
-    /// Returns the time of a point, or a round time, that is within half of `length` from `near`.
+    /// Returns a bound for a time range, at most `length / 2` away from `near`. It is usually the
+    /// time of a point or a round time, such as a whole hour.
     private long bound(long near, long length) {
       if (chance(45)) {
         return points.of(measurement).stream()

@@ -116,7 +116,8 @@ final class RandomWrites {
     return MEASUREMENTS.get(measurement) + pick(TAGS) + " " + fields + " " + time;
   }
 
-  /// Within a measurement, a field has one type.
+  /// Returns a random `name=value` field in line protocol. Within one measurement, a field always
+  /// has the same type.
   private String field(int number, int measurement) {
     if (number == 16) {
       return "state=" + (measurement % 2 == 0 ? floatValue() : '"' + pick(STRINGS) + '"');

@@ -55,7 +55,8 @@ final class ResponseComparison {
     return Optional.empty();
   }
 
-  /// The first column is a time or a name, so it must be exact.
+  /// Compares two result rows. The first column is a time or a name, so no rounding error is
+  /// allowed in it.
   private static Optional<String> compareRows(String path, JsonNode influx, JsonNode relais) {
     boolean agree =
         influx.size() == relais.size()

@@ -43,7 +43,7 @@ final class SamplePoints {
   enum Kind {
     /// Floats with so many digits that no two are equal.
     DISTINCT_FLOAT,
-    /// Multiples of 0.5, so that selectors encounter ties.
+    /// Multiples of 0.5. Values repeat, so selector functions such as `max` encounter ties.
     REPEATING_FLOAT,
     /// An increasing value that is sometimes reset.
     COUNTER,
@@ -60,7 +60,8 @@ final class SamplePoints {
     IRREGULAR,
     /// All series report at the same round times.
     SIMULTANEOUS,
-    /// Like [#IRREGULAR], but so frequent that the history builds summaries.
+    /// Like [#IRREGULAR], but the points are so frequent that the history precomputes summaries of
+    /// them.
     DENSE
   }
 
@@ -77,7 +78,7 @@ final class SamplePoints {
       return timing == Timing.DENSE ? List.of(PARIS_AUTUMN) : CLOCK_CHANGES;
     }
 
-    /// Returns how far the points extend before and after a clock change.
+    /// Returns how far the points extend before and after a daylight-saving change.
     long reachNanos() {
       return timing == Timing.DENSE ? 10 * HOUR : 60 * HOUR;
     }
@@ -85,8 +86,8 @@ final class SamplePoints {
 
   record Point(long timeNanos, String line) {}
 
-  /// A field has one type in all measurements. Otherwise InfluxDB would cast or drop values when a
-  /// query reads several measurements.
+  /// The measurements of the data set. A field has the same type in all of them, because InfluxDB
+  /// would otherwise cast or drop values when a query reads several measurements.
   static final List<Measurement> MEASUREMENTS =
       List.of(
           new Measurement(

@@ -46,7 +46,8 @@ final class Crowd {
     endSomeSessions();
   }
 
-  /// Frees about 3 MB of the heap.
+  /// Ends a few of the offline sessions that [#fillSessions] created, which frees about 3 MB of the
+  /// node's heap.
   void endSomeSessions() {
     assertThat(sessions).as("sessions of the crowd that could make room").hasPositiveValue();
     for (int i = 0; i <= SESSIONS_FREED; i++) {
@@ -54,6 +55,8 @@ final class Crowd {
     }
   }
 
+  /// Creates a persistent session with many subscriptions, and disconnects its client.
+  ///
   /// @return false if the node has refused a subscription
   private boolean leaveSession(String clientId) {
     MqttSocket client = connect.apply(clientId, Connecting::persistent);

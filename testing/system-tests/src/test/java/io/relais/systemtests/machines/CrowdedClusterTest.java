@@ -10,8 +10,9 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A slow scenario for [MachinesTest]. [LargeMessagesTest] covers the same message refusals on a
-/// single node.
+/// Runs one scenario of [MachinesTest] separately, because it is slow: 16 MiB payloads in a cluster
+/// in which a [Crowd] has filled one node's memory. [LargeMessagesTest] covers the resulting
+/// message refusals on a single node.
 @Tag("release")
 class CrowdedClusterTest {
   @Test

@@ -30,8 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The leader's cache cannot hold the entries that a lagging follower needs, so the leader must
-/// read them from its log while it handles new messages.
+/// Tests cluster nodes that lag behind the leader. The leader's cache cannot hold the log entries
+/// that they need, so the leader must read these entries from its log while it handles new
+/// messages.
 @Tag("faults")
 class LaggingFollowersTest {
   private static final int PAYLOAD_BYTES = 16 << 20;

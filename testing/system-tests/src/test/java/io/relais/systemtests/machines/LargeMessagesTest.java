@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests cases that the generator in [MachinesTest] does not produce, on a node with 512 MiB of
-/// memory and the highest payload limit.
+/// Tests cases with large messages that the random workloads of [MachinesTest] do not produce. The
+/// node has 512 MiB of memory and the highest payload limit.
 @Tag("faults")
 class LargeMessagesTest {
   private static final int MIB = 1 << 20;

@@ -186,7 +186,8 @@ final class Nodes implements AutoCloseable {
     return all;
   }
 
-  /// Spreads clients evenly over the nodes.
+  /// Returns the node for the client with this index, so that clients are spread evenly over the
+  /// nodes.
   Node of(int client) {
     return all.get(client % all.size());
   }

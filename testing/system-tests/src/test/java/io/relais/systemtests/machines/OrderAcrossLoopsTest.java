@@ -87,8 +87,8 @@ class OrderAcrossLoopsTest {
     assertLastValuesAreStored(subscribers, TRIES);
   }
 
-  /// Covers a race in which a member frees an in-flight slot on its own loop while the dispatcher
-  /// is looking for other members' entries.
+  /// Covers a race in a shared group: a member frees an in-flight slot on its own event loop while
+  /// the group's dispatcher is searching the queue for messages for other members.
   @Test
   void a_member_that_takes_one_message_at_a_time_gets_each_topic_in_order() {
     for (int loop = 0; loop < LOOPS; loop++) {
@@ -187,7 +187,8 @@ class OrderAcrossLoopsTest {
     }
   }
 
-  /// Retained QoS 2 messages are delivered only after they are stored.
+  /// If `isFirstStored` is set, the first message is retained and has QoS 2. Such a message is
+  /// delivered only after it is stored, and the second message must still not overtake it.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void a_message_does_not_overtake_one_that_was_acknowledged_before_it_was_published(

@@ -3,7 +3,8 @@ package io.relais.systemtests.machines;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/// The payloads of a run. They all differ, but are overlapping slices of a single array.
+/// The payloads of a test run. The payload of message `n` is the slice of one random array that
+/// starts at index `n`, so the payloads differ without needing an array each.
 final class Payloads {
   private final byte[] random;
   private final int length;

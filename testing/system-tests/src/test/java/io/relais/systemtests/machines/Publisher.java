@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
-/// Publishes its share of the messages in bursts.
+/// One of the publishers of a [Workload]. It publishes its share of the workload's messages in
+/// bursts.
 ///
 /// Owner: one thread.
 final class Publisher {
@@ -42,8 +43,9 @@ final class Publisher {
   /// @param onPublished receives the number of each message before the message is sent
   /// @param onRefused runs if the node has no memory for the burst, which is then sent again
   void publishBurst(IntConsumer onPublished, Runnable onRefused) {
-    // Replays need at least QoS 1: a stream may miss QoS 0 messages, and replays all messages with
-    // the subscription's QoS.
+    // For a replay, publish with at least QoS 1, because a stream may miss QoS 0 messages. This
+    // does not change the QoS that subscribers get, because a replay always uses the subscription's
+    // QoS.
     int qos =
         Math.max(workload.messages().qos(), workload.kind() == Workload.Kind.REPLAYED ? 1 : 0);
     boolean retain = workload.kind() == Workload.Kind.RETAINED;

@@ -44,7 +44,8 @@ final class Run implements AutoCloseable {
   /// first use.
   private static final long HEAP_GROWTH_MAX = 24 << 20;
 
-  /// The additional allowance for the cache of the newest cluster log entries. See docs/limits.md.
+  /// The additional heap growth that is allowed in a cluster, where a node caches the newest log
+  /// entries. See docs/limits.md.
   private static final long LOG_CACHE_BYTES = 96 << 20;
 
   private interface Task {
@@ -66,7 +67,8 @@ final class Run implements AutoCloseable {
   private final CountDownLatch stall = new CountDownLatch(1);
   private final AtomicInteger ready = new AtomicInteger();
   private final AtomicInteger published = new AtomicInteger();
-  // used if subscribers have their own topics
+  // Counts the messages published to subscribers that are not stalled. Used only if each subscriber
+  // has its own topic.
   private final AtomicInteger publishedForReaders = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicLong peakMebibytes = new AtomicLong();
@@ -206,8 +208,8 @@ final class Run implements AutoCloseable {
     }
   }
 
-  /// Reads packets until the run ends. Only a stalled subscriber may lose its connection, and only
-  /// once.
+  /// Reads packets until the run ends. Only a stalled subscriber (one that reads nothing until the
+  /// others have finished) may lose its connection, and only once.
   private void read(Subscriber subscriber) throws IOException, InterruptedException {
     if (subscriber.isStalled()) {
       stall.await();
@@ -240,8 +242,8 @@ final class Run implements AutoCloseable {
         crowd.fillWaitingMessages();
       }
     }
-    // Limit concurrent senders so that they cannot exhaust the memory for incomplete packets, which
-    // would cause a documented refusal.
+    // Limit how many publishers send to a node at once. Otherwise they could exhaust the node's
+    // memory for incomplete packets, and the node would rightly refuse their messages.
     long perPublisher = 2L * workload.messages().payloadBytes() + (256 << 10);
     int sendersMax = Math.clamp(scenario.machine().heapBytes() / 16 / perPublisher, 1, 4);
     List<Semaphore> sendersOfNodes =
@@ -289,8 +291,9 @@ final class Run implements AutoCloseable {
         && lacking * workload.bytesOfMessage() > scenario.machine().waitingBytesMax() / 16;
   }
 
-  /// Frees some memory after a refusal. The crowd shrinks in small steps, so the node accepts each
-  /// message with the least free memory that it considers sufficient.
+  /// Frees some of the node's memory after the node has refused a message. Only a few sessions of
+  /// the [Crowd] are ended each time, so the node finally accepts the message with as little free
+  /// memory as it considers sufficient.
   private void onRefused() {
     assertThat(workload.messages().payloadBytes())
         .as("the size of a refused payload")
@@ -354,14 +357,16 @@ final class Run implements AutoCloseable {
     return disconnected.contains(subscriber) && !continuesAfterDisconnect();
   }
 
-  /// Whether messages may be lost without being counted per subscriber. A node that drops a QoS 0
-  /// message for another node counts it only once.
+  /// Whether the drop counters may be lower than the number of messages that subscribers miss. A
+  /// node that drops a QoS 0 message for another node counts one drop, however many subscribers
+  /// that other node has.
   private boolean mayLoseUncounted() {
     return scenario.machine().nodes() > 1 && workload.messages().qos() == 0 && !workload.isStored();
   }
 
-  /// Whether every message is accounted for. Within the limits, all messages must arrive. Beyond
-  /// the limits, missing messages must be counted as dropped.
+  /// Whether every message is accounted for. If the workload fits into the node's documented memory
+  /// limits, all messages must arrive. Otherwise, the node must have counted the missing messages
+  /// as dropped.
   private boolean isEverythingAccountedFor() {
     long missing;
     if (workload.kind() == Kind.SHARED) {

@@ -5,7 +5,8 @@ import java.util.random.RandomGenerator;
 
 /// A workload on a machine.
 ///
-/// @param isCrowded whether a [Crowd] fills the first node's other memory budgets
+/// @param isCrowded whether background clients (a [Crowd]) fill those memory budgets of the first
+///   node that the workload does not use
 record Scenario(Machine machine, Workload workload, boolean isCrowded) {
   private static final long BYTES_MAX = 400 << 20;
 

@@ -170,6 +170,8 @@ final class Subscriber {
     slowDown(bytes);
   }
 
+  /// Pauses a slow subscriber in proportion to the bytes that it has just read.
+  ///
   /// @param bytes the number of payload bytes read, or 0 for a message header
   private void slowDown(int bytes) {
     if (isSlow()) {

@@ -13,15 +13,18 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
   /// equally long. It counts towards `bytesMax` in [#generate].
   private static final int MESSAGE_COST_BYTES = 2_000;
 
-  private static final int DISTINCT_BYTES_MAX = 200 << 20; // below limits.queue-bytes
+  // keeps all messages within limits.queue-bytes
+  private static final int DISTINCT_BYTES_MAX = 200 << 20;
 
   /// How messages reach the subscribers.
   enum Kind {
     /// The subscribers are connected.
     LIVE,
-    /// The subscribers all subscribe at the same time, after the messages were retained.
+    /// The messages are published as retained messages first. Then all subscribers subscribe at the
+    /// same time.
     RETAINED,
-    /// The subscribers have persistent sessions, and all reconnect at the same time.
+    /// The messages are queued while the subscribers' persistent sessions are offline. Then all
+    /// subscribers reconnect at the same time.
     QUEUED,
     /// The subscribers are connected and form one shared group.
     SHARED,

@@ -1,5 +1,5 @@
-/// Runs generated workloads against real processes on generated machines, to find faults in the
-/// memory model. See docs/internals/machine-tests.md.
+/// Runs random workloads against real node processes with random amounts of memory and numbers of
+/// cores, to find faults in how a node limits its memory use. See docs/internals/machine-tests.md.
 @NullMarked
 package io.relais.systemtests.machines;
 

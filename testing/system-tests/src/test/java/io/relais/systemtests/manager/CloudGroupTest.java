@@ -129,8 +129,8 @@ class CloudGroupTest {
         Shell.awaitOutput(second, "An earlier Terraform run has not finished");
         Files.createFile(home.resolve("go"));
         second.awaitEnd(Shell.TIMEOUT);
-        // The dummy package fails at this point. To save time, only the replacement machine gets a
-        // real installation.
+        // The installation fails here on purpose, because the package is a dummy. To save time,
+        // Relais is really installed only later, on the machine that replaces this one.
         assertThat(second.output())
             .contains("lyon-1: wait for the machine", "the package does not run on this host")
             .doesNotContain("Creating", "FAILED terraform");

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the manager command from the README when this machine or the target host is not ready for
-/// it.
+/// Runs the `relais manager` command that the README shows, in situations where the local machine
+/// or the target host lacks a prerequisite, such as an SSH client.
 class FirstAttemptTest {
   @TempDir private Path home;
 

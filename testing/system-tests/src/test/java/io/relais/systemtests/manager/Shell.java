@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
-/// Runs `relais manager` non-interactively for the group `lyon`.
+/// Runs `relais manager` non-interactively for a group of nodes named `lyon`.
 final class Shell implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(6);
 
@@ -55,7 +55,8 @@ final class Shell implements AutoCloseable {
             home.resolve("cache").toString(),
             "BROWSER",
             "true",
-            // The manager decompresses a whole archive to read its version.
+            // Use a PATH with a faster gzip, because the manager decompresses a whole archive to
+            // read its version.
             "PATH",
             Packages.fastPath()));
   }
@@ -108,7 +109,7 @@ final class Shell implements AutoCloseable {
     assertThat(manager.output()).contains(words);
   }
 
-  /// Returns the value of a field for each instance.
+  /// Returns the value of one field of `relais manager list --json` for each node of the group.
   List<String> column(String field) {
     return Json.MAPPER
         .readTree(works("list", "--json"))

@@ -207,8 +207,9 @@ class SshGroupTest {
     }
   }
 
-  /// Repairs and upgrades with a single command, which saves one node start. The two other nodes, a
-  /// follower and the leader, are then restarted.
+  /// Wipes the installation on one host, and then repairs that node and upgrades the cluster with a
+  /// single `upgrade` command, which saves one node start. The command then restarts the two other
+  /// nodes, a follower and the leader.
   private void repairAndUpgradeUnderLoad(List<Hosts.Host> all, Hosts.Host wiped) {
     all.forEach(host -> host.run("cp -al /opt/relais-manager/* /srv/program"));
     Path next = Packages.archiveWithVersion("9.0.0", "/srv/program");
@@ -220,7 +221,7 @@ class SshGroupTest {
       assertThat(shell.works("upgrade", "--package", next))
           .contains("back up the data", "lyon-2: start", "lyon-1: restart", "lyon-3: restart")
           .doesNotContain("FAILED")
-          // lyon-2 is checked like a new machine, so it may get warnings
+          // lyon-2 was wiped, so the manager checks it like a new machine and may warn about it
           .doesNotContainPattern("warning(?!: lyon-2: )");
 
       traffic.hasLostNothing();
@@ -255,7 +256,8 @@ class SshGroupTest {
       assertThat(host.run("apt-mark showhold")).isEmpty();
       assertThat(host.run(LIMITS)).contains("nofile");
 
-      // Simulate the package hold that managers before release 1.0 left behind.
+      // Managers before release 1.0 left the Docker package on hold in apt. Simulate this, to check
+      // that an upgrade removes the hold.
       String held =
           host.run("apt-mark hold docker.io >/dev/null; dpkg-query -W -f '${Version}' docker.io");
       shell.edit(text -> text.replaceFirst("docker-version.*", "docker-version: " + held));

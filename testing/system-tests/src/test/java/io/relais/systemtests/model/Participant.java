@@ -20,8 +20,8 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A client in a randomly generated test history. It implements the protocol by hand, randomly
-/// sends or withholds acks, and checks incoming messages against the model of its session.
+/// A client in a randomly generated sequence of actions (a history). It implements the protocol by
+/// hand, randomly sends or withholds acks, and checks incoming messages against its [SessionModel].
 ///
 /// Owner: the thread that runs the history.
 final class Participant implements AutoCloseable {
@@ -47,7 +47,8 @@ final class Participant implements AutoCloseable {
   /// map from packet id to payload.
   private final Map<Integer, String> open = new HashMap<>();
 
-  /// The packet ids of QoS 2 messages that arrived in this session and have not been released.
+  /// The packet ids of QoS 2 messages that arrived in this session and whose PUBREL has not arrived
+  /// yet.
   private final Set<Integer> unreleased = new HashSet<>();
 
   /// The payloads of QoS 1 messages that have already arrived in this session, and may therefore be

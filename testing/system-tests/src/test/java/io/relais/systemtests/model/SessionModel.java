@@ -18,7 +18,7 @@ import java.util.Set;
 /// message may or may not arrive if it was in flight when its subscription ended or, at QoS 0, when
 /// the connection ended.
 ///
-/// Owner: the thread that runs the history.
+/// Owner: the thread that runs the random sequence of client actions.
 final class SessionModel {
   /// @param number a sequence number that increases with each message from this publisher
   record Message(String publisher, int number, String topic, int qos) {

@@ -36,16 +36,17 @@ class SessionModelTest {
     }
   }
 
-  /// One history. Its seed determines everything except the timing.
+  /// One random sequence of client actions. Its seed determines everything except the timing.
   private static final class History {
     private final long seed;
     private final Random random;
     private final String root;
     private final List<Participant> participants = new ArrayList<>();
 
-    /// The most recent messages. The broker may process a message from a broken connection, or pass
-    /// a message between loops, after another client's later SUBSCRIBE, because the standard
-    /// defines no order between clients.
+    /// The most recently published messages, which a new subscription may still receive. The
+    /// standard defines no order between clients. So the broker may handle another client's later
+    /// SUBSCRIBE before a message that came from a broken connection or is still passing between
+    /// event loops.
     private final List<Message> adrift = new ArrayList<>();
 
     private final List<String> steps = new ArrayList<>();

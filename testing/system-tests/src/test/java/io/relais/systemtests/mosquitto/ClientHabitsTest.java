@@ -83,7 +83,7 @@ class ClientHabitsTest {
       MqttSocket willWatcher = relais.clients().connected(MQTT_5).subscribe("will", 0);
       Socket slow = flooded(relais, 3);
 
-      for (int i = 0; i < 60; i++) { // six seconds without a packet
+      for (int i = 0; i < 60; i++) { // send nothing for six seconds, twice the keep-alive
         assertThat(slow.getInputStream().readNBytes(8 << 10)).hasSize(8 << 10);
         willWatcher.expectNothingFor(Duration.ofMillis(100));
       }

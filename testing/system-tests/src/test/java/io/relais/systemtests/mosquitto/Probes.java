@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/// Probes a broker with many kinds of clients, and lists everything that the broker allowed. The
-/// broker must serve all clients on one thread, so that a ping response arrives after all messages
-/// that were published before the ping.
+/// Tries to connect, publish and subscribe with many kinds of clients, and lists everything that
+/// the broker allowed. The probes use a ping response to tell that all earlier messages have
+/// arrived. This works only if the broker serves all clients on one thread.
 final class Probes implements AutoCloseable {
   private static final String VERSION = "$SYS/broker/version";
   private static final List<String> TOPICS =

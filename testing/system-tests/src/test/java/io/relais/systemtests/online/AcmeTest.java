@@ -105,7 +105,7 @@ class AcmeTest {
       assertThat(Files.getPosixFilePermissions(folder.resolve("data/acme.pem")))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
 
-      relais.restart("store=memory"); // releases the data directory
+      relais.restart("store=memory"); // a node with a memory store does not lock the data directory
       Files.delete(folder.resolve("data/acme.pem")); // simulates a restore from a backup
       relais.restart(settings(pebble, "admin.tls.acme=true", "admin.hsts=2d"));
       assertThat(dashboard(pebble, relais))
@@ -125,7 +125,8 @@ class AcmeTest {
   @Test
   void an_order_is_resumed_and_the_certificate_is_renewed_when_the_ca_or_an_operator_requests_it()
       throws IOException {
-    // The certificate's lifetime is shorter than `alarms.certificate`.
+    // The certificate lasts 6 days, which is less than the 14 days before expiry at which
+    // `alarms.certificate` normally raises an alarm.
     try (var pebble = new Pebble(folder, Duration.ofDays(6), false);
         var proxy = pebble.proxy()) {
       String[] settings = settings(pebble, "acme.directory=" + proxy.url() + "/dir");
@@ -154,7 +155,8 @@ class AcmeTest {
 
   @Test
   void a_cluster_orders_once_and_any_node_answers_the_challenge() throws IOException {
-    // The CA can reach only n1, which has its own domain.
+    // The CA can reach only n1, which orders a certificate for a different domain. So n1 must also
+    // answer the challenge for the domain of n2 and n3.
     try (var pebble = new Pebble(folder, DEFAULT_LIFETIME, false);
         var cluster =
             new LoopbackCluster(

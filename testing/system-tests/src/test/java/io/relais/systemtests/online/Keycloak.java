@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// A Keycloak server process. Nothing listens on its public address, so only the internal address
-/// works.
+/// A Keycloak server process. Keycloak advertises a public address (`outer`) on which nothing
+/// listens, so requests must go to its internal address (`inner`).
 final class Keycloak implements AutoCloseable {
   private static final String VERSION = "26.7.3";
 

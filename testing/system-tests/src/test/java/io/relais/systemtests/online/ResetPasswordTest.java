@@ -76,7 +76,7 @@ class ResetPasswordTest {
               "/api/v1/accounts",
               Api.json("{'username': 'ann', 'role': 'viewer', 'password': 'forgotten'}"))
           .is(201);
-      relais.restart("store=memory"); // releases the data directory
+      relais.restart("store=memory"); // a node with a memory store does not lock the data directory
 
       Tool.Outcome outcome = run(folder, "--account", "ann");
       relais.restart(settings);

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests the script that the launchers use to choose a startup cache.
+/// Tests `dist/packaging/clustered`, which detects whether a node is configured as a cluster
+/// member. The launchers use this script to choose between the JVM startup caches for single nodes
+/// and for clusters.
 class ClusteredTest {
   @TempDir Path folder;
 

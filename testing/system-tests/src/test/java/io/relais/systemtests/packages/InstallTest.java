@@ -145,7 +145,7 @@ class InstallTest {
     await()
         .atMost(Duration.ofMinutes(3))
         .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofSeconds(1)) // each poll starts processes
+        .pollInterval(Duration.ofSeconds(1)) // poll rarely, because each poll starts processes
         .untilAsserted(() -> assertThat(host.run(script)).contains(expected));
   }
 

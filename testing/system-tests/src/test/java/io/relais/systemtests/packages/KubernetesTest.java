@@ -207,7 +207,8 @@ class KubernetesTest {
     assertThat(pod.findValuesAsString("mountPath")).contains("/plugins");
   }
 
-  /// `helm upgrade --reuse-values` uses the defaults of the old chart.
+  /// `helm upgrade --reuse-values` uses the default values of the old chart, so the current chart
+  /// must work without the values that were added since.
   @Test
   void the_values_of_an_older_chart_give_the_same_objects() throws IOException {
     String without =

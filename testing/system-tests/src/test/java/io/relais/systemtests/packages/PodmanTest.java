@@ -106,7 +106,7 @@ class PodmanTest {
     String dns =
         all.at("/StatefulSet relais/spec/serviceName").asString() + ".relais.svc.cluster.local";
     host.run("echo 127.0.0.1 " + dns + " relais-0." + dns + " >>/etc/hosts");
-    // Podman 4.3 does not decode Kubernetes Secrets.
+    // Podman 4.3 does not decode Kubernetes Secrets, so write the decoded files to the host.
     for (var file : all.at("/Secret relais-cluster/data").properties()) {
       host.run(
           "echo %s | base64 -d | install -D /dev/stdin /tls/%s"

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/// Tests the parts of a release other than the program itself.
+/// Tests the tooling that builds a release: the CI workflows, commit detection, the version of the
+/// Helm chart, and the checksums.
 @Tag("install")
 class ReleaseTest {
   @TempDir Path folder = Path.of("");

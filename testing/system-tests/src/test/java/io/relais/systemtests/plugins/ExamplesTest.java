@@ -41,7 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Builds the `examples` folder outside the source tree and runs the examples. They are built
 /// against this build's jars, which are installed in a separate Maven repository. `./relais test
-/// ExamplesTest` builds the jars first, because this file reads the property `relais.jars`.
+/// ExamplesTest` builds the jars first, as it does for every test whose source reads the system
+/// property `relais.jars`.
 @Tag("tools")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExamplesTest {
@@ -76,7 +77,8 @@ class ExamplesTest {
         examples,
         "env",
         "JAVA_HOME=" + JDK,
-        // This build's JDK trusts the CA of a corporate Maven mirror.
+        // Use the trust store of the JDK that runs this test, so that Maven can reach a corporate
+        // mirror whose CA was added there.
         "MAVEN_OPTS=-Djavax.net.ssl.trustStore="
             + System.getProperty("java.home")
             + "/lib/security/cacerts",

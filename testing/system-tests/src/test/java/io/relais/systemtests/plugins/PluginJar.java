@@ -45,7 +45,8 @@ public final class PluginJar {
     assertThat(code).as("%s", errors).isZero();
   }
 
-  /// Builds the plugin `odd`, which is compiled only once per JVM.
+  /// Builds the test plugin named `odd` with the given version. Its sources are compiled only once
+  /// per JVM.
   ///
   /// @return a folder that contains the plugin's jar
   public static synchronized Path odd(String version) throws IOException {

@@ -55,10 +55,10 @@ final class Deliveries {
     }
   }
 
-  /// Checks that every published message was received and has at most one final delivery. A
-  /// delivery is final if it was at QoS 2, or at QoS 1 on a connection that is still open. All
-  /// other deliveries were on connections that have closed, whose unacknowledged messages go to
-  /// other members.
+  /// Checks that every published message was received, and was duplicated only where allowed. When
+  /// a connection closes, its unacknowledged QoS 1 messages go to other members, so QoS 1
+  /// deliveries on closed connections do not count as duplicates. Each message may have at most one
+  /// delivery that was at QoS 2 or on a connection that is still open.
   ///
   /// The order in which deliveries are recorded is meaningless: a message that a connection had
   /// received when it was cut may be read after another member has received the same message.

@@ -67,7 +67,8 @@ class PacketIdTest {
     publish(0, 2);
     Packet.Publish first = slow.expectPublish();
     Packet.Publish second = slow.expectPublish();
-    // only the last message stays in the queue, and it would get the packet ID of the first
+    // Overflow the queue, so that only the last message stays in it. Packet IDs wrap around, so
+    // that message would normally get the ID of `first`, which is still in flight.
     publish(2, IDS + 1);
 
     slow.sendPuback(second.packetId());

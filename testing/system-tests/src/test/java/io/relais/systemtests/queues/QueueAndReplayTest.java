@@ -83,7 +83,8 @@ class QueueAndReplayTest {
               .connected(MQTT_5, c -> c.property(Property.RECEIVE_MAXIMUM, 5))
               .subscribe(JOBS, 1);
 
-      // After each SUBSCRIBE, the broker reads the queue again, starting at the denied message.
+      // After each SUBSCRIBE, the broker reads the queue again, starting at the message that the
+      // access rules deny. The messages after it must still arrive only once.
       for (int next = 0, subacks = 0; next < 500 || subacks < 500; ) {
         if (first.expectPacket() instanceof Packet.Publish message) {
           assertThat(MqttSocket.text(message)).isEqualTo(Integer.toString(next++));

@@ -179,7 +179,8 @@ class SharedQueueTest {
     lazy.subscribe(group, 1);
     String other = addOfflineMember();
     publish(0, 5, 1);
-    // may arrive via the other member, if that member had not fully disconnected yet
+    // The messages may arrive out of order, because some may first go to the other member if the
+    // broker has not yet processed its disconnect.
     List<String> unacknowledged = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       unacknowledged.add(text(lazy.expectPublish()));
@@ -208,7 +209,8 @@ class SharedQueueTest {
       publishers.get(i % 16).publish(topic + "/" + i % 64, "" + i, 1);
     }
 
-    // With the hash policies, messages that are assigned to the lazy member wait for that member.
+    // With the hash policies, messages that are assigned to `lazy`, which never acknowledges, wait
+    // for that member. So `other` gets fewer messages until `lazy` disconnects.
     List<String> got = receive(other, policy.startsWith("hash") ? 40 : 315);
     lazy.cut();
     got.addAll(receive(other, 320 - got.size()));

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests shared subscription groups whose members join and leave while messages flow. Each message
-/// must reach exactly one member, except for justified redeliveries.
+/// must reach exactly one member, except that a QoS 1 message may be redelivered after the
+/// connection that received it has closed.
 class SharedQueueUnderChangeTest {
   private static final int PIPELINED = 20;
 

@@ -14,10 +14,10 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 
-/// Lists the commands with their options and parameters. They are read from the parser's model,
-/// because the help output omits hidden names.
+/// Lists the `relais` subcommands with their options and parameters, as lines for [Interfaces].
+/// They are read from picocli's model, because the help output omits hidden names.
 ///
-/// Owner: the single listing that creates this object, in [InsideBuild].
+/// Owner: the call of [#of] that creates this object, in [InsideBuild].
 final class CommandFacts {
   private static final String UNKNOWN = "--no-such-option";
 

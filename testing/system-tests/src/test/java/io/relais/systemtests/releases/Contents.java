@@ -19,8 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class Contents {
   private Contents() {}
 
-  /// Asserts that the directory is undamaged, and that its export equals the export that the
-  /// release made.
+  /// Asserts that the data directory is undamaged, and that its export equals the export that the
+  /// earlier release made of the sample.
   static void assertSame(Path data, Sample sample) throws IOException {
     var export = new StringWriter();
     StoreFiles.export(data, export, "test");
@@ -30,8 +30,8 @@ final class Contents {
     assertThat(StoreFiles.check(data).damages()).isEmpty();
   }
 
-  /// Returns the lines of an export without the header and without the expiry numbers, which a
-  /// migration reassigns.
+  /// Returns the lines of an export without the header and without the `expiryNumber` fields. These
+  /// fields identify scheduled expiry events, and a migration reassigns them.
   private static List<String> items(String export) {
     return export
         .lines()

@@ -10,7 +10,8 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The declaration in a [Sample]. It uses every section, and has tenants and an encrypted secret.
+/// The declarative configuration (`/api/v1/declaration`) that a [Sample] contains. It uses every
+/// section, and has tenants and an encrypted secret.
 final class DeclaredData {
   static final String PATH = "/api/v1/declaration";
 
@@ -57,9 +58,13 @@ final class DeclaredData {
     api.put(PATH, declaration.toString()).is(200);
   }
 
-  /// @param declaration the declaration that the release applied last
+  /// Asserts that the node still knows which entries the declaration manages, so that applying the
+  /// same declaration again would change nothing.
+  ///
+  /// @param declaration the declaration that the earlier release applied last
   static void assertStillManaged(Api api, JsonNode declaration) {
-    // This compares the channel's secret too, so the node must have decrypted it.
+    // The dry run also compares the secret of the declared notification channel, so it finds no
+    // changes only if the node can decrypt that secret.
     Api.Answer same = api.put(PATH + "?dryRun=true", declaration.toString()).is(200);
     assertThat(changes(same)).isEmpty();
     assertThat(same.get("adopted").asInt()).as("entries that were not known as declared").isZero();

@@ -13,8 +13,9 @@ import java.time.Duration;
 import org.awaitility.core.ThrowingRunnable;
 import tools.jackson.databind.JsonNode;
 
-/// The discovered devices in a [Sample], with the choices that an operator has made about them.
-/// Their availability depends on the sample's age, so the API's responses are not recorded.
+/// The discovered devices in a [Sample], with the changes that an operator has made to them, such
+/// as a name and a room. Whether a device counts as available depends on the sample's age, so the
+/// API's responses are not recorded for comparison.
 final class DeviceData {
   static final String SETTINGS = "/discovery/settings";
 
@@ -23,7 +24,8 @@ final class DeviceData {
 
   private DeviceData() {}
 
-  /// No message is retained, so the devices survive only through what discovery stores.
+  /// Announces the devices and makes the operator's changes. No message is retained, so after a
+  /// restart the node knows the devices only from the data that discovery has stored.
   static void write(Api api, Clients clients) {
     api.put("/api/v1/discovery/ignored", json("{'patterns': ['Toyota-*']}")).is(204);
     api.put("/api/v1/discovery/history", json("{'filters': ['garden/#']}")).is(204);
@@ -57,12 +59,13 @@ final class DeviceData {
     assertThat(heater.text("room")).isEqualTo("Bath");
     eventually(() -> assertThat(entity(api, SHED, "soil").hasNonNull("history")).isTrue());
 
-    // The command needs no second confirmation.
+    // The operator confirmed this switch's command when the sample was written, so it must now work
+    // without a confirmation.
     MqttSocket device = clients.connected(MQTT_5).timeout(TIMEOUT).subscribe("heater/set", 0);
     switchOn(api, "");
     assertThat(MqttSocket.text(device.receive())).isEqualTo("ON");
 
-    // The device's data rule still applies the template.
+    // The device's data rule must still apply the announced value template, which divides by 10.
     JsonNode history = entity(api, HEATER, "air").path("history");
     String query =
         "/api/v1/history/query?aggregate=none&from=2000-01-01T00:00:00Z&to=2100-01-01T00:00:00Z"

@@ -11,8 +11,9 @@ import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
 import java.util.List;
 
-/// The data in a [Sample] that needs cluster format 5: a former member of a tenant, a device that
-/// is sent to a sink, a removed device, a compact tile, and deleted points.
+/// The data in a [Sample] that needs cluster format 5: a former member of a tenant, a discovered
+/// device whose values go to a sink, a removed device, a compact tile on a board, and deleted
+/// points in the history.
 final class Format5Data {
   static final String FORMER_MEMBERS = "/tenants/former-members";
 

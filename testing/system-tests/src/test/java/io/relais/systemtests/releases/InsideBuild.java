@@ -10,15 +10,16 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
-/// Runs a JVM with the classes of a build plus the test classes. That JVM reads the command model
-/// and runs many commands, so the startup cost is paid only once.
+/// Runs a JVM with the classes of a Relais build plus the test classes. That one JVM lists the
+/// options of all `relais` commands and runs many of them, so the startup cost is paid only once.
 final class InsideBuild {
   /// The prefix that distinguishes result lines from the commands' own output.
   private static final String MARK = "fact: ";
 
   private InsideBuild() {}
 
-  /// Returns the facts from [CommandFacts], and an exit code for each situation.
+  /// Returns lines for [Interfaces]: the commands and options from [CommandFacts], and the exit
+  /// code in each situation.
   ///
   /// @param situations maps the name of each situation to the arguments of `relais`, separated by
   ///   spaces
@@ -57,7 +58,7 @@ final class InsideBuild {
     }
     System.out.println();
     facts.forEach(fact -> System.out.println(MARK + fact));
-    System.exit(0); // the clients leave threads running
+    System.exit(0); // exit explicitly, because the client commands leave threads running
   }
 
   /// Returns the command line that `Main.main` executes for these arguments.

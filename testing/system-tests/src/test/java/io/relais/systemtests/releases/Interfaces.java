@@ -12,11 +12,13 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The interfaces that a build offers to programs, as sorted lines with one fact each.
+/// The interfaces that a build offers to programs, as sorted lines. Each line states one fact, like
+/// `key acme.ca type path`.
 ///
-/// A later build may add lines but must not remove any. The exception is `SUBJECT requires NAME`,
-/// which states an obligation of the caller. Such a line may be removed, but must not be added for
-/// a subject that already had a line in the earlier build.
+/// A later build may add lines but must not remove any. The exception is a line of the form
+/// `SUBJECT requires NAME`, which says that a command, route or configuration section has a
+/// mandatory part. Such a line may be removed, but must not be added for a subject that already had
+/// a line in the earlier build.
 record Interfaces(NavigableSet<String> facts) {
   static final String REQUIRES = " requires ";
 

@@ -23,12 +23,13 @@ class InterfacesTest {
   static final Path RELEASES = Path.of("src/test/resources/releases");
   private static final String RECORDED = "interfaces.txt";
 
-  /// The file with the lines of a release that were deliberately withdrawn, each below a comment
-  /// that gives the reason.
+  /// The file that lists the recorded [Interfaces] lines of a release that later builds
+  /// deliberately no longer support. A comment above the lines gives the reason.
   private static final String WITHDRAWN = "interfaces-withdrawn.txt";
 
-  /// The file with behaviour that a release had but did not describe, and that was therefore not
-  /// recorded.
+  /// The file with additional [Interfaces] lines for behaviour that a release had but did not
+  /// describe, so that recording missed it. An example is a required query parameter that the
+  /// OpenAPI document called optional.
   private static final String UNRECORDED = "interfaces-unrecorded.txt";
 
   @BeforeAll

@@ -33,15 +33,17 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /// The classes of a build, or a selection of them. The compatibility promise to Java programs
-/// covers the [#published] types, which may grow, and the [#frozen] types with the members that
-/// they have in 1.1.0.
+/// covers two sets of types. The [#published] types are those in packages such as `spi` and
+/// `embedded`, and may gain members. The [#frozen] types are those that release 1.1.0 exposed, and
+/// only their members of 1.1.0 are covered.
 ///
 /// @param classes the class files, keyed by names like `io/relais/spi/Sink`
 record JavaApi(SortedMap<String, byte[]> classes) {
   static final String RECORDED = "java-api.jar";
 
-  /// Release 1.1.0. Its jar also has all types that `io.relais.server.Relais` and
-  /// `ConfigurationLoader` expose, directly or through other types.
+  /// The folder of release 1.1.0. Besides the published packages, its recorded jar contains all
+  /// types that `io.relais.server.Relais` and `ConfigurationLoader` expose, directly or through
+  /// other types.
   static final Path FROZEN_RELEASE = InterfacesTest.RELEASES.resolve("f1594ca0");
 
   private static final Pattern PUBLISHED =
@@ -94,26 +96,28 @@ record JavaApi(SortedMap<String, byte[]> classes) {
     return PUBLISHED.matcher(name).matches();
   }
 
-  /// Returns the visible types of the published packages, which are the only types that a new
-  /// release records. The frozen types are left out, because recording them would add their new
-  /// members to the compatibility promise.
+  /// Returns the public and protected types of the published packages, such as `spi` and
+  /// `embedded`. A new release records only these types. The other types that release 1.1.0 exposed
+  /// ([#frozen]) are left out, because recording them would add their new members to the
+  /// compatibility promise.
   JavaApi published() {
     return select(
         classes.keySet().stream().filter(name -> isPublished(name) && !name.contains("$")).toList(),
         type -> mentionedBy(type).stream().filter(JavaApi::isPublished).toList());
   }
 
-  /// Returns the classes to compare with a release: the published types, and the frozen types by
-  /// name, whether or not anything still exposes them. Their supertypes are included, because a
-  /// member may move to a supertype, and a new abstract method in a supertype breaks a program's
-  /// subclass.
+  /// Returns the classes to compare with a release: the [#published] types, and the current version
+  /// of every type in `frozen`, even if no API exposes it any more. Their supertypes are included,
+  /// because a member may move to a supertype, and a new abstract method in a supertype breaks a
+  /// program's subclass.
   JavaApi comparable(JavaApi frozen) {
     List<String> names = new ArrayList<>(published().classes.keySet());
     names.addAll(frozen.classes.keySet());
     return select(names, JavaApi::supertypesOf);
   }
 
-  /// Finds the types that a published type exposes, although they are neither published nor frozen.
+  /// Finds the internal types that a [#published] type exposes. A type is internal if it is neither
+  /// published nor among the types that release 1.1.0 exposed (`frozen`).
   ///
   /// @return lines like `io/relais/spi/Sink exposes io/relais/broker/loop/Outbox`
   List<String> exposedInternalTypes(JavaApi frozen) {
@@ -127,8 +131,8 @@ record JavaApi(SortedMap<String, byte[]> classes) {
     return found;
   }
 
-  /// Selects the visible classes among `roots`, and all visible classes that are reachable from
-  /// them through `next`.
+  /// Selects the public and protected classes among `roots`, and all such classes that are
+  /// reachable from them through `next`.
   private JavaApi select(List<String> roots, Function<ClassModel, List<String>> next) {
     SortedMap<String, byte[]> selected = new TreeMap<>();
     Deque<String> pending = new ArrayDeque<>(roots);

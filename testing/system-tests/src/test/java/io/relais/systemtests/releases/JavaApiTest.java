@@ -95,8 +95,9 @@ class JavaApiTest {
             "java storage.Command$Renumber: CLASS_REMOVED");
   }
 
-  /// Simulates a later release that has the additions. The current build plays the part of a build
-  /// that has removed them again.
+  /// Records a simulated release with added classes and methods, and compares the current build
+  /// with it. The current build lacks the additions, so each addition that became promised API is
+  /// reported as removed.
   @Test
   void additions_become_promised_api_only_in_the_published_packages(@TempDir Path release)
       throws IOException {

@@ -29,9 +29,10 @@ import javassist.Modifier;
 /// Uses japicmp to find changes that would stop a program written for a release from compiling or
 /// linking.
 final class JavaBreaks {
-  /// Changes that cannot break a program. Programs call the `spi` interfaces listed here but do not
-  /// implement them, so these may gain abstract methods. The last two interfaces cannot be
-  /// implemented by a lambda, so their abstract methods may become default methods.
+  /// Matches the changes that japicmp reports but that cannot break a program. Programs call the
+  /// `spi` interfaces listed here but do not implement them, so these may gain abstract methods.
+  /// `AuthenticationSource` and `Connector` cannot be implemented by a lambda, so their abstract
+  /// methods may become default methods.
   private static final Pattern HARMLESS =
       Pattern.compile(
           "java spi\\.(Batch|Batch\\$Entry|Client|Source\\$Context) .*: METHOD_ADDED_TO_INTERFACE"

@@ -62,8 +62,9 @@ final class KeyFacts {
     }
   }
 
-  /// Records the facts about the setting's section. Each `type` of a section has its own settings
-  /// and its own required settings.
+  /// Adds the [Interfaces] lines that say that a configuration section has this setting, and
+  /// whether the section requires it. If the section has a `type`, such as an `http` authorization
+  /// source, the lines name that type, because each type has its own settings.
   private static void addToSection(
       String key, String ofType, boolean isRequired, List<String> facts) {
     int dot = key.lastIndexOf('.');

@@ -37,8 +37,8 @@ final class MetricFacts {
           "plugin",
           "certificate");
 
-  /// The metric that appears last. Connector metrics do not appear until a few seconds after
-  /// startup.
+  /// The last metric to appear after startup, so the listing waits for it. Connector metrics take a
+  /// few seconds to appear.
   private static final String LATEST = "metric relais_bridge_backlog_messages type gauge";
 
   /// A queue metric to wait for, because a node omits queue metrics while its store is slow.
@@ -47,7 +47,9 @@ final class MetricFacts {
 
   private MetricFacts() {}
 
-  /// @param keys the facts from [KeyFacts]
+  /// Lists the node's metrics as lines for [Interfaces].
+  ///
+  /// @param keys the lines from [KeyFacts], which say which settings the build supports
   static Set<String> of(ProbedNode node, Set<String> keys) throws IOException {
     Api api = node.api();
     node.openTlsListener();

@@ -69,7 +69,9 @@ class MigrationTest {
     assertThat(passes).as("writes of a migration").isGreaterThan(10);
   }
 
-  /// There is no sync between these steps, so the other tests do not interrupt the migration here.
+  /// Simulates a kill after the migration has deleted some or all of the old tables. The migration
+  /// does not sync between these deletions, so the other tests, which interrupt it at writes and
+  /// syncs, never reach these states.
   @ParameterizedTest
   @ValueSource(strings = {"state/CURRENT", "state"})
   void a_kill_while_the_old_tables_are_deleted_loses_nothing(String deleted, @TempDir Path other)

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/// A plugin that adds nothing. A node has plugin metrics only if a plugin is installed.
+/// A plugin without extensions. [ProbedNode] installs it because a node exposes plugin metrics only
+/// if a plugin is installed.
 public final class ProbePlugin implements Plugin {
   @Override
   public String name() {

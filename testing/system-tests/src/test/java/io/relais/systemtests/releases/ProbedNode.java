@@ -64,8 +64,8 @@ final class ProbedNode implements AutoCloseable {
 
   /// Starts a standalone node.
   ///
-  /// @param keys the facts from [KeyFacts], used to omit the sections that the build does not
-  ///   support
+  /// @param keys the settings that the build supports, as listed by [KeyFacts]; unsupported
+  ///   configuration sections are omitted
   static ProbedNode single(Build build, Path directory, Set<String> keys, int deadPort)
       throws IOException {
     return new ProbedNode(
@@ -78,10 +78,11 @@ final class ProbedNode implements AutoCloseable {
             .toList());
   }
 
-  /// Starts the only member of a cluster. No client connects to this node, so it is also given the
-  /// authorization source, which would deny the topic probes.
+  /// Starts the only member of a cluster. This node also gets an unreachable authorization source.
+  /// On the standalone node, that source would deny the clients of [TopicFacts], but no client
+  /// connects to this node.
   ///
-  /// @param keys the facts from [KeyFacts]
+  /// @param keys the settings that the build supports, as listed by [KeyFacts]
   static ProbedNode clustered(Build build, Path directory, Set<String> keys, int deadPort)
       throws IOException {
     String address = "\"127.0.0.1:" + ServerProcess.freePort() + "\"";
@@ -151,8 +152,8 @@ final class ProbedNode implements AutoCloseable {
     return client;
   }
 
-  /// Opens a listener whose certificate expires soon. No other alarm can be raised and cleared
-  /// within a second.
+  /// Raises an alarm by opening a listener whose certificate expires soon. This alarm is used
+  /// because it is the only one that can be raised and cleared within a second.
   void raiseAlarm() throws IOException {
     openTlsListener();
   }

@@ -12,10 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/// Lists the REST routes from the OpenAPI document that a node serves. Fields are named by their
-/// path in the body, like `$.items[].id`, because programs never see the name of a schema.
+/// Lists the REST routes from the OpenAPI document that a node serves, as lines for [Interfaces].
+/// Fields are named by their path in the body, like `$.items[].id`, because programs never see the
+/// name of a schema.
 ///
-/// Owner: the single listing that creates this object.
+/// Owner: the call of [#of] that creates this object.
 final class RouteFacts {
   private static final List<String> OUTSIDE_THE_DOCUMENT =
       List.of("/metrics", "/health/live", "/health/ready");

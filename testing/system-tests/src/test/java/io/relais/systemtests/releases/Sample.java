@@ -25,8 +25,8 @@ record Sample(String release, Kind kind) {
   enum Kind {
     /// The directory of a killed node.
     NODE,
-    /// A backup of a running node. Taking a backup empties the write-ahead log, so the backup is a
-    /// separate sample.
+    /// A backup of a running node. Taking a backup empties the write-ahead log, which the `NODE`
+    /// sample must keep, so the backup is a separate sample.
     BACKUP,
     /// The directories of three killed nodes.
     CLUSTER
@@ -35,7 +35,8 @@ record Sample(String release, Kind kind) {
   private static final Path RELEASES =
       Commands.inRepository("testing/system-tests/src/test/resources/releases");
 
-  /// The data of a cluster contains these addresses. No other test uses their ports.
+  /// The member addresses of every cluster sample. They are fixed, because the stored data contains
+  /// them. No other test uses their ports.
   private static final String MEMBERS =
       "cluster.members=n1=127.0.0.1:19871,n2=127.0.0.1:19872,n3=127.0.0.1:19873";
 
@@ -108,8 +109,8 @@ record Sample(String release, Kind kind) {
     return folder().resolve("export.jsonl");
   }
 
-  /// Returns the file with the API keys, the declaration and the recorded response for each API
-  /// path.
+  /// Returns the JSON file that was written with the sample. It contains API keys, the declarative
+  /// configuration that was applied, and the release's response for each API path.
   Path answersFile() {
     return folder().resolve("answers.json");
   }
@@ -134,7 +135,8 @@ record Sample(String release, Kind kind) {
     }
   }
 
-  /// Creates the data directories as they were after the kill, each named after its node.
+  /// Unpacks the sample's data directories into `home`, each named after its node. They are in the
+  /// state that the killed nodes left behind.
   void unpack(Path home) throws IOException {
     try (FileSystem zip = FileSystems.newFileSystem(directories())) {
       copy(zip.getPath("/"), home);

@@ -149,8 +149,8 @@ class SampleWriter {
             "store", "backup", sample.backup().toString(), "--url", cluster.url("n1")));
   }
 
-  /// Waits until the node has a checkpoint. Nodes create one every few minutes, but only at a log
-  /// entry, so this method keeps connecting a client.
+  /// Waits until the node has a checkpoint. A node creates one every few minutes, but only when it
+  /// applies a log entry, so this method keeps connecting a client to produce entries.
   private void awaitCheckpoint(String node) {
     File checkpoints = cluster.home().resolve(node).resolve("checkpoints").toFile();
     await("a checkpoint of " + node)
@@ -205,9 +205,9 @@ class SampleWriter {
     return List.of("/boards", "/channels", "/retained?filter=$sparkplug/%23");
   }
 
-  /// Writes the data that was introduced with cluster format 4: a declaration with tenants and a
-  /// secret, the data of those tenants, discovered devices, the creator of an API key, and the time
-  /// of the last backup.
+  /// Writes the data that was introduced with cluster format 4: a declarative configuration with
+  /// tenants and a secret, the data of those tenants, discovered devices, the creator of an API
+  /// key, and the time of the last backup.
   ///
   /// @param recorded receives the values that [StoredDataTest] needs to use this data
   /// @return the API paths that return this data

@@ -79,7 +79,8 @@ class StoredDataTest {
     assertAllDataIsIntact(sample, true);
   }
 
-  /// All cluster samples use the same ports, so only this class may start them.
+  /// This test uses the stored data of an earlier release's cluster. All such samples use the same
+  /// fixed ports, so the tests that start them must all be in this class.
   @Test
   @Tag("cluster")
   void a_node_with_an_empty_disk_gets_the_old_defaults_from_its_cluster() throws IOException {

@@ -16,10 +16,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// Lists the topics with a special meaning by probing how a node handles them. If a probe fails,
-/// its fact is omitted.
+/// Lists the topics with a special meaning, such as `$SYS` and `$events`, as lines for
+/// [Interfaces]. It probes how a node handles each topic, and omits the line if the probe fails.
 ///
-/// Owner: the single listing that creates this object.
+/// Owner: the call that creates this object.
 final class TopicFacts {
   private static final int SMALL_PACKET_BYTES = 100;
 
@@ -136,7 +136,7 @@ final class TopicFacts {
 
   private void recordMessage(Packet.Publish message) {
     if (message.topic().startsWith("$events/alarm/") && !text(message).contains(ProbedNode.ALARM)) {
-      return; // a busy machine raises other alarms
+      return; // ignore unrelated alarms, which a busy machine may raise
     }
     String subject = "topic " + message.topic();
     facts.add(subject);

@@ -45,6 +45,8 @@ public final class Asking {
         .toList();
   }
 
+  /// Creates or replaces a data rule.
+  ///
   /// @param definition the rule as JSON with single quotation marks
   static void rule(Api api, String name, String definition) {
     api.put("/api/v1/rules/" + name, Api.json(definition)).is(204);

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Records the history of more devices than the configuration could hold.
+/// Tests recording the history of discovered devices. Each device gets its own data rule, and the
+/// test uses more devices than the 100 data rules that the configuration allows.
 class DeviceHistoryTest {
   private static final int DEVICES = 110;
 

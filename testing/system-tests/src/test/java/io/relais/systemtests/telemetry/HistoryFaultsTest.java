@@ -120,14 +120,16 @@ class HistoryFaultsTest {
     nodes.startAlone("n", disk.environment(), RULE, data);
     publish(nodes.connect("n", "device", options -> options));
     assertEachPointStoredOnce("n");
-    // the checkpoint at shutdown deletes the log
+    // At a clean shutdown, DuckDB checkpoints and deletes its write-ahead log, so the next run must
+    // create a new log file.
     assertThat(nodes.node("n").process().terminate()).isZero();
 
     nodes.startAlone("n", disk.environment(), RULE, data);
     MqttSocket client = nodes.connect("n", "device", options -> options);
     Api api = nodes.api("n");
-    // Each round syncs the history's previous offset. Use a query here, because an export would
-    // also sync the history's folder.
+    // Each round also syncs the stream offset that the history reached in the previous round, so
+    // the store deletes those messages. Count the points with a query, because an export would sync
+    // the history's folder and so hide the loss of the new write-ahead log.
     for (int round = 0; round < 3; round++) {
       publish(client);
       soon(

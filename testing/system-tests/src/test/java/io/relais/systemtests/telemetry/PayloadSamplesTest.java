@@ -33,9 +33,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Stores the samples in `payloads.jsonl`, which are modelled on what real devices send. Their
-/// expected rows are model-labelled. A sample of the class `option` needs more options than its own
-/// rule sets.
+/// Stores the samples in `payloads.jsonl`, which are modelled on what real devices send. Each
+/// sample is stored with the data rule that comes with it and with the rule that Relais proposes.
+/// The expected rows were written by a language model (model-labelled). If a sample's `class` is
+/// `option`, its own rule lacks options that the payload needs, so usually only the proposed rule
+/// is checked.
 @Tag("servers")
 class PayloadSamplesTest {
   @RegisterExtension
@@ -44,9 +46,9 @@ class PayloadSamplesTest {
 
   @AutoClose private static final Api API = Api.ready(RELAIS.api());
 
-  /// The rows that the proposed rule gives for samples whose expected rows assume the columns of
-  /// their own rule. For these samples, the proposed rule uses other names, maps a state, or reads
-  /// no timestamp.
+  /// The expected rows for the data rule that Relais proposes, by sample name, where they differ
+  /// from the rows in `payloads.jsonl`. They differ because the proposed rule uses other column
+  /// names, maps a state such as `ON` to a number, or reads no timestamp.
   private static final Map<String, String> PROPOSED_ROWS =
       Map.of(
           "tasmota-power-plain",

@@ -38,8 +38,8 @@ class RepublishTest {
   private final MqttSocket reader =
       RELAIS.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
 
-  /// Creates a rule with the filter `NAME/{device}`, and subscribes the reader to the rule's output
-  /// below `out/NAME`.
+  /// Creates a data rule with the filter `NAME/{device}`, and subscribes the `reader` client to the
+  /// messages that the rule republishes below `out/NAME`.
   private void republish(String name, String keys) {
     rule(API, name, "{'filter': '" + name + "/{device}', 'to': [], " + keys + "}");
     reader.subscribe("out/" + name + "/#", 1);

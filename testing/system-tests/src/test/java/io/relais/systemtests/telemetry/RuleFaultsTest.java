@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the state that data rules keep in the store: their republishing position and the Sparkplug
-/// birth messages.
+/// Tests the state that data rules keep in the store: the stream offset up to which they have
+/// republished messages, and the Sparkplug birth messages.
 @Tag("faults")
 class RuleFaultsTest {
   /// A birth message encoded with sparkplug-payload 1.0.3. Alias 1 is the Int32 metric `level`, and

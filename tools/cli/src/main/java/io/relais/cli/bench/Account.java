@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the receiver's loop. All members of a group are on the same loop.
 final class Account {
-  /// The maximum number of publishers from other runs that are tracked.
+  /// The maximum number of publishers to track if they are not known in advance, because they
+  /// belong to another `relais bench` run.
   private static final int UNKNOWN_MAX = 100_000;
 
   private record Origin(int run, int publisher) {}
@@ -33,8 +34,8 @@ final class Account {
     return new Account(firstPublisher, publishers, schedule);
   }
 
-  /// Creates the account of a receiver that does not know the publishers. Each flow starts at the
-  /// first message that arrives.
+  /// Creates the account of a receiver that does not know the publishers in advance. Each
+  /// publisher's [Flow] starts at the first message that arrives from that publisher.
   static Account open() {
     return new Account(0, 0, null);
   }
@@ -43,8 +44,8 @@ final class Account {
     return schedule == null;
   }
 
-  /// Returns the flow that a message belongs to, or null if this receiver should not have got the
-  /// message or cannot track more publishers.
+  /// Returns the [Flow] that tracks the messages of this publisher. Returns null if this receiver
+  /// should not have got the message, or cannot track more publishers.
   @Nullable Flow flow(int run, int publisher, long sequence) {
     if (schedule == null) {
       Origin origin = new Origin(run, publisher);
@@ -75,7 +76,10 @@ final class Account {
     return flows.length;
   }
 
-  /// @param sent the number of measured messages sent, indexed by publisher
+  /// Returns the number of messages that this receiver should have got.
+  ///
+  /// @param sent the number of messages that each publisher sent during the measurement, indexed by
+  ///   publisher
   long expected(long[] sent) {
     return isOpen()
         ? unknown.values().stream().mapToLong(flow -> flow.distinct() + flow.gaps()).sum()

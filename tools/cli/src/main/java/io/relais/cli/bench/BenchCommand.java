@@ -35,9 +35,10 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
-/// `relais bench`.
+/// `relais bench`: puts load on an MQTT server, and reports latencies and lost messages.
 ///
-/// Owner: the main thread. The shutdown hook only stops the trial and waits for its report.
+/// Owner: the main thread. The shutdown hook only stops the running [Trial] and waits for its
+/// report.
 @Command(
     name = "bench",
     sortOptions = false,
@@ -261,8 +262,8 @@ public final class BenchCommand implements Callable<Integer> {
     return console != null && console.isTerminal();
   }
 
-  /// Stops the trial and waits for its report. The process then exits with code 130, as usual after
-  /// Ctrl-C.
+  /// Stops the running benchmark and waits for its report. The process then exits with code 130, as
+  /// usual after Ctrl-C.
   private static void endBySignal(Trial trial, CountDownLatch reported) {
     trial.stop();
     try {

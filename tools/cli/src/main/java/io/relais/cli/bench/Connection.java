@@ -53,7 +53,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void onDown(boolean wasUp, @Nullable String cause);
   }
 
-  /// The due time to pass for a connection whose connect time is not measured.
+  /// Pass this value to [#open] instead of a scheduled time if the time to connect should not be
+  /// measured.
   static final long NOT_TIMED = -1;
 
   private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
@@ -88,7 +89,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.peer = peer;
   }
 
-  /// @param dueNanos the scheduled time from which the connect time is measured, or [#NOT_TIMED]
+  /// Starts connecting to the server.
+  ///
+  /// @param dueNanos when the connection was scheduled to open, or [#NOT_TIMED]. The time to
+  ///   connect is measured from this time until CONNACK
   void open(long dueNanos) {
     this.dueNanos = dueNanos;
     new Bootstrap()

@@ -3,10 +3,11 @@ package io.relais.cli.bench;
 /// Tracks one publisher's messages at a receiver, and classifies each as new, duplicate or out of
 /// order.
 ///
-/// All sequence numbers below `base` are settled. Messages that arrived after a gap are marked in a
-/// ring of bits, which grows up to [#WINDOW] bits. A gap older than that is no longer tracked. A
-/// message from such a gap cannot be distinguished from a duplicate, and is assumed to be the
-/// missing message.
+/// Every sequence number below `base` has arrived or is no longer tracked. Messages that arrived
+/// after a gap are marked in a circular bit set, which grows up to [#WINDOW] bits. A gap that falls
+/// further behind is no longer tracked, only counted. A message from such a gap cannot be
+/// distinguished from a duplicate, so a message below `base` counts as new while any of those
+/// messages are still missing.
 ///
 /// Owner: the subscriber's loop.
 final class Flow {
@@ -17,7 +18,7 @@ final class Flow {
     /// A new message that arrived after one with a higher sequence number.
     REORDERED,
     DUPLICATE,
-    /// A message from the warm-up.
+    /// A message that was sent before the measurement began, during the warm-up.
     NOT_COUNTED
   }
 

@@ -11,7 +11,8 @@ import java.util.function.LongSupplier;
 ///
 /// Owner: the loop, except for [#submit] and the histograms, which the main thread drains.
 final class Loop {
-  /// The minimum sleep time. A loop that wakes up for every message has no time left to send them.
+  /// The minimum sleep time between scheduled messages. At high rates, a loop that woke up
+  /// separately for each message would have no time left for sending.
   private static final long SLEEP_NANOS_MIN = 50_000;
 
   private static final int INCOMING_BYTES = 256 * 1024;
@@ -30,7 +31,7 @@ final class Loop {
   /// The shared read buffer. It holds a connection's input until the packets in it are handled.
   final byte[] incoming = new byte[INCOMING_BYTES];
 
-  /// A scratch buffer for encoding acks and stamps.
+  /// A scratch buffer for encoding acks and the [Stamp] header of a payload.
   final byte[] scratch = new byte[SCRATCH_BYTES];
 
   private final int number;
@@ -64,9 +65,10 @@ final class Loop {
     events.execute(work);
   }
 
-  /// Runs the schedule to its end.
+  /// Passes each item of this loop's schedule to `sink` when the item is due. Does not block: the
+  /// method reschedules itself until the schedule ends.
   ///
-  /// @param onEnd called after the last item has been passed to the sink
+  /// @param onEnd called after the last item has been passed to the sink, or after [#stop]
   void onDrive(Pace pace, Pace.Sink sink, long startNanos, Runnable onEnd) {
     collecting = true;
     long next = stopped ? -1 : pace.advance(now() - startNanos, sink);
@@ -93,9 +95,10 @@ final class Loop {
     stopped = true;
   }
 
-  /// Records the arrival of a measured message.
+  /// Records the arrival of a message that is not part of the warm-up.
   ///
-  /// @param timed whether the message's latency is meaningful and should be recorded
+  /// @param timed whether to record the message's latency. False in the `offline` scenario, where
+  ///   messages wait for their subscriber to return
   void onMessage(long dueNanos, boolean timed) {
     lastMessageNanos = now();
     if (timed) {

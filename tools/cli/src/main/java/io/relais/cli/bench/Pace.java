@@ -21,7 +21,8 @@ final class Pace {
   private int publisher;
   private long sequence;
 
-  /// Creates the pace for the publishers `first`, `first + step`, `first + 2 * step` and so on.
+  /// Creates an iterator over the scheduled items of the publishers numbered `first`, `first +
+  /// step`, `first + 2 * step` and so on.
   Pace(Schedule schedule, int first, int step) {
     this.schedule = schedule;
     this.first = first;

@@ -62,7 +62,8 @@ record Plan(
     };
   }
 
-  /// Returns the schedule of messages, or of connection attempts in the connection scenarios.
+  /// Returns the schedule of messages or, in the `connect`, `login` and `takeover` scenarios, of
+  /// connection attempts.
   Schedule schedule() {
     if (scenario == Scenario.CONNECT) {
       return Schedule.once(rate, clients);

@@ -11,9 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Publishes messages when they are due. A message that cannot be sent yet, because the in-flight
-/// window or the socket is full, remains due. Its due time is derived from its sequence number, so
-/// nothing needs to be queued, and its latency is measured from that due time.
+/// Publishes messages at their scheduled times. If the in-flight window or the socket is full, a
+/// message is sent as soon as there is room, but its latency is still measured from its scheduled
+/// time. That time is derived from the message's sequence number, so waiting messages need no
+/// queue.
 ///
 /// Owner: the loop.
 final class Publisher implements Connection.Peer {
@@ -45,7 +46,8 @@ final class Publisher implements Connection.Peer {
   private int idsMade;
   private int inFlight;
 
-  /// @param filler the part of the payload after the stamp, shared by all publishers
+  /// @param filler the padding that follows the [Stamp] header in each payload, shared by all
+  ///   publishers
   Publisher(Plan plan, Schedule schedule, Loop loop, int number, byte[] filler) {
     this.plan = plan;
     this.schedule = schedule;

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// @param foreign messages that were unexpected or had the wrong size
 /// @param heldBack messages that were sent late, because the in-flight window or the socket was
 ///   full when they were due
-/// @param connects the connection attempts of `connect`, `login` or `takeover` that the server
-///   accepted
-/// @param drainMillis for `offline`, the time from when the first subscriber came back until the
-///   last message arrived
-/// @param sendDelayMicros how long after their due time the generator handled the scheduled items
-/// @param keptSchedule whether the 99th percentile of the send delay was at most 10 ms
+/// @param connects the connection attempts that the server accepted in the `connect`, `login` or
+///   `takeover` scenario
+/// @param drainMillis in the `offline` scenario, the time from when the subscribers began to
+///   reconnect until the last message arrived
+/// @param sendDelayMicros how far behind schedule the load generator itself was when it handled
+///   each message or connection attempt
+/// @param keptSchedule whether the 99th percentile of `sendDelayMicros` was at most 10 ms
 @JsonPropertyOrder(alphabetic = false)
 record Report(
     String scenario,

@@ -67,7 +67,8 @@ enum Scenario {
     return this == P2P || this == OFFLINE;
   }
 
-  /// Whether the rate counts connections instead of messages.
+  /// Whether the scenario measures connection attempts instead of messages, so that its rate is in
+  /// connections per second.
   boolean measuresConnections() {
     return clients > 0;
   }

@@ -28,9 +28,9 @@ final class Subscriber implements Connection.Peer {
   private final int number;
   private final Account account;
 
-  /// The highest sequence number that this member has received from each publisher, or null if the
-  /// subscriber is not in a shared group. Order is checked per member, because messages are only
-  /// ordered for each member, not across the group.
+  /// The highest sequence number that this subscriber has received from each publisher, or null if
+  /// it is not a member of a shared subscription. A shared subscription keeps messages in order for
+  /// each member but not across members, so each member checks the order separately.
   private final long @Nullable [] highest;
 
   private final BitSet unreleased = new BitSet();
@@ -39,8 +39,8 @@ final class Subscriber implements Connection.Peer {
   private boolean subscribed;
   private long countFromNanos = Long.MAX_VALUE;
 
-  /// @param ofGroup whether the subscriber is a member of a shared group, whose members share one
-  ///   account
+  /// @param ofGroup whether the subscriber is a member of a shared subscription. All members record
+  ///   their messages in the same [Account]
   Subscriber(Plan plan, Loop loop, int number, Account account, boolean ofGroup) {
     this.plan = plan;
     this.loop = loop;
@@ -76,8 +76,8 @@ final class Subscriber implements Connection.Peer {
     onOpen(dueNanos);
   }
 
-  /// Sets the due time from which messages are counted. Applies only to an account created with
-  /// [Account#open].
+  /// Starts counting the messages that were scheduled for `countFromNanos` or later. Applies only
+  /// to the `sub` scenario, which does not know the publishers (see [Account#open]).
   void onStart(long countFromNanos) {
     this.countFromNanos = countFromNanos;
   }
@@ -148,7 +148,9 @@ final class Subscriber implements Connection.Peer {
     } else if (publish.qos() == 2) {
       open.sendAck(PacketType.PUBREC, publish.packetId());
       if (unreleased.get(publish.packetId())) {
-        return; // a retransmission of the same delivery, which QoS 2 allows
+        // The server has resent a QoS 2 message before its PUBREL, which is allowed, so do not
+        // count it as a duplicate.
+        return;
       }
       unreleased.set(publish.packetId());
     }
@@ -216,7 +218,8 @@ final class Subscriber implements Connection.Peer {
 
   @Override
   public void onRoom() {
-    // Acknowledgements are written even if the socket is full, so nothing is waiting.
+    // Nothing to do: a subscriber writes its acknowledgements even if the socket is full, so no
+    // output is waiting for room.
   }
 
   @Override

@@ -18,8 +18,8 @@ final class Tally {
   final LongAdder connectionsFailed = new LongAdder();
   final LongAdder connectionsLost = new LongAdder();
 
-  /// Connections whose client ID has connected again. `takenOver` counts those that the server then
-  /// closed.
+  /// The number of connections that were replaced by a new connection with the same client ID.
+  /// `takenOver` counts how many of the replaced connections the server then closed.
   final LongAdder superseded = new LongAdder();
 
   final LongAdder takenOver = new LongAdder();

@@ -75,7 +75,8 @@ final class Transport {
         : event instanceof SslHandshakeCompletionEvent done && done.isSuccess();
   }
 
-  /// Describes an exception in a few words that are the same for all connections.
+  /// Describes an exception by its message, or by its class name if it has no message. Errors with
+  /// the same description are counted together.
   static String describe(Throwable thrown) {
     String message = thrown.getMessage();
     return message == null || message.isBlank() ? thrown.getClass().getSimpleName() : message;

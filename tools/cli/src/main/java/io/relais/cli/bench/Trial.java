@@ -26,12 +26,14 @@ final class Trial {
   private static final long CONNECT_SLACK_NANOS = 45 * SECOND_NANOS;
   private static final long OVERRUN_NANOS = 30 * SECOND_NANOS;
 
-  /// If nothing happens for this long, the missing messages count as lost.
+  /// If the run shows no activity for this long, it stops waiting, and the messages that have not
+  /// arrived count as lost.
   private static final long QUIET_NANOS = 3 * SECOND_NANOS;
 
   private static final long DRAIN_NANOS_MAX = 600 * SECOND_NANOS;
 
-  /// The drain timeout after a signal.
+  /// How long to wait for the messages that are still in flight after the run was stopped early, as
+  /// by Ctrl-C.
   private static final long HASTY_DRAIN_NANOS = SECOND_NANOS;
 
   /// The extra time to wait for duplicates at the end. Most duplicates arrive right after the
@@ -134,7 +136,8 @@ final class Trial {
             case P2P, OFFLINE -> Account.of(i, 1, schedule);
             default -> Account.of(0, plan.publishers(), schedule);
           };
-      // All members of a group are on one loop, which owns their account.
+      // All members of a shared subscription record their messages in the same Account, so they
+      // must run on the same loop.
       Loop loop = ofGroup ? loops.getFirst() : loopOf(i);
       subscribers.add(new Subscriber(plan, loop, i, account, ofGroup));
     }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A client that connects on schedule. Depending on the scenario, it connects once and stays
 /// connected, connects and disconnects repeatedly, or repeatedly takes over its own connection.
-/// Each connection is a visit. A visit that is due while the previous visit is still in progress
-/// has to wait, but its time is measured from its due time.
+/// Each connection is called a visit. A visit that is due while the previous visit is still in
+/// progress has to wait, and that wait counts toward its measured time to connect.
 ///
 /// Owner: the loop.
 final class Visitor {

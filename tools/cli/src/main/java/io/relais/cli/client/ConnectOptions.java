@@ -23,7 +23,9 @@ import picocli.CommandLine.Spec;
 /// The options that `pub`, `sub` and `rr` share: the server, the client's identity, and the will.
 ///
 /// Owner: the main thread; read-only once [#check] has returned.
-@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
+///
+/// The library's builders are mutable, so their return values can be ignored.
+@SuppressWarnings("CheckReturnValue")
 final class ConnectOptions {
   private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
 
@@ -321,7 +323,7 @@ final class ConnectOptions {
     return path.isEmpty() ? Optional.empty() : Optional.of(path.substring(1));
   }
 
-  // without a terminal, `System.console()` may still return null
+  // the null check is needed, because `System.console()` can return null if there is no terminal
   @SuppressWarnings("SystemConsoleNull")
   private Optional<String> passwordOf() {
     if (passwordOption == null) {

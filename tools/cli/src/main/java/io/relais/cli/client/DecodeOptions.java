@@ -66,8 +66,8 @@ final class DecodeOptions {
     }
   }
 
-  /// Returns the additional filters that are needed to receive the Sparkplug birth messages for the
-  /// given filters.
+  /// Returns additional filters for the Sparkplug birth messages, which are needed to decode the
+  /// Sparkplug messages that match `filters`. Returns an empty list if decoding is off.
   List<String> birthFilters(List<String> filters) {
     return printer == null
         ? List.of()
@@ -80,7 +80,9 @@ final class DecodeOptions {
             .toList();
   }
 
-  /// @param prefix empty, or the mount point of a tenant
+  /// Returns the filters for all Sparkplug birth messages under a topic prefix.
+  ///
+  /// @param prefix the mount point of a tenant, or an empty string for no prefix
   private static Stream<String> birthFiltersBelow(String prefix) {
     return Stream.of(
             Sparkplug.CERTIFICATES + "#",

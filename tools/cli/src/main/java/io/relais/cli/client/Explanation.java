@@ -70,8 +70,8 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
           var code = refused.getMqttMessage().getReturnCode();
           return refused(code.getCode(), code.name(), "");
         }
-        // This client has rejected a successful CONNACK. The CONNACK's reason code cannot be used
-        // as the exit code, because it is 0.
+        // The server accepted the connection, but this client rejected the CONNACK. Its reason code
+        // is 0, which would mean success as an exit code, so report a general failure.
         case Mqtt5ConnAckException bad when !bad.getMqttMessage().getReasonCode().isError() -> {
           return MqttClientException.general(
               String.valueOf(bad.getMessage()).contains("not accepted")
@@ -94,8 +94,8 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
               ack.getReasonString().map(r -> " (" + r + ")").orElse("")
                   + ack.getServerReference().map(other -> ". Try " + other).orElse(""));
         }
-        // If this client disconnected because it could not read a packet, the exception has a cause
-        // with the real reason.
+        // Without a cause, the DISCONNECT came from the server. If this client disconnected because
+        // it could not read a packet, the exception has a cause, which the next iteration explains.
         case Mqtt5DisconnectException end when end.getCause() == null -> {
           var code = end.getMqttMessage().getReasonCode();
           return MqttClientException.general(

@@ -57,7 +57,8 @@ record FixedAuthentication(String method, Optional<String> data)
     return CompletableFuture.completedFuture(true);
   }
 
-  // The following events also reach the command as a failed connection, and are reported there.
+  // The following callbacks do nothing, because each of these errors also fails the connection, and
+  // the command reports that failure.
 
   @Override
   public void onAuthRejected(Mqtt5ClientConfig config, Mqtt5ConnAck ack) {}

@@ -21,7 +21,9 @@ import java.util.function.Consumer;
 /// A [Link] for MQTT 3.1.1.
 ///
 /// Owner: any thread; the library passes calls to its event loop.
-@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
+///
+/// The library's builders are mutable, so their return values can be ignored.
+@SuppressWarnings("CheckReturnValue")
 final class Link3 implements Link {
   /// The default in-flight limit. An MQTT 3.1.1 server cannot announce its limit, and some servers
   /// are known to acknowledge and then drop messages beyond 20 in flight.

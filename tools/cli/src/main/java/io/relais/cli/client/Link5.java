@@ -30,7 +30,9 @@ import java.util.function.Consumer;
 /// A [Link] for MQTT 5, which sends the properties given with `-D`.
 ///
 /// Owner: any thread; the library passes calls to its event loop.
-@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
+///
+/// The library's builders are mutable, so their return values can be ignored.
+@SuppressWarnings("CheckReturnValue")
 final class Link5 implements Link {
   private final Mqtt5AsyncClient client;
   private final Mqtt5Connect connect;
@@ -108,8 +110,8 @@ final class Link5 implements Link {
   }
 
   /// Reconnects with the original CONNECT. By default, the library would reconnect without the user
-  /// name, password, will and user properties. The library's clean start flag is kept, because the
-  /// library knows whether there may be a session to resume.
+  /// name, password, will and user properties. Only the clean start flag is taken from the
+  /// library's default CONNECT, because the library knows whether there may be a session to resume.
   private void connectAsBefore(MqttClientDisconnectedContext context) {
     var reconnector = ((Mqtt5ClientDisconnectedContext) context).getReconnector();
     boolean cleanStart = reconnector.getConnect().isCleanStart();

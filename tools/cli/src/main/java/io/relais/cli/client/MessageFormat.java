@@ -177,7 +177,8 @@ final class MessageFormat {
       Consumer<String> warnings) {
     var properties = message.properties();
     switch (field.kind()) {
-      // this client never requests these properties, so a server never sends them
+      // Topic alias (%A) and subscription identifier (%S) are always empty, because this client
+      // never asks the server to send them.
       case 'A', 'S' -> number("", field, out);
       case 'C' -> string(orEmpty(properties.contentType()), field, out);
       case 'D' -> {

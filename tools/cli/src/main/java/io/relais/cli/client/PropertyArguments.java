@@ -171,7 +171,8 @@ final class PropertyArguments {
             + "'.");
   }
 
-  /// Parses the two forms of `-D`, which take different numbers of arguments.
+  /// Parses the arguments of `-D`: a packet type, a property and a value, or for `user-property`, a
+  /// packet type, the property, a name and a value.
   static final class Consumer implements IParameterConsumer {
     @Override
     @SuppressWarnings("JdkObsolete") // picocli defines this signature

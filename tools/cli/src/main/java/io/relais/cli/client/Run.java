@@ -121,7 +121,7 @@ final class Run {
       Thread.currentThread().interrupt();
     }
     System.out.flush();
-    // After a signal, the JVM would otherwise exit with 128 plus the signal number.
+    // Exit with 0. After a signal, the JVM would otherwise exit with 128 plus the signal number.
     Runtime.getRuntime().halt(0);
   }
 

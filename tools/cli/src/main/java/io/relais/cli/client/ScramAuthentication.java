@@ -23,14 +23,18 @@ import org.jspecify.annotations.Nullable;
 /// Logs in with SCRAM-SHA-256, and accepts the connection only if the server's signature is valid.
 ///
 /// Owner: the event loop. Each connection begins a new exchange.
-@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
+///
+/// The library's builders are mutable, so their return values can be ignored.
+@SuppressWarnings("CheckReturnValue")
 final class ScramAuthentication implements Mqtt5EnhancedAuthMechanism {
   private static final String METHOD = "SCRAM-SHA-256";
 
-  /// With fewer iterations, a rogue server would get a proof that is cheap to crack.
+  /// The lowest iteration count that a server may request. With fewer iterations, a rogue server
+  /// could cheaply guess the password from the client's proof.
   static final int ITERATIONS_MIN = 4_096;
 
-  /// With more iterations, a rogue server could keep this client busy.
+  /// The highest iteration count that a server may request, so that a rogue server cannot keep this
+  /// client busy with hashing.
   static final int ITERATIONS_MAX = 1_000_000;
 
   private final String username;
@@ -120,7 +124,8 @@ final class ScramAuthentication implements Mqtt5EnhancedAuthMechanism {
     return CompletableFuture.completedFuture(false);
   }
 
-  // The following events also reach the command as a failed connection, and are reported there.
+  // The following callbacks do nothing, because each of these errors also fails the connection, and
+  // the command reports that failure.
 
   @Override
   public void onAuthRejected(Mqtt5ClientConfig config, Mqtt5ConnAck ack) {}

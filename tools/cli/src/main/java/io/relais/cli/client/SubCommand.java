@@ -139,7 +139,8 @@ public final class SubCommand implements Callable<Integer> {
 
   private int work(Link link, Run started) throws InterruptedException {
     if (!births
-        // if the server refuses these filters, each message without a known birth gets a warning
+        // Ignore the SUBACK. If the server refuses these filters, a warning is printed later for
+        // each Sparkplug message whose birth message is unknown.
         .isEmpty()) {
       var _ = started.await(link.subscribe(births, 0, false));
     }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// A server's response to a SUBSCRIBE.
 ///
 /// @param codes the reason code for each filter
-/// @param hint additional sentences about a refusal, starting with a space, or an empty string
+/// @param hint text to append to the error message if a filter is refused. It is empty or starts
+///   with a space
 record Subscribed(List<String> filters, List<Code> codes, String hint) {
   /// @param number the granted QoS, or from 128 upward, the reason why the filter was refused
   record Code(int number, String name) {

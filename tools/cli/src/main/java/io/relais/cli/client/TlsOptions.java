@@ -20,7 +20,9 @@ import picocli.CommandLine.Option;
 /// The TLS options: the trusted CAs and the client certificate.
 ///
 /// Owner: the main thread.
-@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
+///
+/// The library's builders are mutable, so their return values can be ignored.
+@SuppressWarnings("CheckReturnValue")
 final class TlsOptions {
   @Option(names = "--tls", description = "Use TLS and trust the CAs in Java's trust store.")
   boolean enabled;

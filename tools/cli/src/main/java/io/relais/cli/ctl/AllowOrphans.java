@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The option of the commands that can leave users without a tenant.
+/// The `--allow-orphans` option, which permits a change that leaves users without a tenant.
 final class AllowOrphans {
   @Option(
       names = "--allow-orphans",

@@ -164,9 +164,9 @@ final class ApiOptions {
     }
   }
 
-  /// Passes the events of a stream to `event` until the user presses Ctrl-C.
+  /// Passes each server-sent event from `path` to `event` until the user presses Ctrl-C.
   ///
-  /// @throws IOException if the node ends the stream. The message contains the reason
+  /// @throws IOException if the node ends the event stream. The message contains the reason
   void follow(ApiClient api, String path, BiConsumer<String, String> event) throws IOException {
     String[] reason = {""};
     api.listen(
@@ -363,7 +363,8 @@ final class ApiOptions {
     }
   }
 
-  /// Prints an explanation, with one line per step.
+  /// Prints the response of an `explain` endpoint: one line for each step that the broker would
+  /// take, followed by the overall outcome.
   void explain(JsonNode explanation) {
     PrintWriter out = command.commandLine().getOut();
     if (json) {
@@ -395,16 +396,16 @@ final class ApiOptions {
     err.flush();
   }
 
-  /// Prints the size of an output file. Prints nothing if the file is a stream, because the message
-  /// could end up in the stream's data.
+  /// Prints the size of an output file. Prints nothing if `file` is standard output, a pipe or a
+  /// device, because the message could get mixed into the data.
   void printFileSize(Path file) throws IOException {
     if (!FileArguments.isStream(file)) {
       printText("%s: %,d bytes".formatted(file, Files.size(file)));
     }
   }
 
-  /// Returns the value of an environment variable, or else the content of the file that
-  /// `VARIABLE_FILE` names.
+  /// Returns the value of an environment variable. If it is not set, reads the file named by the
+  /// same variable with the suffix `_FILE`, such as `RELAIS_KEY_FILE`.
   static @Nullable String secret(String variable) throws IOException {
     String file = System.getenv(variable + "_FILE");
     return file == null || System.getenv(variable) != null

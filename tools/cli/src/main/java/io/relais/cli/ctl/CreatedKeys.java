@@ -16,10 +16,12 @@ final class CreatedKeys {
           "Also remove all API keys that this account or key created, directly or through other keys.")
   boolean revokes;
 
-  /// @param creator the key or account as the API names a creator, like `key:ID`
+  /// @param creator the API key or account to remove, in the format of the API's `createdBy`
+  ///   filter, such as `key:ID`
   void remove(ApiOptions apiOptions, ApiClient api, String path, String id, String creator)
       throws IOException {
-    // list first, because the key in use may be the one that is removed
+    // List the created keys before the removal, because it may remove the API key that
+    // authenticates this command.
     List<String> created = list(apiOptions, api, creator);
     api.call(
         "DELETE", ApiClient.path(path, revokes ? Map.of("revokeKeys", true) : Map.of(), id), null);
@@ -43,7 +45,7 @@ final class CreatedKeys {
           .valueStream()
           .map(key -> key.get("name").asString() + " (" + key.get("id").asString() + ")")
           .toList();
-    } catch (ApiFailure e) { // the key in use may lack the keys:read scope
+    } catch (ApiFailure e) { // this command's API key may lack the keys:read scope
       apiOptions.warn("cannot list the API keys it created: " + e.getMessage());
       return List.of();
     }

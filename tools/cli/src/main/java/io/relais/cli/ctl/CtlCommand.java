@@ -101,8 +101,9 @@ public final class CtlCommand implements Callable<Integer> {
     return command.name().equals(word) || List.of(command.aliases()).contains(word);
   }
 
-  /// Moves leading options after the subcommand. Users write `ctl --url URL clients`, but the
-  /// options belong to the subcommand.
+  /// Moves options that precede the subcommand to the end of the arguments. Users write `ctl --url
+  /// URL clients`, but the options belong to the subcommand, so this becomes `ctl clients --url
+  /// URL`.
   private static void moveOptionsToTheEnd(List<String> words) {
     if (words.isEmpty() || !words.getFirst().startsWith("-")) {
       return;

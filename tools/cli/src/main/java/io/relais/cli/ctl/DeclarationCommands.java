@@ -156,7 +156,9 @@ final class DeclarationCommands {
     }
 
     private void write(ObjectNode all) throws IOException {
-      all.withObjectProperty("users"); // so that even the export of a new node can be applied
+      // Always write a `users` section, because `apply` rejects files without any section, and a
+      // new node may have nothing else to export.
+      all.withObjectProperty("users");
       if (FileArguments.isStream(folder)) {
         write(folder, all);
         return;

@@ -23,7 +23,8 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLParser;
 
-/// Merges YAML files into one declaration, and records the file and line of each value.
+/// Merges the YAML files for `relais ctl apply` into one JSON document, the declaration of the
+/// desired state. Records the file and line of each value for error messages.
 ///
 /// Owner: one command.
 final class DeclarationFiles {

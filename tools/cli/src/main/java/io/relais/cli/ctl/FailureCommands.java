@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
 final class FailureCommands {
   private FailureCommands() {}
 
-  /// Builds the API path. The parent command has the same name as its collection in the API.
+  /// Builds the API path from the command names. For example, `sinks failures NAME` uses
+  /// `/api/v1/sinks/NAME/failures`.
   private static String path(CommandSpec command, Map<String, ?> query, String name) {
     return ApiClient.path("/api/v1/{}/{}/{}", query, command.parent().name(), name, command.name());
   }

@@ -34,8 +34,8 @@ final class ImportPreview {
     return lines;
   }
 
-  /// Summarizes an import. The summary mentions the points that are not kept, because the user may
-  /// delete the file afterwards.
+  /// Describes the point counts of an import. Also reports the points that are skipped or kept only
+  /// as summaries, so that the user knows this before deleting the imported file.
   static String counts(JsonNode result) {
     long points = result.path("points").asLong();
     long skipped = result.path("skipped").asLong(0);

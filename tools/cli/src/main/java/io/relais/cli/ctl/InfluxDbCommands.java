@@ -199,7 +199,8 @@ final class InfluxDbCommands implements Callable<Integer> {
         "Both servers have %d values in %d measurements".formatted(total, counts.size()));
   }
 
-  /// Counts field by field, so that no statement runs into the query timeout.
+  /// Counts the values of a measurement in Relais, up to `newestNanos`. Uses one query per field,
+  /// so that no query exceeds the query timeout.
   private static long count(ApiClient api, String database, String measurement, long newestNanos)
       throws IOException {
     String from = " FROM " + InfluxDatabase.identifier(measurement);

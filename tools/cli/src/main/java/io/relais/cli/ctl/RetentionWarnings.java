@@ -20,7 +20,8 @@ final class RetentionWarnings {
   /// Prints the warnings. Never fails, because the change has already been made.
   static void print(ApiOptions options, ApiClient api) {
     try {
-      // Each node of a cluster lists its own history.
+      // Each node of a cluster reports its own history, so a measurement can be listed several
+      // times. Keep one warning per measurement.
       Map<String, String> byMeasurement = new LinkedHashMap<>();
       for (JsonNode pending : Lists.all(api, PATH, Map.of())) {
         byMeasurement.putIfAbsent(
@@ -33,8 +34,8 @@ final class RetentionWarnings {
                 .formatted(byMeasurement.size() - PRINTED_MAX));
       }
     } catch (IOException | ApiFailure e) {
-      // An older node lacks the endpoint, and an API key may lack the required scope. The alarm
-      // still warns the operator.
+      // Ignore 403 and 404: the API key may lack the required scope, and an older node lacks the
+      // endpoint. The `history-deletion-pending` alarm still warns the operator.
       Problem problem = e instanceof ApiFailure refusal ? refusal.problem() : null;
       if (problem == null || !List.of(403, 404).contains(problem.status())) {
         options.warn(

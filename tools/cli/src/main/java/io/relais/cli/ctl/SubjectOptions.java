@@ -29,7 +29,8 @@ final class SubjectOptions {
     body.put("clientId", client);
     body.put("username", username);
     body.put("address", address);
-    if (listener != null) { // earlier releases reject this field
+    // omit the field if it is not set, because nodes of earlier releases reject it
+    if (listener != null) {
       body.put("listener", listener);
     }
   }

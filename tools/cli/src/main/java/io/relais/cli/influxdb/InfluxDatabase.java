@@ -106,9 +106,10 @@ public final class InfluxDatabase {
     return points[0];
   }
 
-  /// Counts the values of a measurement, up to its newest point that is not in the future. Future
-  /// points are excluded because the time range would otherwise include the points that Relais has
-  /// received since the switch from InfluxDB.
+  /// Counts the values of a measurement, up to its newest point that is not in the future. The
+  /// caller compares the result with the count in Relais for the same time range. A future point
+  /// would extend that range over the points that Relais has received since the migration, so the
+  /// counts would differ.
   public Count count(String measurement) throws IOException {
     List<Field> fields = fields(measurement);
     List<String> parts = fields.isEmpty() ? List.of() : parts(measurement, fields);
@@ -149,7 +150,8 @@ public final class InfluxDatabase {
           .computeIfAbsent(row.get(0).asString(), _ -> new ArrayList<>(List.of("")))
           .add(row.get(1).asString());
     }
-    // A tag with the same name as a field would be ambiguous in a condition.
+    // Do not partition by a tag that has the same name as a field, because the name would be
+    // ambiguous in a WHERE condition.
     fields.forEach(field -> valuesByTag.remove(field.name));
     return valuesByTag.entrySet().stream()
         .filter(tag -> tag.getValue().stream().allMatch(InfluxDatabase::isSafeInCondition))
@@ -179,7 +181,8 @@ public final class InfluxDatabase {
         server.rows("SHOW FIELD KEYS FROM " + source(measurement)).stream()
             .map(row -> new Field(row.get(0).asString(), row.get(1).asString()))
             .toList();
-    // A query for floats also returns the integers.
+    // If a field is both integer and float, drop the integer entry, because a query for floats also
+    // returns the integers.
     return fields.stream()
         .filter(
             field ->

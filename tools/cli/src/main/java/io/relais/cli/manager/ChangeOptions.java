@@ -7,7 +7,8 @@ import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options of commands that change a group.
+/// The options of the commands that change a group, which is one broker (a single node or a
+/// cluster) that the manager installs.
 final class ChangeOptions {
   static final int TIMEOUT_SECONDS = 180;
 

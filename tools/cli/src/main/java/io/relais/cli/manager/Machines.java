@@ -22,7 +22,8 @@ final class Machines {
       description = "A machine, as you would give it to ssh. Repeatable.")
   List<String> hosts = List.of();
 
-  /// The number of instances without a given host.
+  /// Returns how many instances to create on this machine or in a cloud, or 0 if the user has
+  /// listed hosts instead.
   int count() {
     if (instances != null && (instances < 1 || instances > Group.INSTANCES_MAX)) {
       throw new InvalidInputException("--instances must be 1 to " + Group.INSTANCES_MAX);

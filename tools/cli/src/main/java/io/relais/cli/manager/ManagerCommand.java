@@ -97,7 +97,8 @@ public final class ManagerCommand implements Callable<Integer> {
     CommandLine command =
         new CommandLine(new ManagerCommand(version)).setCaseInsensitiveEnumValuesAllowed(true);
     requireNonNull(command.getSubcommands().get("run"))
-        .setStopAtPositional(true); // as in `run df -h`
+        // options after the program name belong to that program, like `-h` in `run df -h`
+        .setStopAtPositional(true);
     command
         .getSubcommands()
         .values()
@@ -224,7 +225,9 @@ public final class ManagerCommand implements Callable<Integer> {
           alternative = machines.hosts.isEmpty() ? "" : IF_MISTYPED;
           group.onSave(
               () -> {
-                resume = apply; // repeating `add` would create even more instances
+                // The new instances are now saved, so resume with `apply`. Repeating `add` would
+                // create even more.
+                resume = apply;
                 alternative = "";
               });
           group.apply();
@@ -274,7 +277,8 @@ public final class ManagerCommand implements Callable<Integer> {
     change(
         options,
         group -> {
-          // name the instance explicitly, because a different one may be the last on the next run
+          // The user gave no instance, so the last one was chosen. Add its name to the command for
+          // resuming, because by then another instance may be the last.
           if (instance == null) {
             resume = Stream.concat(requireNonNull(resume).stream(), Stream.of(name)).toList();
           }

@@ -166,8 +166,9 @@ final class NewGroup {
         module == null ? null : module.toAbsolutePath().normalize().toString(), values);
   }
 
-  /// Defaults to both TLS and plain ports where the provider would default to TLS, because scripts
-  /// that predate `--devices` expect the plain ports too.
+  /// Returns the value of `--devices`. If the option is absent and the provider's default is TLS
+  /// only, returns both TLS and plain ports, because scripts written before the option existed
+  /// expect the plain ports too.
   private Group.@Nullable Devices devices() {
     return devices == null && Group.defaultDevices(provider(), image) != null
         ? Group.Devices.BOTH

@@ -112,7 +112,7 @@ final class Terminal implements Dialog {
     out.flush();
   }
 
-  /// How many steps have succeeded, or are planned.
+  /// Returns the number of steps that have succeeded or, in a dry run, that have been listed.
   synchronized int steps() {
     return done;
   }
@@ -128,7 +128,9 @@ final class Terminal implements Dialog {
   }
 
   private @Nullable String secret(String variable, String prompt) {
-    synchronized (answers) { // not this object's monitor, which the Ctrl-C handler needs
+    // Lock `answers` rather than `this`, because the Ctrl-C handler needs the lock of `this` while
+    // a prompt is waiting for input.
+    synchronized (answers) {
       String known = answers.getOrDefault(variable, System.getenv(variable));
       if (known != null || console == null || !mayAsk) {
         return known;

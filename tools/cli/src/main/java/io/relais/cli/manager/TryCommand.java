@@ -43,7 +43,8 @@ public final class TryCommand implements Callable<Integer> {
   private static final int DOWNTIME_SECONDS = 10;
   private static final int UNPRIVILEGED_PORT_MIN = 1024;
 
-  /// The dashboard of the last node must still have a valid port.
+  /// The highest `--port` to suggest when a port is in use. Each node's dashboard port is its MQTT
+  /// port plus 16,200, and must still be a valid port number.
   private static final int FIRST_PORT_MAX = 49_000;
 
   @Spec CommandSpec spec = CommandSpec.create();
@@ -73,7 +74,8 @@ public final class TryCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Group newGroup = Group.local(instances(port));
     if (dir == null || !files(dir).exists()) {
-      // check before these ports are saved in the directory
+      // Check the ports before the group is saved, because later runs in the same directory reuse
+      // the saved ports.
       requireFreePorts(newGroup.instances(), false);
     }
     Path folder = dir == null ? Files.createTempDirectory("relais-cluster-") : dir;
@@ -191,7 +193,9 @@ public final class TryCommand implements Callable<Integer> {
 
   private void run(ManagedGroup group) throws IOException, InterruptedException {
     print("Starting three nodes ...");
-    group.upgrade(null); // an earlier run in this folder may have used a different build
+    // Upgrade rather than just start, because an earlier run in this folder may have installed a
+    // different build.
+    group.upgrade(null);
     findProcesses(group);
     explain(group.group().instances(), group.firstPasswordOnce());
     while (true) {

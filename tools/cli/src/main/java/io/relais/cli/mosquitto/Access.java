@@ -24,12 +24,12 @@ final class Access {
   /// rule repeats its user's name, so a small ACL file could produce a huge configuration.
   private static final int RULE_CHARS_MAX = 1 << 20;
 
-  /// The users and rules of a listener.
+  /// The users and access rules of a listener.
   ///
   /// @param users the password file, or null if passwords are not checked
   /// @param rules the access rules, or null if everything is allowed
-  /// @param narrows whether mosquitto grants a subscription but withholds some of the matching
-  ///   messages
+  /// @param narrows whether mosquitto accepts a subscription to a filter like `#` and withholds the
+  ///   messages that the client may not read. In Relais, this needs `wide-filters: narrow`
   private record Guard(@Nullable Path users, @Nullable List<AccessRule> rules, boolean narrows) {}
 
   private final Report report;
@@ -60,7 +60,8 @@ final class Access {
         listener,
         listener.namesUsersByCertificate() ? new Guard(null, guard.rules, guard.narrows) : guard);
     entries.put(listener, entry);
-    // needs a name, because another listener may have the same address
+    // Give a listener with `bind-interface` an explicit name, because another listener may have the
+    // same address.
     if (entry.containsKey("bind-interface")) {
       var _ = name(listener);
     }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Converts an `acl_file` into rules, ordered so that the first matching rule gives the same
-/// decision as mosquitto. A user's own entries come before patterns, and within each group, deny
-/// rules come before allow rules.
+/// Converts an `acl_file` into access rules, ordered so that the first matching rule gives the same
+/// decision as mosquitto. The rules for specific users come before the rules from `pattern` lines.
+/// Within each of these two parts, deny rules come before allow rules.
 ///
 /// Owner: one import.
 final class AccessFile {

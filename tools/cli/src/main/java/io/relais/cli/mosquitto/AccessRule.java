@@ -30,8 +30,9 @@ record AccessRule(
     return new AccessRule(false, action, filter, null, null);
   }
 
-  /// Whether the filter has a special prefix, so that a rule with it can be dropped. Either
-  /// mosquitto never checks topics with that prefix, or the prefix has a special meaning in Relais.
+  /// Whether the filter starts with a special prefix such as `$share/` or `$delayed/`, so that the
+  /// import leaves its access rule out. Such a rule would have no effect in Relais, which checks
+  /// topics without the prefix.
   static boolean isVoid(String filter) {
     return SubscriptionFilter.hasPrefix(filter) || filter.startsWith("$delayed/");
   }
@@ -40,9 +41,9 @@ record AccessRule(
     return PLACEHOLDER.matcher(filter).find();
   }
 
-  /// Replaces each level that contains `%u` or `%c` with `+`. The result is the narrowest filter
-  /// that matches everything that the given filter matches when the placeholders are taken
-  /// literally.
+  /// Replaces each level that contains `%u` or `%c` with `+`, so `a/%u/b` becomes `a/+/b`. This is
+  /// for rules in which mosquitto treats `%u` and `%c` as plain text. Relais would substitute them,
+  /// so `+` is the narrowest way to still match that text.
   static String withoutPlaceholders(String filter) {
     return Stream.of(filter.split("/", -1))
         .map(level -> hasPlaceholder(level) ? "+" : level)

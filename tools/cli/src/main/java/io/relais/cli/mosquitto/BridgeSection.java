@@ -65,8 +65,8 @@ final class BridgeSection {
   private final List<Line> topics = new ArrayList<>();
   private final List<String> addresses = new ArrayList<>();
 
-  /// The lines that have not been converted yet. Notes never include their values, which can be
-  /// secret.
+  /// The lines that have not been converted yet, by option name. The notes that the import prints
+  /// about these lines omit their values, which can be secret.
   private final Map<String, Line> unused = new LinkedHashMap<>();
 
   private final Map<String, Object> bridge = new LinkedHashMap<>();

@@ -164,9 +164,10 @@ final class DynamicSecurity {
         .toList();
   }
 
-  /// Adds a user's publish and subscribe rules. The plugin delivers a message only if it allows
-  /// both the subscription and receiving the topic. Relais has a single action for both, so each
-  /// allowed filter is intersected with the topics that may be received.
+  /// Adds a user's publish and subscribe rules. The plugin has separate permissions for subscribing
+  /// to a filter and for receiving a topic, and delivers a message only if both allow it. Relais
+  /// has only the `subscribe` action, so each allowed filter is intersected with the topics that
+  /// the user may receive.
   private void addRules(String user, List<JsonNode> ownRoles) throws IOException {
     List<AccessRule> sending = new ArrayList<>();
     for (Permission send : permissions(ownRoles, "publishClientSend", "publishClientSend")) {
@@ -204,8 +205,12 @@ final class DynamicSecurity {
     rules.addAll(newRules);
   }
 
-  /// @param fallback the key in `defaultACLAccess` whose default is appended after the roles'
-  ///   entries
+  /// Returns the ACL entries of the given types from a user's roles, in the order in which the
+  /// plugin evaluates them.
+  ///
+  /// @param fallback the key in the file's `defaultACLAccess` section that applies if no entry
+  ///   matches. If that default allows publishing or subscribing, entries that allow `#` and
+  ///   `$SYS/#` are appended
   private List<Permission> permissions(List<JsonNode> ownRoles, String fallback, String... types)
       throws IOException {
     List<Permission> all = new ArrayList<>();
@@ -232,7 +237,8 @@ final class DynamicSecurity {
 
   private void addPermission(String role, String type, JsonNode entry, List<Permission> to)
       throws IOException {
-    // The plugin checks a shared subscription with its prefix, whereas Relais checks it without.
+    // The plugin checks a shared subscription with its `$share/NAME/` prefix, but Relais checks the
+    // filter alone. So remove the prefix from entries that allow subscribing.
     String filter = text(entry, "topic");
     boolean allows = entry.path("allow").isBoolean() && entry.path("allow").booleanValue();
     if (type.startsWith("subscribe") && allows) {
@@ -242,8 +248,8 @@ final class DynamicSecurity {
       throw named.error(
           "has '%s' in the role %s, which is not a valid topic filter".formatted(filter, role));
     }
-    // mosquitto 2.1 substitutes %u and %c, and is also the first version that writes changeIndex to
-    // this file.
+    // Only mosquitto 2.1 and later substitute %u and %c. They also write changeIndex to this file,
+    // so without changeIndex, the placeholders are plain text.
     boolean isLiteral = AccessRule.hasPlaceholder(filter) && !root.has("changeIndex");
     if (filter.startsWith("$CONTROL") || AccessRule.isVoid(filter)) {
       return;

@@ -145,7 +145,8 @@ final class GeneralOptions {
     aliases.stream()
         .max(Long::compare)
         .ifPresent(highest -> limits.put("topic-alias", Math.clamp(highest, 0, 65_535)));
-    // mosquitto 2.0 sends no topic aliases, so its clients may never have had to handle one.
+    // Default to 0, because mosquitto 2.0 sends no topic aliases, so its clients may not handle
+    // them correctly.
     long outbound =
         numbers(listeners, "max_topic_alias_broker").stream().min(Long::compare).orElse(0L);
     limits.put("topic-alias-outbound", Math.clamp(outbound, 0, 65_535));

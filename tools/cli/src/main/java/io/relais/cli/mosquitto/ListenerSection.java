@@ -83,8 +83,9 @@ final class ListenerSection {
     return options.values();
   }
 
-  /// Whether the listener has an explicit address. The default listener may have none. It is then
-  /// opened only if there is no other listener, and accepts only local connections.
+  /// Whether the configuration gives this listener a port or a bind address. Only mosquitto's
+  /// default listener can have neither. In that case, the default listener is opened only if there
+  /// is no other listener, and accepts only local connections.
   boolean hasAddress() {
     return line != null || options.containsKey("port") || options.containsKey("bind_address");
   }
@@ -199,7 +200,8 @@ final class ListenerSection {
       entry.put("bind", host);
       return true;
     }
-    // In mosquitto, an IPv4 address does not also cover IPv6 or vice versa, as it may in Relais.
+    // In Relais, an IPv4 address may also accept IPv6 connections or vice versa, but in mosquitto
+    // it does not. So set `socket-domain` to keep mosquitto's behavior.
     String domain =
         options.containsKey("socket_domain")
             ? choice("socket_domain", "ipv4", "ipv6")

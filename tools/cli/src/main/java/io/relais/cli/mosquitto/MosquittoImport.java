@@ -97,9 +97,11 @@ public final class MosquittoImport {
     for (Line line : lines) {
       perListener |= line.key().equals("per_listener_settings") && line.flag();
     }
-    // by file; each starts with the default listener
+    // For each file, the listener to which its next options apply. A file without an entry uses the
+    // default listener.
     Map<Path, ListenerSection> current = new HashMap<>();
-    // options without a listener in their file, mapped to the last listener of an earlier file
+    // The listener options that have no `listener` line before them in their own file. Each is
+    // mapped to the last listener of an earlier file, to which it may have been meant to apply.
     Map<Line, ListenerSection> strays = new LinkedHashMap<>();
     List<Line> shared = new ArrayList<>();
     Map<Line, String> obstacles = new LinkedHashMap<>();
@@ -168,7 +170,9 @@ public final class MosquittoImport {
               + ": this is not an option of mosquitto.conf. If the file has passwords or an ACL, name the mosquitto.conf that refers to it");
     }
     if (key.matches("(plugin|auth)_opt_.*")) {
-      return; // the plugin itself is reported
+      // Skip the options of a plugin, because an unsupported plugin is already reported at its
+      // `plugin` line.
+      return;
     }
     if (BridgeSection.has(key)) {
       report.note(line, "belongs to a bridge, and there is none before it");
@@ -202,7 +206,8 @@ public final class MosquittoImport {
   }
 
   /// Handles an option that has no listener before it in its file. mosquitto versions differ in
-  /// whether such an option applies to the last listener of an earlier file.
+  /// whether such an option applies to `before`, the last listener of an earlier file. So if the
+  /// option may restrict access, the import leaves that listener out.
   private static void onStray(Line line, ListenerSection before) {
     if (SECURITY_OPTION.matcher(line.key()).find() && !line.key().contains("anonymous")) {
       before.obstruct(

@@ -29,8 +29,8 @@ final class TopicLines {
   private TopicLines() {}
 
   static List<Map<String, Object>> entries(List<Line> lines, Report report) {
-    // mosquitto uses the first matching line that has a prefix, but Relais uses the first matching
-    // entry. So lines with a prefix are sorted first.
+    // mosquitto prefers a matching line that has a local or remote topic prefix, but Relais uses
+    // the first matching entry. So the lines with a prefix are sorted first.
     List<Topic> topics =
         lines.stream()
             .map(TopicLines::parse)

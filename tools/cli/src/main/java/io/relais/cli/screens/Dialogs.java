@@ -161,8 +161,8 @@ final class Dialogs {
     return chosen;
   }
 
-  /// Returns only if the user confirms, and otherwise goes back. Cancel is preselected, so pressing
-  /// only Enter does not confirm.
+  /// Asks the user for confirmation. Returns if the user confirms, and otherwise throws
+  /// [BackException]. Cancel is preselected, so pressing only Enter does not confirm.
   void confirm(String title, List<Row> text, Text yes) throws IOException {
     if (!choose(
         () ->

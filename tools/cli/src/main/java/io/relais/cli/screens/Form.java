@@ -79,7 +79,8 @@ record Form(Dialogs dialogs, String title) {
         });
   }
 
-  /// The arguments of [Group#withDashboard].
+  /// The user's choice of who can reach the dashboard, and from which networks. It is passed to
+  /// [Group#withDashboard].
   record DashboardAccess(Group.Dashboard access, List<String> networks) {}
 
   DashboardAccess dashboardAccess(Group group) throws IOException {

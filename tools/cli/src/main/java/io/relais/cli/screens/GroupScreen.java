@@ -42,8 +42,9 @@ final class GroupScreen {
     void make(ManagedGroup group, Remedies remedies) throws IOException;
   }
 
-  /// The values of the `--force`, `--package`, `--lost` and `--passphrase-file` options. The user
-  /// can set an option when an error message recommends it.
+  /// The UI's equivalents of the `--force`, `--package`, `--lost` and `--passphrase-file` options.
+  /// If a change fails with an error that recommends one of these options, the user can set it and
+  /// retry.
   private record Remedies(
       boolean force, @Nullable Path file, List<String> lost, @Nullable Path passphrase) {}
 
@@ -58,7 +59,9 @@ final class GroupScreen {
 
   private volatile @Nullable Watch watch;
   private volatile String unfinished = "";
-  private boolean isRelais = true; // other brokers cannot add instances or upgrade from a package
+  // false for other brokers, whose menus offer neither adding instances nor upgrading from a
+  // package
+  private boolean isRelais = true;
   private boolean isLocal;
 
   GroupScreen(Tty tty, Dialogs dialogs, GroupFiles files, ManagedGroup.Options options) {
@@ -239,7 +242,9 @@ final class GroupScreen {
     URI url;
     try {
       url = progress(title, Kind.LOOK).run(() -> tunnel.dashboard(List.of(name)));
-    } catch (IOException e) { // the machine or the ssh options may have changed
+    } catch (IOException e) {
+      // discard the tunnel, because the machine or the ssh options may have changed since it was
+      // opened
       tunnels.remove(instance);
       tunnel.close();
       throw e;
@@ -334,7 +339,8 @@ final class GroupScreen {
         (group, remedies) -> group.upgrade(remedies.file == null ? file : remedies.file));
   }
 
-  /// Shows the backup, restore and recovery menu. Restore and recovery show their own plans.
+  /// Shows the menu for backup, restore and recovery. No dry run comes first, because restore and
+  /// recovery ask for approval of their plans themselves.
   private void manageData() throws IOException {
     List<Text> entries = List.of(Text.BACKUP, Text.RESTORE, Text.RECOVER, Text.BACK);
     switch (dialogs.choose(title(files.name(), Text.DATA), List.of(), entries)) {
@@ -394,8 +400,8 @@ final class GroupScreen {
   /// Shows the plan for a change, applies the change, and then offers to open the dashboard.
   private void deploy(Text action, Change change) throws IOException {
     var job = new Job(title(files.name(), action), change);
-    // If machines are created, only Terraform's plan is available, and the change itself shows that
-    // plan.
+    // Skip the dry run if cloud machines must be created. It could only show Terraform's plan, and
+    // the real run asks for approval of that plan anyway.
     boolean createsMachines =
         action == Text.ADD
             ? files.read().provider().isCloud()
@@ -405,8 +411,8 @@ final class GroupScreen {
       plan.addAll(0, dialogs.rows(Text.PLAN));
       dialogs.confirm(job.title, plan, Text.RUN_PLAN);
     }
-    // Resume with Install, because the group file already lists the new instances and Add would
-    // create more.
+    // If Add is interrupted, tell the user to resume with Install, because the group's file already
+    // lists the new instances and Add would create more.
     List<Row> done = job.make(action == Text.ADD ? Text.INSTALL : action);
     done.addAll(networkAddress(instances().getFirst()));
     if (dialogs.choose(job.title, done, List.of(dashboardLabel(), Text.CONTINUE))
@@ -448,7 +454,9 @@ final class GroupScreen {
           return progress.run(
               () -> {
                 stopWatching(
-                    options.timeout()); // the watch would recreate a destroyed group's folder
+                    // stop the status polling, which would recreate the group's folder after a
+                    // destroy
+                    options.timeout());
                 try (var group = new ManagedGroup(files, progress, runOptions)) {
                   change.make(group, remedies);
                   return progress.rows();

@@ -49,7 +49,8 @@ final class Progress implements Dialog {
   private final Kind kind;
   private final Map<Text, String> passwords;
   private final Map<Text, Optional<String>> answers = new ConcurrentHashMap<>();
-  // at most one per thread
+  // Prompts that wait for the UI thread. A thread blocks until its prompt is answered, so the queue
+  // holds at most one per thread.
   private final Queue<FutureTask<?>> pendingPrompts = new ConcurrentLinkedQueue<>();
   private final Deque<Row> rows = new ArrayDeque<>();
   private final Map<String, Long> startNanosByStep = new LinkedHashMap<>();

@@ -107,7 +107,8 @@ final class Tty {
   Size size() throws IOException {
     if (System.nanoTime() - nextMeasureNanos >= 0) {
       Matcher reportedSize = Pattern.compile("([1-9]\\d*) ([1-9]\\d*)").matcher(stty("size"));
-      if (reportedSize.matches()) { // a serial line reports 0 0
+      // keep the previous size if stty reports `0 0`, as it does on a serial line
+      if (reportedSize.matches()) {
         var now =
             new Size(
                 Integer.parseInt(reportedSize.group(2)), Integer.parseInt(reportedSize.group(1)));

@@ -17,7 +17,8 @@ final class Watch {
   static final String NOT_YET_KNOWN = "...";
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /// Longer than [#PAUSE], because the host logs every failed login or sudo attempt.
+  /// The polling interval while an instance reports a problem. It is longer than [#PAUSE], because
+  /// the host logs every failed login or sudo attempt.
   private static final Duration PAUSE_AFTER_PROBLEM = Duration.ofSeconds(15);
 
   private final GroupFiles files;

@@ -29,7 +29,8 @@ public final class FileArguments {
   /// atomically.
   public static void write(Path file, PrivateFile.Bytes content) throws IOException {
     if (isStandardOutput(file)) {
-      content.writeTo(new FileOutputStream(FileDescriptor.out)); // System.out would hide errors
+      // bypass System.out, which would hide write errors
+      content.writeTo(new FileOutputStream(FileDescriptor.out));
     } else if (isStream(file)) {
       try (var out = new FileOutputStream(file.toFile(), true)) {
         content.writeTo(out);

@@ -52,7 +52,9 @@ public final class Cloud {
   private final Path folder;
   private final JsonNode knownMachines;
   private final TerraformProgram terraform;
-  private List<String> names = List.of(); // this and the next fields describe the plan
+  // the instances that have a machine in the current Terraform plan; `plan` and `lost` describe the
+  // same plan
+  private List<String> names = List.of();
   private TerraformPlan plan = new TerraformPlan(Json.MAPPER.createObjectNode());
   private final Set<String> lost = new TreeSet<>();
 
@@ -78,12 +80,14 @@ public final class Cloud {
     return knownMachines.has(name);
   }
 
-  /// Creates a plan with one machine per instance. The plan also deletes the machines that a
-  /// recovery has declared lost.
+  /// Creates a Terraform plan with one machine per instance. The plan also deletes the machines of
+  /// instances that were declared lost in a recovery.
   ///
   /// @param leaving the instance whose machine should be deleted, or null
-  /// @param force whether to continue even if Terraform has lost track of that machine
-  /// @return the instances whose machines no longer exist, or are tainted
+  /// @param force whether to continue even if Terraform has lost track of a machine that should be
+  ///   deleted
+  /// @return the instances whose machines no longer exist, or were marked for replacement with
+  ///   `terraform taint`
   public Set<String> plan(@Nullable String leaving, boolean force) throws IOException {
     names = allNames().stream().filter(name -> !name.equals(leaving)).toList();
     List<String> givenUp =
@@ -152,7 +156,8 @@ public final class Cloud {
       }
     } finally {
       if (before != null
-          // users may run Terraform here by hand, and have not approved this change yet
+          // Restore the previous configuration, because the user has not approved this change yet
+          // and may run Terraform by hand in this folder.
           && !knownMachines.isEmpty()) {
         PrivateFile.replace(configuration(), before);
       }
@@ -172,7 +177,8 @@ public final class Cloud {
         }
       }
       case MISSING -> {
-        // The second file records the location of a remote state.
+        // If both files are missing or empty, Terraform's state is lost. The first holds a local
+        // state, and the second records the location of a remote state.
         if (Stream.of("terraform.tfstate", ".terraform/terraform.tfstate")
             .allMatch(file -> folder.resolve(file).toFile().length() == 0)) {
           giveUp(
@@ -194,8 +200,9 @@ public final class Cloud {
     }
   }
 
-  /// Fails unless `--force` is given and the machine may be deleted, because a machine that the
-  /// manager forgets may still cost money.
+  /// Handles a machine that Terraform or the manager has lost track of. Such a machine may still
+  /// cost money, so this fails unless the command is meant to delete the machine and `--force` is
+  /// given. In that case, it only warns.
   private void giveUp(
       String name, String address, String reason, Predicate<String> mayDelete, boolean force)
       throws IOException {
@@ -280,7 +287,8 @@ public final class Cloud {
         settings.variables() == null
             ? Json.MAPPER.createObjectNode()
             : settings.variables().deepCopy();
-    // With an absolute path, Terraform would copy the module, which breaks the paths inside it.
+    // Use a relative path. With an absolute path, Terraform would copy the module, which breaks the
+    // paths inside it.
     String source = folder.toRealPath().relativize(module.toRealPath()).toString();
     call.put("source", source.startsWith("../") ? source : "./" + source)
         .put("group", files.name())
@@ -305,8 +313,9 @@ public final class Cloud {
             .formatted(call.toPrettyString().replaceAll("([$%])[{]", "$1$1{")));
   }
 
-  /// Returns the folder with the group's copy of the Scaleway module. Each group keeps a copy, so
-  /// that a newer manager does not change its machines.
+  /// Returns the folder with the group's copy of the Terraform module for Scaleway. Each group
+  /// keeps its own copy, so that the module in a newer version of the manager does not change the
+  /// group's machines.
   private Path scaleway() throws IOException {
     Path file = Home.createPrivate(folder.resolve("scaleway")).resolve("main.tf");
     if (!Files.exists(file)) {
@@ -374,7 +383,8 @@ public final class Cloud {
             e);
       }
     } else if (!steps.isDry) {
-      apply.run(); // the outputs may have changed
+      // apply even though no resource changes, because the module's outputs may have changed
+      apply.run();
     }
   }
 
@@ -439,7 +449,8 @@ public final class Cloud {
         node,
         "wait for the machine",
         () -> {
-          // After a timeout, the next call reports why the machine does not respond.
+          // Ignore a timeout, because `callLong` below then fails and reports why the machine does
+          // not respond.
           var _ = steps.await(timeout, () -> isReachable(node.name()));
           node.callLong(
               null, "await_boot", Objects.requireNonNullElse(node.instance.clusterAddress(), ""));

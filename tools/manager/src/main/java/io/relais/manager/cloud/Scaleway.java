@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 
 /// Scaleway-specific logic that is not part of the Terraform module.
 public final class Scaleway {
-  /// Provider versions 2.81 and 2.82 cannot destroy a private NIC, so the NIC's machine keeps
-  /// costing money.
+  /// The minimum minor version of Scaleway's Terraform provider. Versions 2.81 and 2.82 cannot
+  /// destroy a private network interface, so its machine would remain and keep costing money.
   private static final int PROVIDER_MINOR_MIN = 83;
 
   private static final Pattern LOCKED =
@@ -37,8 +37,8 @@ public final class Scaleway {
     }
   }
 
-  /// Updates the provider version in a copy of the module that was created by a manager before 1.0.
-  /// Preserves the user's edits.
+  /// Raises the required version of the Scaleway provider in the group's copy of the Terraform
+  /// module, if a manager before 1.0 created that copy. Preserves the user's edits.
   static void requireNewProvider(Path module) throws IOException {
     String text = Files.readString(module);
     String corrected =
@@ -49,7 +49,8 @@ public final class Scaleway {
     }
   }
 
-  /// Adds the firewall rule for the dashboard to a copy of the module from before 1.3.
+  /// Adds the firewall rule for the dashboard to the group's copy of the Terraform module. Copies
+  /// that a manager before 1.3 created lack this rule.
   static void requireDashboardRule(Path module) throws IOException {
     String text = Files.readString(module);
     if (text.contains("var." + Group.DASHBOARD_FROM)) {

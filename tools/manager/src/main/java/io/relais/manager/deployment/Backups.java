@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
   private static final int AUTOMATIC_MAX = 3;
 
-  /// Takes an automatic backup, and deletes all but the newest automatic backups.
+  /// Takes an automatic backup, and deletes older automatic backups so that only the newest
+  /// [#AUTOMATIC_MAX] remain.
   public void takeAutomatic(Installation from) throws IOException {
     Path folder = files.backups();
     steps.step(

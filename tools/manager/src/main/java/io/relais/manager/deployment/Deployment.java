@@ -42,7 +42,8 @@ public final class Deployment {
   private final boolean clustered;
   private final Map<Installation, Release> desiredReleases = new HashMap<>();
 
-  /// @param fleet the instances, whose hosts must already have been surveyed
+  /// @param fleet the instances, whose hosts must already have been inspected with
+  ///   [Installation#survey]
   public Deployment(
       GroupFiles files,
       Group group,
@@ -57,7 +58,8 @@ public final class Deployment {
     this.steps = steps;
     this.packages = packages;
     this.secrets = secrets;
-    // The last node of a cluster stays in cluster mode, because it has a cluster's data.
+    // A cluster that has shrunk to one node stays in cluster mode, because a standalone node would
+    // refuse the cluster's data.
     clustered = fleet.all.size() > 1 || fleet.all.getFirst().lastSurvey().clustered();
     for (Installation node : fleet.all) {
       desiredReleases.put(
@@ -142,7 +144,8 @@ public final class Deployment {
     }
   }
 
-  /// Installs the package next to the running release.
+  /// Installs the package on each host, alongside the version that is running. No node is
+  /// restarted.
   void installPackages() throws IOException {
     if (group.software() == Group.Software.DOCKER) {
       steps.each(fleet.all, this::ensureDocker);
@@ -219,8 +222,9 @@ public final class Deployment {
         id);
   }
 
-  /// Takes a backup only if no node has been changed yet, so that retries do not rotate out the
-  /// original backup.
+  /// Takes an automatic backup before the nodes get another package, or before a single node
+  /// becomes a cluster. Skips the backup if any node has already been changed, so that retries do
+  /// not push the original backup out of the few that are kept.
   private void backUp() throws IOException {
     List<Installation> old =
         fleet.all.stream().filter(node -> !node.lastSurvey().good().isEmpty()).toList();
@@ -294,9 +298,9 @@ public final class Deployment {
     return becomesCluster(node) || !node.lastSurvey().packageId().equals(release(node).packageId());
   }
 
-  /// Whether the node is running an outdated release or configuration and has never become ready
-  /// with it, so that waiting will not help. A node that has been ready with its release before may
-  /// just be slow.
+  /// Whether waiting for a node will not help, so it must be restarted. That is the case if the
+  /// node does not respond, and runs an outdated release or configuration with which it has never
+  /// become ready. A node that has been ready with its current release before may just be slow.
   private boolean isStuck(Installation node) throws IOException {
     return !(isCurrent(node) && isConfigured(node))
         && !node.lastSurvey().current().equals(node.lastSurvey().good())
@@ -304,7 +308,8 @@ public final class Deployment {
   }
 
   /// Starts the nodes in `down` together, because no node becomes ready without a majority. Then
-  /// tests the group before any running node is changed.
+  /// sends test messages between all nodes, so that a failure is found before any running node is
+  /// restarted.
   private void bringUp(List<Installation> down, Set<Installation> outdated) throws IOException {
     Installation single = fleet.all.stream().filter(this::becomesCluster).findFirst().orElse(null);
     boolean formsCluster = single != null;
@@ -355,8 +360,8 @@ public final class Deployment {
     steps.step(node, "start", () -> node.call("activate", release(node).id()));
   }
 
-  /// Starts the nodes that will form a cluster with `single`. The single node keeps serving clients
-  /// until it can reach them.
+  /// Starts the new nodes that will form a cluster with `single`, a node that has run alone so far.
+  /// `single` keeps serving clients until it can connect to each new node.
   private void startNewcomers(Installation single, List<Installation> down) throws IOException {
     steps.each(
         fleet.all.stream().filter(node -> node != single).toList(),
@@ -404,7 +409,9 @@ public final class Deployment {
   private void connectFromHere(Installation node, String where, Steps.Action connect) {
     try {
       steps.step(node, "connect to " + where + " from here", connect);
-    } catch (IOException e) { // expected if the node is behind a jump host
+    } catch (IOException e) {
+      // Only warn, because a node behind an SSH jump host is not directly reachable from this
+      // machine.
       steps.dialog.report(
           "warning: "
               + e.getMessage()

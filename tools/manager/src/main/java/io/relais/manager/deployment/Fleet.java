@@ -94,7 +94,8 @@ public final class Fleet {
     }
   }
 
-  /// Like [#awaitReady], for nodes whose data may lack the manager's API key.
+  /// Like [#awaitReady], but first creates an API key for the manager if the nodes do not accept
+  /// its current key.
   public void awaitStarted(List<Installation> nodes) throws IOException {
     await(nodes, () -> firstUp(nodes) == null ? nodes.getFirst() : null);
     ensureKey();
@@ -192,7 +193,8 @@ public final class Fleet {
       }
       if (steps.environment.nanos() - portsNanos > PORT_POLL_INTERVAL_NANOS) {
         List<BlockedPort> blocked = blockedPorts();
-        // Require two failures in a row, because one can be caused by a node that was restarting.
+        // Fail only if the same port is blocked in two checks in a row, because a single failure
+        // can be caused by a node that was restarting.
         if (blocked.stream()
             .filter(blockedBefore::contains)
             .anyMatch(BlockedPort::affectsNewNode)) {
@@ -251,8 +253,9 @@ public final class Fleet {
         });
   }
 
-  /// Tries the password that the user has provided first, because each failed attempt lengthens the
-  /// lockout.
+  /// Signs in as `admin`. Tries `RELAIS_PASSWORD`, then the initial password, and prompts only if
+  /// the variable is not set. The user's password comes first, because each failed attempt
+  /// lengthens the account's lockout.
   private void signInAsAdmin(ApiClient api) throws IOException {
     String given = steps.environment.environment().get("RELAIS_PASSWORD");
     if ((given != null && signIn(api, given)) || signIn(api, secrets.firstPassword())) {

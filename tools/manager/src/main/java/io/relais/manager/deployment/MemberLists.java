@@ -15,16 +15,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Updates `cluster.members` on the hosts after a removal, without a restart. A node that starts
-/// without a cluster, as after a restore, waits for all members that its configuration lists.
+/// Updates `cluster.members` on the hosts after an instance was removed, without a restart.
+/// Otherwise, a node that has to form the cluster again, as after a restore, would wait for the
+/// removed member.
 ///
-/// @param versions the versions of the group definition that the hosts may be running. The group's
-///   file may have edits that have not been deployed, and a removal must not apply them
+/// @param versions the versions of the group's definition that the hosts may be running. Each host
+///   is updated from the version that it runs, because the group's file may have edits that a
+///   removal must not deploy
 public record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
   /// Removes an instance from the configuration of the other instances. Warns about each instance
   /// that cannot be updated.
   ///
-  /// @param reached the subset of `all` whose hosts have been surveyed
+  /// @param reached the instances in `all` whose hosts have responded to [Installation#survey]
   public void remove(String removed, List<Installation> all, List<Installation> reached)
       throws IOException {
     Map<Installation, Release> releases = new LinkedHashMap<>();
@@ -51,7 +53,9 @@ public record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
     }
   }
 
-  /// @return null if the node runs none of the versions
+  /// Returns the release that the node is running, but without `removed` in its member list.
+  ///
+  /// @return null if the node's release matches none of the group definitions in `versions`
   private @Nullable Release currentReleaseWithout(String removed, Installation node)
       throws IOException {
     for (Group group : versions) {

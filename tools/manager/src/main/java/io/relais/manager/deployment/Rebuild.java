@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Prepares the hosts for a new cluster: one host gets the data of a backup or of the newest
-/// survivor, and the other hosts move their data aside. A [Deployment] then starts the nodes.
+/// Prepares the hosts for a new cluster, in a restore or a recovery. One host gets the data of a
+/// backup, or keeps its own data if that is the newest among the remaining nodes. The other hosts
+/// move their data aside. A [Deployment] then starts the nodes.
 ///
 /// An interrupted rebuild starts again from the beginning. Nothing is lost, because a rebuild never
 /// deletes data, and because the node with the newest data keeps that data.

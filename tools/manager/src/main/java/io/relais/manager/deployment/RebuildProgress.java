@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The progress of a [Rebuild]. This is the only progress that the manager stores. It is needed
-/// because, while the data is being replaced, the hosts cannot detect that their data is
-/// inconsistent with each other.
+/// The progress of a restore or a recovery (a [Rebuild]). This is the only progress that the
+/// manager stores. It is needed because an interrupted rebuild can leave old data on some hosts and
+/// new data on others, which the hosts themselves cannot detect.
 public enum RebuildProgress {
   NONE,
   RESTORE,
   RECOVER,
 
-  /// The data is in place, and the nodes have yet to pass their tests.
+  /// The data has been replaced, but the nodes have yet to start and exchange test messages.
   START;
 
   private static Path file(GroupFiles files) {

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /// Gives the running nodes of a group new certificates. Replacing the CA takes three rounds, so
-/// that every two nodes trust each other at all times. Running an interrupted renewal again resumes
-/// it.
+/// that any two nodes trust each other at all times: trust both CAs, switch to the new
+/// certificates, and trust only the new CA. Running an interrupted renewal again resumes it.
 ///
 /// Owner: the thread that runs the command.
 public final class Renewal {

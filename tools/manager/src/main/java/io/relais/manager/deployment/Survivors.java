@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// The instances of a group after a disaster.
+/// The instances of a group before a restore or a recovery, divided by whether their hosts respond.
 ///
-/// @param reached the instances whose hosts could be surveyed
+/// @param reached the instances whose hosts could be inspected
 /// @param lost the other instances
-/// @param problems for each lost host, the reason why it could not be surveyed
+/// @param problems for each lost host, the reason why it could not be inspected
 public record Survivors(
     List<Installation> reached, List<Installation> lost, List<String> problems) {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(20);
 
-  /// Surveys all hosts.
+  /// Inspects all hosts, and counts the instances whose hosts cannot be inspected as lost.
   public static Survivors find(List<Installation> all, Steps steps) throws IOException {
     Map<Installation, String> failures = new ConcurrentHashMap<>();
     steps.each(

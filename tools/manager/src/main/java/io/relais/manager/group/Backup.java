@@ -25,7 +25,8 @@ public record Backup(Path file, Key key) {
     }
   }
 
-  /// The user accepts that the secrets may be unreadable.
+  /// Restores the backup without a decryption key. The user accepts that its stored secrets may be
+  /// unreadable.
   public record NoKey() implements Key {}
 
   public Backup {

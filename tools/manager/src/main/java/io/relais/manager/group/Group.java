@@ -194,8 +194,9 @@ public record Group(
     return provider.isCloud() || image != null ? Software.DOCKER : Software.PACKAGE;
   }
 
-  /// Returns the default `devices` setting for a new group. An existing file without that setting
-  /// keeps its ports.
+  /// Returns the default `devices` setting for a new group: TLS for Relais in a cloud, and
+  /// otherwise null. This default does not apply to existing groups, so a group's file without the
+  /// setting keeps its plain ports.
   public static @Nullable Devices defaultDevices(Provider provider, @Nullable String image) {
     return provider.isCloud() && image == null ? Devices.TLS : null;
   }

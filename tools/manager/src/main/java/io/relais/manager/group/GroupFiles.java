@@ -152,8 +152,8 @@ public record GroupFiles(Home home, String name) {
       }
       return read;
     } catch (JacksonException e) {
-      // Unknown settings and invalid values are detected at the end of their section, so the line
-      // number would be misleading.
+      // Omit the line number for unknown settings and invalid values. They are detected at the end
+      // of their section, so the number would be misleading.
       boolean hasLine =
           e.getLocation() != null
               && !(e instanceof UnrecognizedPropertyException)
@@ -167,8 +167,8 @@ public record GroupFiles(Home home, String name) {
     }
   }
 
-  /// Rejects aliases and number formats whose meaning would change when the manager rewrites the
-  /// file.
+  /// Rejects YAML aliases, and numbers such as `1.50` or `010`, because their meaning would change
+  /// when the manager rewrites the file.
   private static void requirePlainValues(Path file) throws IOException {
     try (var parser = (YAMLParser) YAML.createParser(Files.readAllBytes(file))) {
       while (parser.nextToken() != null) {
@@ -258,7 +258,9 @@ public record GroupFiles(Home home, String name) {
 
   public void createFolder() throws IOException {
     Home.createPrivate(folder());
-    if (Home.list(home.state()).size() == 1) { // the state folder is new and has no other use
+    // Make the state folder private only if it contains nothing but this group's folder, because
+    // then it is new and not used for anything else.
+    if (Home.list(home.state()).size() == 1) {
       Files.setPosixFilePermissions(home.state(), PosixFilePermissions.fromString("rwx------"));
     }
   }

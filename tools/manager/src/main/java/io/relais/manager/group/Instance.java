@@ -29,7 +29,8 @@ public record Instance(
       " needs an address: a host name or an IP address, without a port";
   private static final String ADDRESS = "[\\w:][\\w.:-]*";
 
-  /// @param cluster the cluster port. The node also uses this port plus 100
+  /// @param cluster the port for connections between nodes. This port plus 100 is reserved too,
+  ///   because a cluster uses it if any member runs version 1.0
   public record Ports(int mqtt, int websocket, int dashboard, int cluster) {
     public static final Ports DEFAULTS = new Ports(1883, 8083, 18083, 7883);
     public static final int LOG_OFFSET = 100;

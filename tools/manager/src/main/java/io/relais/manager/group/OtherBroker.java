@@ -37,8 +37,8 @@ public enum OtherBroker {
       Pattern.compile(
           "(?:\\w[\\w.:-]*/)*(\\w[\\w.-]*)(?::(\\w[\\w.-]{0,63}))?(?:@sha256:\\p{XDigit}{64})?");
 
-  /// Matches the options that Mosquitto applies to the preceding listener. If no listener precedes
-  /// them, Mosquitto opens port 1883 twice.
+  /// Matches the options that Mosquitto applies to the preceding `listener` line. They must be
+  /// written below such a line, or Mosquitto opens port 1883 twice.
   private static final Pattern LISTENER_OPTION =
       Pattern.compile(
           "bind_interface|http_dir|max_(connections|qos|topic_alias)|mount_point|socket_domain"

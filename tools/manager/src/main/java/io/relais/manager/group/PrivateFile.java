@@ -51,7 +51,9 @@ public final class PrivateFile {
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     Path folder = target.getParent();
     if (Files.isDirectory(target)
-        || !Files.isWritable(folder)) { // Java's own error would name the temporary file
+        // check in advance, because Java's own error would name the temporary file instead of
+        // `file`
+        || !Files.isWritable(folder)) {
       throw new FileSystemException(
           file.toString(),
           null,
@@ -65,7 +67,8 @@ public final class PrivateFile {
             "." + target.getFileName(),
             ".new",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    temporary.toFile().deleteOnExit(); // a signal skips the finally block
+    // also delete the file after a signal such as Ctrl-C, which skips the finally block
+    temporary.toFile().deleteOnExit();
     try {
       try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
         content.writeTo(Channels.newOutputStream(channel));

@@ -13,7 +13,9 @@ public record LocalHost(Path folder) implements Host {
   public Programs.Result run(Script script, boolean privileged, Consumer<String> lines)
       throws IOException {
     ProcessBuilder sh = inFolder("sh", "-c", Script.READER);
-    if (privileged) { // these variables would override the configuration of each node
+    // Remove the user's RELAIS_ variables, because a node would inherit them and they would
+    // override its configuration.
+    if (privileged) {
       sh.environment()
           .keySet()
           .removeIf(name -> name.startsWith("RELAIS_") && !name.equals("RELAIS_JAVA_HOME"));

@@ -38,7 +38,9 @@ public record Script(String text, @Nullable Path input, Duration limit) {
   public String runOn(Host host, boolean privileged, Consumer<String> lines) throws IOException {
     String framed =
         String.join("\n", "echo " + BEGIN, "(", text, ")", "code=$?", "echo " + END, "exit $code");
-    var hasEnded = new AtomicBoolean(); // long output is truncated, so the result may lack END
+    // Look for the END marker as the lines arrive, because the returned output is truncated if it
+    // is long.
+    var hasEnded = new AtomicBoolean();
     String output =
         host.run(
                 new Script(framed, input, limit),

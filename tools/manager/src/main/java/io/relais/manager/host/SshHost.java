@@ -44,7 +44,8 @@ public final class SshHost implements Host {
   private final Path knownHosts;
   private final Supplier<@Nullable String> sudoPassword;
   private final Map<Integer, Integer> tunnels = new HashMap<>();
-  private @Nullable Path folder; // in /tmp, because a socket path must be short
+  // the folder for ssh's control socket; it is in /tmp, because a socket path must be short
+  private @Nullable Path folder;
   private @Nullable Process master;
   private @Nullable Root root;
   private List<String> hostKeyOptions = List.of();
@@ -122,7 +123,8 @@ public final class SshHost implements Host {
     all.addAll(List.of("--", destination));
     all.addAll(List.of(command));
     var program = new ProcessBuilder(all);
-    program.environment().put("LC_ALL", "C"); // #explain expects English messages
+    // the `explain` method recognizes only English error messages
+    program.environment().put("LC_ALL", "C");
     return program;
   }
 
@@ -240,7 +242,8 @@ public final class SshHost implements Host {
                 + " needs a password. Set RELAIS_SUDO_PASSWORD, or let the manager ask for it in a terminal");
       }
       var way = new Root("env LC_ALL=C sudo -k -S -p '' ", password + "\n");
-      // Send only the password, so that a wrong password counts as a single failed attempt.
+      // Test the password without sending a script. After a wrong password, sudo would read the
+      // script as another password, and count a second failed attempt.
       Programs.Result tried =
           Programs.run(
               ssh(List.of("-T", "-S", connect()), way.command + "sh -c true"),

@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// A node that listens on its cluster port, although other hosts cannot connect to that port.
+/// A cluster port that is blocked, for example by a firewall: `target` listens on the port, but the
+/// hosts of `sources` cannot connect to it.
 public record BlockedPort(Installation target, List<Installation> sources) {
   /// Tests the connections between all hosts, and returns the blocked ports.
   public static List<BlockedPort> findAmong(List<Installation> all, Steps steps)
@@ -32,8 +33,9 @@ public record BlockedPort(Installation target, List<Installation> sources) {
     return found;
   }
 
-  /// Whether a node that has not joined yet is affected. A node can join only if it can reach all
-  /// other nodes, whereas existing members may be able to work without one connection.
+  /// Whether the blocked connection involves a node that has not joined the cluster yet. A node can
+  /// join only if it can reach all other nodes, whereas existing members may keep working if one
+  /// connection between them is blocked.
   public boolean affectsNewNode() {
     return !target.lastSurvey().joined()
         || sources.stream().anyMatch(source -> !source.lastSurvey().joined());

@@ -29,7 +29,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// An instance on its host. Calls the functions of `instance.sh` on the host, and the node's API.
+/// One instance (node) of a group on its host. This class controls the instance by calling the
+/// shell functions of `instance.sh` on the host, and through the node's API.
 ///
 /// Owner: any thread.
 public final class Installation implements AutoCloseable {
@@ -165,7 +166,8 @@ public final class Installation implements AutoCloseable {
     }
   }
 
-  /// False only if this host has tried to connect to the other node's cluster port, and failed.
+  /// Whether this host can connect to the other node's cluster port. Also returns true if this host
+  /// cannot test the connection.
   public boolean reaches(Installation other) throws IOException {
     return !tryClusterPort(other).equals("no");
   }
@@ -227,9 +229,10 @@ public final class Installation implements AutoCloseable {
     }
   }
 
-  /// Tries HTTP and then HTTPS, because during a rollout or a rollback the group's file does not
-  /// show whether a node uses TLS. Plain HTTP comes first, because a TLS port rejects it
-  /// immediately, while a plain port would keep waiting for the end of a TLS handshake.
+  /// Requests the node's health over HTTP, and then over HTTPS if that fails. Both are tried
+  /// because, during a rollout or a rollback, the group's file does not show whether a node uses
+  /// TLS. HTTP comes first, because a TLS port rejects it immediately, while a plain port would
+  /// keep waiting if it received a TLS handshake.
   private JsonNode requestHealth(int localPort) throws IOException {
     try {
       JsonNode response = Probes.health(dashboard(localPort, null), null);
@@ -246,8 +249,9 @@ public final class Installation implements AutoCloseable {
     }
   }
 
-  /// Whether the dashboard port belongs to this instance. Secrets must not be sent to any other
-  /// program. A positive result is cached briefly, because the check runs a command on the host.
+  /// Whether the program that listens on the dashboard port is this instance, so that passwords and
+  /// API keys may be sent to it. A positive result is cached briefly, because the check runs a
+  /// command on the host.
   private synchronized boolean ownsPort() throws IOException {
     if (environment.nanos() - trustedUntilNanos < 0) {
       return true;

@@ -25,10 +25,12 @@ public interface ManagerEnvironment {
       Path knownHosts,
       Supplier<@Nullable String> sudoPassword);
 
-  /// See [SshHost#hostName].
+  /// Returns the host name or address of an ssh destination, according to the user's ssh
+  /// configuration. See [SshHost#hostName].
   String hostName(String destination, List<String> options) throws IOException;
 
-  /// See [Probes#connect].
+  /// Sends an MQTT CONNECT without a password, and returns whether the broker accepts it. See
+  /// [Probes#connect].
   boolean connect(String address, int port, @Nullable String caPem) throws IOException;
 
   /// Fails unless a node responds at this HTTPS address.

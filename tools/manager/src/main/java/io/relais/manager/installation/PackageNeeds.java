@@ -17,8 +17,8 @@ import tools.jackson.databind.JsonNode;
 /// The requirements that a package places on a machine.
 ///
 /// @param processor the processor architecture, or null if the package has no Java runtime
-/// @param glibcMinor the minimum minor version of glibc, or 0 for an image, which contains its own
-///   glibc
+/// @param glibcMinor the minimum minor version of glibc 2, or 0 for a container image, which
+///   contains its own glibc
 public record PackageNeeds(@Nullable String processor, int glibcMinor) {
   private static final Pattern GLIBC = Pattern.compile("GLIBC_2\\.(\\d{1,3})");
   private static final int ELF_MACHINE_OFFSET = 18;

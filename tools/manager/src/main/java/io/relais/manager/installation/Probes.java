@@ -75,7 +75,8 @@ public final class Probes {
                           problem)));
     }
     try {
-      // Publish repeatedly, because there is no signal when the listeners have subscribed.
+      // Publish repeatedly, because nothing signals when the receiving threads have subscribed, so
+      // the first messages may be missed.
       boolean arrived =
           steps.await(
               TIMEOUT,
@@ -133,7 +134,8 @@ public final class Probes {
     }
   }
 
-  /// Connects like a device without a password. A refusal counts as a valid response.
+  /// Sends an MQTT CONNECT without a password, as a device would. Throws if no CONNACK arrives, but
+  /// not if the CONNACK refuses the connection.
   ///
   /// @param caPem the CA certificate to trust, as PEM, or null to connect without TLS
   /// @return whether the connection was accepted
@@ -162,7 +164,8 @@ public final class Probes {
             dashboard.resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);
     if (caPem != null && request instanceof HttpsURLConnection secure) {
       secure.setSSLSocketFactory(trust(caPem).getSocketFactory());
-      secure.setRequestProperty("Connection", "close"); // no other request shares this factory
+      // The connection cannot be reused, because each request has its own socket factory.
+      secure.setRequestProperty("Connection", "close");
     }
     request.setConnectTimeout(HEALTH_MILLIS);
     request.setReadTimeout(HEALTH_MILLIS);

@@ -7,15 +7,18 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /// The state that the manager has observed on a host. A string is empty if the item does not exist.
+/// A release is a package with its configuration files.
 ///
-/// @param claimed whether the host belongs to this instance
+/// @param claimed whether the installation folder on the host belongs to this instance
 /// @param process `running`, `stopped` or `failed`
 /// @param current the ID of the release that is running, or that ran last
-/// @param good the ID of the last release that passed the tests
+/// @param good the ID of the last release that passed the manager's checks after starting. A
+///   rollback returns to this release
 /// @param packageId the package ID of the current release
 /// @param clustered whether the instance has a cluster's configuration or data
 /// @param joined whether the instance has a cluster's data
-/// @param stamps the stamps of the releases whose files are complete
+/// @param stamps the content hashes (`Release.stamp`) of the releases whose files on the host are
+///   complete and unmodified
 public record Survey(
     boolean claimed,
     String process,

@@ -72,8 +72,8 @@ public final class PackageCache {
     return store(file, versionIn(file.toAbsolutePath()), hash);
   }
 
-  /// Whether the file is an archive rather than an image. Archives are compressed, and images are
-  /// not.
+  /// Whether the file is a `.tar.gz` archive rather than a container image. Only archives are
+  /// compressed, so this checks for the gzip header.
   public static boolean isArchive(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return in.read() == 0x1f && in.read() == 0x8b;
@@ -91,8 +91,8 @@ public final class PackageCache {
         : text;
   }
 
-  /// Finds the version in a package that has been repacked. Reads the package twice, which takes
-  /// seconds.
+  /// Searches a package for the file with its version, for when repacking has moved that file from
+  /// its usual path. Reads the package twice, which takes seconds.
   private static String searchVersion(Path file, boolean isImage) throws IOException {
     Programs.Result listed =
         Programs.run(TIMEOUT, "tar", isImage ? "-tf" : "-tzf", file.toString());
@@ -151,7 +151,8 @@ public final class PackageCache {
   }
 
   private Path build(String source, @Nullable String processor) throws IOException {
-    // Building an image needs dpkg. Without dpkg, the host creates the image from the archive.
+    // Building a container image needs dpkg on this machine. Without dpkg, build an archive, from
+    // which the target host creates the image.
     boolean isImage =
         group.software() == Group.Software.DOCKER
             && Programs.run(TIMEOUT, "sh", "-c", "dpkg-query --show libc6").code() == 0;

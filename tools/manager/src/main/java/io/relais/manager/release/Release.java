@@ -23,9 +23,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// What an instance should run: a package and its configuration files.
 ///
-/// @param id changes whenever the node must restart. A change to the member list does not require a
-///   restart
-/// @param stamp changes whenever any file changes
+/// @param id a hash that changes whenever the node must restart. A change to the list of cluster
+///   members does not require a restart
+/// @param stamp a hash that changes whenever any of the files changes
 /// @param ports the ports that must be free
 public record Release(
     String id, String packageId, String stamp, Map<String, String> files, List<Integer> ports) {
@@ -44,8 +44,8 @@ public record Release(
     yaml.putObject("node").put("id", instance.name());
     boolean opensDashboard = group.dashboard() == Group.Dashboard.HTTPS;
     JsonNode adminSettings = yaml.path("admin");
-    // The host survey reads the port from the first line of this section, so `bind` must come
-    // first.
+    // The `survey` function in instance.sh reads the dashboard port from the first line of the
+    // `admin` section, so `bind` must come first.
     ObjectNode admin =
         yaml.putObject("admin")
             .put("bind", (opensDashboard ? "0.0.0.0:" : "127.0.0.1:") + ports.dashboard());
@@ -148,7 +148,8 @@ public record Release(
             .add(Instance.joined(listen, ports.mqtt()) + ":1883")
             .add(Instance.joined(listen, ports.websocket()) + ":8083");
     if (!Set.of("0.0.0.0", "127.0.0.1").contains(listen)) {
-      published.add("127.0.0.1:" + ports.mqtt() + ":1883"); // for the health check
+      // the manager's health check connects through loopback, so publish the port there too
+      published.add("127.0.0.1:" + ports.mqtt() + ":1883");
     }
     Map<String, String> files = new TreeMap<>();
     if (broker.hasDashboard()) {

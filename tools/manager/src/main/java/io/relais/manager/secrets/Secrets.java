@@ -45,13 +45,14 @@ public final class Secrets {
     return random(FIRST_PASSWORD, 10);
   }
 
-  /// Returns the passphrase that protects the encryption key for stored secrets in the group's
-  /// backups.
+  /// Returns the passphrase of the group's backups. It protects the encryption key in each backup,
+  /// which in turn decrypts the stored secrets.
   public String backupPassphrase() throws IOException {
     return random(BACKUP_PASSPHRASE, 16);
   }
 
-  /// Returns the initial password, or null if it has already been shown.
+  /// Returns the initial password of `admin` and records that it has been shown, or returns null if
+  /// it was shown before.
   public synchronized @Nullable String showOnce() throws IOException {
     if (read("password-shown") != null) {
       return null;
@@ -94,7 +95,8 @@ public final class Secrets {
     return String.join("", all);
   }
 
-  // The steps of a CA rotation. The files record the progress, and each step can be repeated.
+  // The following methods are the steps of a CA rotation. The CA files that exist show how far the
+  // rotation has got, and each step can be repeated.
 
   public synchronized boolean isChangingAuthority() throws IOException {
     return hasNextAuthority() || read(OLD + ".crt") != null;

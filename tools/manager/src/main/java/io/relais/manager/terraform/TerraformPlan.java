@@ -7,13 +7,15 @@ import tools.jackson.databind.JsonNode;
 
 /// What Terraform would do, as `terraform show -json` describes it.
 public record TerraformPlan(JsonNode json) {
-  /// The common prefix of all resource addresses, which means nothing to the user.
+  /// The prefix that all Terraform resource addresses in the plan share. It means nothing to the
+  /// user, so it is removed from the output.
   public static final String MODULE = "module.machines.";
 
   /// What happens to a machine.
   public enum Fate {
     KEPT,
-    /// The plan deletes the machine, or another resource whose key is the machine's name.
+    /// The plan deletes or replaces the machine, or another resource that is indexed by the
+    /// instance's name, such as its disk or IP address.
     DELETED,
     /// The user has requested a new machine with `terraform taint`.
     TAINTED,
@@ -83,8 +85,8 @@ public record TerraformPlan(JsonNode json) {
         .toList();
   }
 
-  /// Returns the names of the attributes that change or, for a new resource, its type, which
-  /// determines the price.
+  /// Returns the names of the attributes that change. For a new resource, returns its machine type
+  /// instead, because that determines the price.
   private static String details(JsonNode resource) {
     JsonNode before = resource.at("/change/before");
     JsonNode after = resource.at("/change/after");

@@ -62,7 +62,7 @@ public final class TerraformProgram {
         new ProcessBuilder(
             "sh", "-c", "umask 077; trap '' HUP; exec \"$0\" \"$@\" </dev/null", program);
     builder.command().addAll(arguments);
-    // These variables are meant for the user's other projects.
+    // Remove these variables, because the user has set them for other Terraform projects.
     builder
         .environment()
         .keySet()
@@ -86,7 +86,9 @@ public final class TerraformProgram {
   public String run(Consumer<String> lines, String command, String... arguments)
       throws IOException {
     Path output = output(command);
-    Files.deleteIfExists(output); // an interrupted run may still be writing to the old file
+    // Delete the old file instead of overwriting it, because an interrupted run may still be
+    // writing to it.
+    Files.deleteIfExists(output);
     List<String> words = new ArrayList<>(List.of(command, "-no-color"));
     words.addAll(List.of(arguments));
     Process process = launcher.start(folder, words, Home.touch(output));

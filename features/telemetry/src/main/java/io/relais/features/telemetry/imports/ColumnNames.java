@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Maps the columns of a file to the tags and fields of the history. The rule determines a field's
-/// type, value map and unit. The rule's renaming and scaling apply only to the fields of
-/// [MessageRows].
+/// Maps the columns of an imported file to the tags and fields of the history. The data rule
+/// determines a field's type, value map and unit. The rule renames and scales fields only if the
+/// rows are MQTT messages (see [MessageRows]).
 ///
 /// Owner: one import.
 final class ColumnNames {
@@ -33,7 +33,8 @@ final class ColumnNames {
   private final Map<String, String> tags = new HashMap<>(); // tag name by column
   private final Map<String, String> fixedTags = new HashMap<>();
   private final Map<String, Rule.Mapping> fields = new TreeMap<>();
-  private final Map<String, String> requestedTags = new HashMap<>(); // tag name by column
+  // the tags that the import options ask for: tag name by column
+  private final Map<String, String> requestedTags = new HashMap<>();
   private final List<String> textColumns;
   private final Set<String> seen = new HashSet<>();
 

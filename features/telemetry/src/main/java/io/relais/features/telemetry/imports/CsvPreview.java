@@ -31,10 +31,11 @@ final class CsvPreview {
     }
   }
 
-  /// Locates the header by looking for dates in the rows below it.
+  /// Finds the header row by looking for dates in the rows below it.
   ///
-  /// @return the name of the column that contains dates, or null if there is none or if a header
-  ///   already has a column that is named like a time
+  /// @return the name of the column that contains the dates. Returns null if there are no dates, or
+  ///   if the search is unnecessary because a row already has a column name that passes
+  ///   `isNamedLikeTime`
   @Nullable String dateColumn(Predicate<String> isNamedLikeTime) {
     String column = null;
     long widest = 1;
@@ -44,8 +45,8 @@ final class CsvPreview {
       }
       for (int row = 1; row < table.size(); row++) {
         int date = TimeCells.dateIn(table.get(row));
-        // A title line can contain a date too, but the next line then has no date in the same
-        // column.
+        // Skip a date unless the next line has one in the same column, because a title line above
+        // the header can contain a date too.
         if (date < 0 || (row + 1 < table.size() && TimeCells.dateIn(table.get(row + 1)) != date)) {
           continue;
         }

@@ -42,7 +42,8 @@ final class CsvRows {
 
   /// @param isTime tests whether a column name denotes a time. The header is the first line with
   ///   such a column
-  /// @param isRaw whether a `'` before a formula is part of the value, and not a formula guard
+  /// @param isRaw whether to keep the `'` in a cell like `'=1+1`. If false, it is removed, because
+  ///   exports add it to stop spreadsheets from running the cell as a formula
   CsvRows(
       FileText text,
       Predicate<String> isTime,
@@ -98,8 +99,8 @@ final class CsvRows {
         maxColumns = given.size();
         separator = tried;
         columns = names;
-        // A Relais export quotes a column's name if the column's strings could be mistaken for
-        // another type.
+        // In a Relais export, a quoted column name marks a column of strings that could be mistaken
+        // for another type, such as numbers.
         IntStream.range(0, names.size())
             .forEach(i -> exact.set(i, line.startsWith("time,") && reader.wasQuoted(i)));
       }

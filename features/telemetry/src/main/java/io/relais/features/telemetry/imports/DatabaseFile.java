@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.ZipException;
 
-/// Reads an InfluxDB export in line protocol, for import into a database. Unlike [FilePoints], it
-/// does not convert or infer anything.
+/// Reads an InfluxDB export in line protocol, for import into a database (a data rule that InfluxDB
+/// clients write to). Unlike [FilePoints], it does not convert or infer anything.
 ///
 /// Owner: one import.
 final class DatabaseFile implements PointSource {
@@ -45,7 +45,7 @@ final class DatabaseFile implements PointSource {
   public HistoryImport check(Taker check) throws IOException, InterruptedException {
     var findings = new Findings();
     findings.format = "line protocol";
-    Map<String, Set<String>> types = new TreeMap<>(); // by field
+    Map<String, Set<String>> types = new TreeMap<>(); // the types found for each field name
     try {
       read(
           point -> {
@@ -119,7 +119,7 @@ final class DatabaseFile implements PointSource {
 
   private void readLines(LineScanner scanner, Taker taker)
       throws IOException, InterruptedException, InvalidLineException, Unreadable {
-    // An export is sorted by series, so the smallest cache is enough.
+    // An export is sorted by series, so a series key cache with one entry is enough.
     var parser = new LineParser(new SeriesKeyCache(0), 1, LineParser.NO_TIME);
     var context = new ExportContext();
     var points = new SeriesLines(taker);

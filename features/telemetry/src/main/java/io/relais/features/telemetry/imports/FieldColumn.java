@@ -64,7 +64,10 @@ final class FieldColumn {
     this.findings = findings;
   }
 
-  /// @return null if the cell is not a number, or if its type is already certain
+  /// Splits a cell like `1.2 kW` into its digits and its unit.
+  ///
+  /// @return null if the cell is not a number, or needs no interpretation because the file or the
+  ///   rule specifies its type or value
   private Quantities.@Nullable Written written(Object cell) {
     if (!(cell instanceof PlainValue(String text))
         || field.type() == Rule.Type.TEXT
@@ -127,7 +130,8 @@ final class FieldColumn {
         && AMBIGUOUS.matcher(digits).matches();
   }
 
-  /// Determines the decimal separator and the unit conversions. Call this after the survey.
+  /// Determines the decimal separator and the unit conversions. Call this after all rows have been
+  /// passed to `survey`.
   ///
   /// @param given the decimal separator that the user has specified, or null
   void decide(Set<Character> ofFile, @Nullable Character given) throws Unreadable {
@@ -225,7 +229,7 @@ final class FieldColumn {
               && Texts.isNumber(text)
               && !Texts.isQuantity(text)
               && !text.contains("+")
-              && !text.contains("-"); // like 007
+              && !text.contains("-"); // an ID with leading zeros, like 007
       boolean isWord =
           cell instanceof String
               && field.type() == Rule.Type.AUTO

@@ -44,7 +44,8 @@ final class FilePoints implements PointSource {
   private final ColumnNames names;
   private final TimeColumns time;
   private final Map<String, FieldColumn> fields = new LinkedHashMap<>(); // by column
-  private final Set<String> measurements = new HashSet<>(); // holds at most two names
+  // the file's measurement names; two are enough to tell that there are several
+  private final Set<String> measurements = new HashSet<>();
   private Charset charset = UTF_8;
   private boolean hasDatesAlone = true;
   private boolean tagsMeasurement;
@@ -156,8 +157,9 @@ final class FilePoints implements PointSource {
     }
   }
 
-  /// Removes the tags from a row and returns them. If only a value and a unit column remain, and
-  /// the rule defines a unit for the field, it also appends the unit to the value.
+  /// Removes the tags from a row and returns them. If only two columns remain, a value and its
+  /// unit, and the data rule defines a unit for that field, the two cells are also merged into one,
+  /// like `1.2 kW`.
   private SortedMap<String, String> takeTags(FileRow row) throws Unreadable {
     SortedMap<String, String> tags = names.takeTags(row);
     if (row.cells().size() == 2) {
@@ -207,7 +209,8 @@ final class FilePoints implements PointSource {
           "Some rows have the same time but different values, and all are stored. This is expected when"
               + " daylight saving time ends. If a column tells their series apart, use --tag.");
     }
-    // Keep the measurement as a tag if needed: a field like `value` is meaningless without it.
+    // Keep the file's measurement name as a tag if there are several names, if the tag is already
+    // known, or if a field is just called `value` and would be meaningless without it.
     tagsMeasurement =
         measurements.size() > 1
             || names.isKnown("measurement")

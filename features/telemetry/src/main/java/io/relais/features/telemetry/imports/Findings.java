@@ -17,7 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What the readers have found out about a file, and the summary of its points.
+/// Collects what an import learns about its file, such as the format, the units and notes for the
+/// user, and summarizes the file's points.
 ///
 /// Owner: one import. Limits: [#NOTES_MAX] and [#SERIES_MAX].
 final class Findings {

@@ -28,8 +28,8 @@ final class FlattenedNames {
 
   /// @param known the known paths of values or objects in payloads
   FlattenedNames(Collection<String> known) {
-    // Prefer deeper paths, because an earlier import may have stored the flattened name alongside
-    // the real path.
+    // Prefer deeper paths, such as `ENERGY.Power` to `ENERGY_Power`. Both can be known, because an
+    // earlier import may have stored the flattened name as a field.
     List<String> deepestFirst =
         known.stream()
             .sorted(Comparator.comparingLong(path -> -path.chars().filter(c -> c == '.').count()))

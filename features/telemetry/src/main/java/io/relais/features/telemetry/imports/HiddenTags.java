@@ -17,11 +17,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the columns that distinguish series in a file that does not mark its tags. A series has
-/// only one row per timestamp, so these columns differ between rows that have the same timestamp.
+/// Finds the columns that are really tags, in a file that does not mark its tags. A series has only
+/// one row per timestamp, so if two rows have the same timestamp, a column in which they differ may
+/// be a tag.
 ///
-/// Owner: the survey of a file. Limits: compares only against the rows in the first [#CHARS_MAX]
-/// characters.
+/// Owner: the pass that surveys a file. Limits: compares only against the rows in the first
+/// [#CHARS_MAX] characters.
 final class HiddenTags {
   static final Pattern UNIT = Pattern.compile("(?i)unit|unit_of_measurement|einheit|unité|unidad");
 
@@ -34,7 +35,7 @@ final class HiddenTags {
 
   private final Map<List<Object>, Map<String, @Nullable Object>> firstRows = new HashMap<>();
   private final Map<Set<String>, Long> differences =
-      new HashMap<>(); // number of conflicting rows, by the set of columns that differ
+      new HashMap<>(); // rows that repeat a time, counted by the columns that differ
   private final Map<String, Set<String>> values = new LinkedHashMap<>();
   private final Set<String> sources = new LinkedHashSet<>();
   private long chars;
@@ -90,8 +91,9 @@ final class HiddenTags {
     return text.length() <= 100 && (isWord || (text.matches("\\d+") && ID.matcher(name).matches()));
   }
 
-  /// Returns the columns to treat as tags: columns that are named like a data source, unit columns
-  /// with varying values, and as few other columns as needed to resolve the conflicts.
+  /// Returns the columns to treat as tags: columns whose name suggests a data source, unit columns
+  /// with varying values, and as few other columns as are needed to tell apart rows with the same
+  /// time.
   Set<String> tags() {
     Set<String> tags = new LinkedHashSet<>(sources);
     while (!isRare(conflicts(tags))) {
@@ -120,15 +122,16 @@ final class HiddenTags {
     return tags;
   }
 
-  /// Whether the column's values repeat. As a tag, a column such as a row number would create one
-  /// series per row.
+  /// Whether the column has repeated values. A column without repeats, such as a row number, must
+  /// not become a tag, because that would create one series per row.
   private boolean repeats(String name, long conflicts) {
     int distinct = values.getOrDefault(name, Set.of()).size();
     return firstRows.size() == 1 || distinct < Math.min(VALUES_MAX, firstRows.size() + conflicts);
   }
 
-  /// Whether there are few enough conflicts to tolerate. An hour repeats once a year when daylight
-  /// saving time ends, and a logger can write twice in the same second.
+  /// Whether few enough rows repeat the time of an earlier row to tolerate them. Some repeats are
+  /// normal: an hour repeats when daylight saving time ends, and a logger can write twice in the
+  /// same second.
   boolean isRare(long conflicts) {
     return 4 * conflicts <= firstRows.size();
   }

@@ -29,12 +29,15 @@ import org.jspecify.annotations.Nullable;
 public final class Import {
   private static final int ENTRY_BYTES = 128 << 10;
 
+  /// The user's options for an import.
+  ///
   /// @param tags the tags. Each is a column name, or has the form `site=Plant` to take the tag from
   ///   a column with a different name, or `site:lyon` to tag all rows
   /// @param texts the columns whose values are kept exactly as written
   /// @param zone the time zone, or null to use the zone from the header or the rule
   /// @param decimalMark the decimal separator, or null to detect it from the file
-  /// @param isRaw whether the file was exported without formula guards
+  /// @param isRaw whether the file was exported without the `'` that stops spreadsheets from
+  ///   running a cell as a formula
   public record Options(
       List<String> tags,
       List<String> texts,
@@ -46,7 +49,7 @@ public final class Import {
     static final Options NONE = new Options(List.of(), List.of(), null, null, null, null, false);
   }
 
-  /// The stream of the rule.
+  /// Receives the imported points, and adds them to the stream of the data rule.
   public interface Destination {
     void add(Message entry) throws IOException, InterruptedException;
 
@@ -115,7 +118,8 @@ public final class Import {
       long rejected = isDryRun ? 0 : send(points);
       return new HistoryImport(
           checked.points(),
-          // A database counts skipped points as rejected, but the result reports them separately.
+          // For a database rule, `rejected` includes the points that were skipped because a summary
+          // covers them. Subtract them, because they are reported separately.
           rule.isDatabase() ? Math.max(0, rejected - losses.skipped()) : rejected,
           withNotes(read, notes),
           losses.skipped(),
@@ -125,7 +129,8 @@ public final class Import {
 
   private PointSource open(Queries.Upload file, Options options) throws IOException {
     if (rule.isDatabase()) {
-      // InfluxDB allows a field to change its type from one shard to the next.
+      // Pass true to tolerate a field with several types, because InfluxDB allows a field's type to
+      // differ between shards.
       return new DatabaseFile(file.file(), history.checkWrite(rule.name(), true));
     }
     Measurement stored =

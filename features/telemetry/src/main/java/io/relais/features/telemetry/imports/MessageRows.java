@@ -41,9 +41,10 @@ final class MessageRows {
   private final Findings findings;
   private final List<String> storedFields = new ArrayList<>();
   private final boolean getsLineProtocol;
-  private final Map<String, FlattenedNames> paths = new HashMap<>(); // by prefix
+  private final Map<String, FlattenedNames> paths = new HashMap<>(); // by field name prefix
   private final Map<List<String>, Optional<String>> fields = new HashMap<>();
-  // the first topic level that each fixed tag has replaced
+  // For each tag that `--tag NAME:VALUE` overrides, the first value that a topic gave it. A second
+  // value would mean that the option merges different topics.
   private final Map<String, String> replacedLevels = new HashMap<>();
 
   /// @param stored the rule's measurement in the history, or null if there is none
@@ -163,7 +164,8 @@ final class MessageRows {
     }
   }
 
-  /// Removes the column that contains the name of the reading, and returns that name.
+  /// Removes the column that holds the rule's name field from a row, and returns its value, such as
+  /// `temp` for `{"name": "temp", "value": 21}`.
   ///
   /// @return an empty string if the rule has no name field
   private String takeName(Map<String, @Nullable Object> cells, Map<String, String> tags)
@@ -181,8 +183,9 @@ final class MessageRows {
     return Trees.text(name);
   }
 
-  /// Whether to drop a tag. A tag that live messages lack would put the imported points in a
-  /// separate series, so it is kept only if it distinguishes devices that share a topic.
+  /// Whether to omit a tag of the file. A tag that live messages lack would put the imported points
+  /// in a separate series, so such a tag is kept only if it distinguishes devices that share a
+  /// topic.
   private boolean isLeftOut(String tag) {
     if (tagOf(tag) != null) {
       return false;
@@ -220,8 +223,11 @@ final class MessageRows {
         : value;
   }
 
-  /// @param prefix the field name prefix, from the `{field}` level and the name field
-  /// @return the stored field name, or null if the rule does not keep the column
+  /// Returns the name of the field in which a column is stored, or null if the rule does not keep
+  /// the column.
+  ///
+  /// @param prefix the start of the field name, which comes from the topic's `{field}` level and
+  ///   from the rule's name field
   private @Nullable String field(String prefix, String column, String topic, boolean wasLine)
       throws Unreadable {
     List<String> key = List.of(prefix, column);
@@ -245,8 +251,8 @@ final class MessageRows {
     return field.orElse(null);
   }
 
-  /// Returns the rule's mapping for a path. Templates cannot be applied here, so a field with a
-  /// template takes its values from the column with the same name.
+  /// Returns the rule's field mapping for a payload path. An import cannot evaluate templates, so a
+  /// field with a template takes its values from the column that has the field's name.
   private Rule.@Nullable Mapping mapping(String prefix, String path) throws Unreadable {
     Rule.Mapping mapping = choice.mappingOf(prefix, path);
     String name = Trees.join(prefix, path);
@@ -256,9 +262,11 @@ final class MessageRows {
     return mapping == null && hasTemplate ? names.field(name) : mapping;
   }
 
-  /// Returns the path of a column within a reading.
+  /// Converts a column name like `ENERGY_Power` back to its payload path, like `ENERGY.Power`. If
+  /// the rule has a value field, the path is relative to that field.
   ///
-  /// @return an empty string for a single value, or null if the column is outside the value field
+  /// @return an empty string if the column is the whole value, or null if it is outside the value
+  ///   field
   private @Nullable String path(String prefix, String column, String topic) {
     String name = column;
     if (layout.valueField() != null) {
@@ -285,8 +293,8 @@ final class MessageRows {
     return path;
   }
 
-  /// Returns the payload paths that are known from the rule and the history, for the topics that
-  /// have this prefix.
+  /// Returns the payload paths that are known from the rule and the history, for the fields whose
+  /// names begin with this prefix.
   private FlattenedNames knownPaths(String prefix) {
     List<String> known = new ArrayList<>(storedFields);
     for (Rule.Mapping field : rule.fields()) {

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Merges consecutive lines of one series that have the same timestamp into one point.
-/// `influx_inspect` writes a separate line for each field, and the history would take ten times as
-/// long to merge them.
+/// `influx_inspect` writes a separate line for each field, and leaving the merge to the history
+/// would take ten times as long.
 ///
 /// Owner: one pass over the file. Limits: buffers about [#BYTES_MAX].
 final class SeriesLines {
@@ -26,7 +26,8 @@ final class SeriesLines {
   private final Map<Long, Pending> byTime = new LinkedHashMap<>();
   private SortedMap<String, String> tags = new TreeMap<>();
   private long bytes;
-  private long newestFlushedNanos = Long.MIN_VALUE; // in the current series
+  // newest time of the current series that was flushed early
+  private long newestFlushedNanos = Long.MIN_VALUE;
   private boolean mayHaveSplitPoints;
 
   SeriesLines(PointSource.Taker taker) {
@@ -55,8 +56,9 @@ final class SeriesLines {
     }
   }
 
-  /// Whether the fields of a point may have been passed on separately. This happens if a series
-  /// that did not fit in the buffer went back in time.
+  /// Whether one point may have been passed on in several pieces. This happens if a series
+  /// overflows the buffer, and a later line has a timestamp within the range that was already
+  /// flushed.
   boolean mayHaveSplitPoints() {
     return mayHaveSplitPoints;
   }

@@ -10,8 +10,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Counts the points of a file that the history will skip or reduce to summaries, because it keeps
-/// only summaries for their time.
+/// Counts the points of an imported file that will not be stored individually, because the history
+/// keeps only 15-minute summaries for their time. Such a point is either skipped, because a summary
+/// already covers it, or becomes part of a new summary.
 ///
 /// Owner: one import. Limits: buffers [#BATCH_POINTS] points.
 final class SummaryLosses {

@@ -64,7 +64,8 @@ final class TimeCells {
       var unused = TimeSpellings.read(cell);
       return true;
     } catch (DateTimeException e) {
-      // the order of day and month is determined from the whole file
+      // A date like 03/04/2026 is ambiguous on its own, but still a timestamp. The order of day and
+      // month is determined later, from the whole file.
       return SLASHED_TIMESTAMP.matcher(cell).matches();
     }
   }

@@ -63,7 +63,7 @@ final class TimeColumns {
   private CsvPreview preview = new CsvPreview("");
   private List<String> columns = List.of();
   private @Nullable PayloadTime times;
-  private @Nullable DateTimeFormatter dates; // set if the given format covers only the date
+  private @Nullable DateTimeFormatter dates; // set if the user's time format covers only the date
   private boolean hasDayFirst;
   private boolean hasMonthFirst;
   private final Map<Object, Position> positions = new HashMap<>(); // by series
@@ -79,7 +79,8 @@ final class TimeColumns {
 
   /// Inspects the beginning of a CSV file.
   ///
-  /// @return a predicate that recognizes the name of the time column, and therefore the header
+  /// @return a predicate that recognizes the name of the time column. The first row with such a
+  ///   name is the header
   Predicate<String> preview(String start) {
     preview = new CsvPreview(start);
     String dates = options.timeColumn() == null ? preview.dateColumn(this::isTime) : null;
@@ -197,7 +198,7 @@ final class TimeColumns {
     Map<String, @Nullable Object> cells = row.cells();
     if (columns.isEmpty()) {
       if (row.measurement() != null && options.zone() == null) {
-        zone = ZoneId.of("UTC"); // InfluxDB 3 writes no offset
+        zone = ZoneId.of("UTC"); // InfluxDB 3 exports UTC times without an offset
       }
       choose(cells);
     }
@@ -235,7 +236,8 @@ final class TimeColumns {
     }
   }
 
-  /// Resets the position of each series. Call this before each pass over the file.
+  /// Forgets the last time and the sort direction of each series. Call this before each pass over
+  /// the file.
   void rewind() {
     positions.clear();
     latest = new Position(0, 0);
@@ -244,7 +246,7 @@ final class TimeColumns {
   /// Converts a time to epoch nanoseconds. In the hour that repeats when daylight saving time ends,
   /// an ambiguous time is resolved so that each series continues in ascending or descending order.
   long nanos(Written written, Object series) throws Unreadable {
-    // Meters count the hours of a day from 1 to 24.
+    // Some meters count the hours from 1 to 24, so 24:00 is the end of the given day.
     boolean endsDay = written.clock != null && written.clock.matches("24(:00){0,2}");
     String time =
         normalize(

@@ -25,8 +25,8 @@ final class TopicSurvey {
   private static final int NAMES_MAX = 10 * Rule.FIELDS_MAX;
   private static final int TAG_VALUES_MAX = 100_000;
 
-  /// The survey results for the rows whose topics match the filter once a particular prefix is
-  /// added.
+  /// The survey results for one candidate topic prefix, such as a tenant's mount point. They cover
+  /// the rows whose topics match the rule's filter once that prefix is added.
   static final class Matches {
     /// The prefix to add to the topics in the file.
     final String prefix;
@@ -63,7 +63,7 @@ final class TopicSurvey {
   private final NamedFilter filter;
   private final boolean storesHost;
   private final List<String> prefixes = new ArrayList<>(List.of(""));
-  private final TreeMap<Integer, Matches> matches = new TreeMap<>(); // by index of the prefix
+  private final TreeMap<Integer, Matches> matches = new TreeMap<>(); // by index into `prefixes`
   private @Nullable String otherTopic;
 
   /// @param stored the rule's measurement in the history, or null if there is none
@@ -76,9 +76,9 @@ final class TopicSurvey {
             && List.of(Column.Kind.values()).stream()
                 .flatMap(kind -> stored.columns(kind).stream())
                 .anyMatch(column -> column.name().equals(HOST));
-    // Collect candidate prefixes, because a tenant's rules see its mount point but its clients do
-    // not. The filter must have another fixed level after the prefix, or almost any topic would
-    // match.
+    // Treat the leading levels of the filter as possible topic prefixes. The filter of a tenant's
+    // rule includes the mount point, but the topics that the tenant's clients have recorded do not.
+    // The filter must have another fixed level after the prefix, or almost any topic would match.
     List<String> levels = List.of(rule.filter().split("/", -1));
     for (int i = 0; levels.stream().skip(i + 1L).anyMatch(TopicSurvey::isFixed); i++) {
       String level = levels.get(i);
@@ -132,7 +132,8 @@ final class TopicSurvey {
     return row.tags().containsKey(column) || row.cells().containsKey(column);
   }
 
-  /// Returns the matches for the shortest prefix, or null if no row is a message for the rule.
+  /// Returns the survey results for the shortest topic prefix with which rows match the rule's
+  /// filter, or null if no row is a message for the rule.
   @Nullable Matches matches() {
     return matches.isEmpty() ? null : matches.firstEntry().getValue();
   }

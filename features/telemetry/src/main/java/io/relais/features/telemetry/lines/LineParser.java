@@ -15,11 +15,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Parses one line into a point for a database. The point's tags include [Rule#MEASUREMENT_TAG].
-/// Unlike InfluxDB 1.6, the parser also accepts unsigned integers up to 2^63 - 1.
+/// Parses one line of InfluxDB line protocol into a point. The measurement name becomes the tag
+/// [Rule#MEASUREMENT_TAG]. Unlike InfluxDB 1.6, the parser also accepts unsigned integers up to
+/// 2^63 - 1.
 ///
-/// Streams store [WrittenLines], so the meaning of a line that this class has ever accepted must
-/// never change.
+/// Streams store accepted lines as text ([WrittenLines]), which is parsed again later. So the
+/// meaning of a line that this class has ever accepted must never change.
 ///
 /// Owner: one thread.
 public final class LineParser {
@@ -34,14 +35,15 @@ public final class LineParser {
   private static final String ESCAPED_IN_TAGS = ", =";
   private static final String ESCAPED_IN_NAMES = ", =\"";
 
-  /// With up to this many digits, a number and its power of ten are exact as doubles.
+  /// With up to this many digits, both the digits of a decimal number and the power of ten that
+  /// divides them are exact as doubles, so one division gives the correctly rounded value.
   private static final int EXACT_DIGITS_MAX = 15;
 
   private final SeriesKeyCache keys;
   // field names of the previous line, by position
   private final List<String> previousNames = new ArrayList<>();
   private final long unitNanos;
-  private final long timeMax; // in the timestamps' unit
+  private final long timeMax; // the largest valid timestamp, in the unit of `unitNanos`
   private final long defaultNanos;
   private byte[] line = new byte[0];
   private int length;
@@ -130,7 +132,7 @@ public final class LineParser {
       require(!key.equals(Rule.MEASUREMENT_TAG), "the tag key _measurement is reserved");
       start = ++position;
       require(position < length && !isAt(' ') && !isAt(','), "missing tag value");
-      position++; // InfluxDB allows an equals sign as the first character
+      position++; // InfluxDB allows a tag value to begin with an equals sign
       skipName(true);
       require(position < length, "missing fields");
       require(!isAt('='), "invalid tag format");

@@ -10,7 +10,7 @@ import java.util.Arrays;
 ///
 /// Owner: one thread. Limits: a line longer than [#LINE_BYTES_MAX] is truncated.
 public final class LineScanner {
-  static final int LINE_BYTES_MAX = (1 << 20) + 64; // with room for a timestamp
+  static final int LINE_BYTES_MAX = (1 << 20) + 64; // 1 MiB, plus room for a timestamp
 
   private static final int QUOTED_CHARS_MAX = 1_000;
 

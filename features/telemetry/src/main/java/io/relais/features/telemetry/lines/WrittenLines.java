@@ -11,10 +11,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the accepted lines of a write request into an entry of a database's stream, since
-/// cluster format 6. The payload is line protocol in which every line has a timestamp in
-/// nanoseconds, so a sink that sends raw messages can forward it. No filter matches the entry's
-/// topic, so a client cannot forge such an entry.
+/// Collects the accepted lines of an InfluxDB write request into one entry for the database's
+/// stream. Such entries exist since cluster format 6. The payload is line protocol in which every
+/// line has a timestamp in nanoseconds, so a sink that sends raw messages can forward it. No rule's
+/// filter matches the entry's topic, so a client cannot forge such an entry by publishing.
 ///
 /// Owner: the request thread.
 public final class WrittenLines {

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The elements that a path selects in the samples. They become the readings if the proposal
-/// chooses that path.
+/// The elements that one candidate path, such as `sensors.*`, selects in the sample messages. If
+/// the proposed rule uses that path, each element is stored as a separate reading.
 ///
 /// Owner: one proposal.
 final class Batch {
@@ -29,7 +29,7 @@ final class Batch {
 
   /// An element, and the message that contains it.
   record Found(Sample sample, Element element) {
-    /// Returns the element's values, without the values that it inherits.
+    /// Returns the element's own values, without those inherited from the objects that enclose it.
     @Nullable Object ownValues() {
       return element.levels().getLast();
     }
@@ -37,7 +37,7 @@ final class Batch {
 
   private final List<Sample> samples;
   private final ReadingPath path;
-  private final Map<String, KeyRole> roles; // by key field
+  private final Map<String, KeyRole> roles; // by the name of the field that receives the key
   private final List<Found> found;
   private final List<Part> parts;
   private @Nullable ReadingKeys ownKeys;
@@ -54,7 +54,7 @@ final class Batch {
     parts = found.stream().map(item -> Part.of(item.sample(), item.element().values())).toList();
   }
 
-  /// Returns each whole message as one part.
+  /// Returns one [Part] for each sample, containing the sample's whole payload.
   static List<Part> wholeOf(List<Sample> samples) {
     return samples.stream().map(sample -> Part.of(sample, sample.payload().tree())).toList();
   }
@@ -63,7 +63,7 @@ final class Batch {
     try {
       return path.elements(sample.payload().tree());
     } catch (Unreadable e) {
-      return List.of(); // too large to be the readings of a rule, as the preview would show
+      return List.of(); // too many values for a rule, which the preview would report
     }
   }
 
@@ -83,7 +83,8 @@ final class Batch {
     return roles;
   }
 
-  /// Returns the key fields that have the given role, outermost first.
+  /// Returns the names of the path's placeholders, such as `{device}`, that have the given role,
+  /// outermost first.
   List<String> keyFields(KeyRole role) {
     return path.steps().stream()
         .flatMap(step -> Stream.ofNullable(step.keyField()))
@@ -95,17 +96,19 @@ final class Batch {
     return found;
   }
 
-  /// Returns the elements, including the values that they inherit.
+  /// Returns the elements, including the values that they inherit from the objects that enclose
+  /// them.
   List<Part> parts() {
     return parts;
   }
 
-  /// Returns the elements, without the values that they inherit.
+  /// Returns the elements, without the values that they inherit from the objects that enclose them.
   List<Part> ownParts() {
     return found.stream().map(item -> Part.of(item.sample(), item.ownValues())).toList();
   }
 
-  /// Returns the keys that are in the elements themselves, and not inherited.
+  /// Returns the time, name and tag fields that are in the elements themselves, and not in the
+  /// objects that enclose them.
   ReadingKeys ownKeys(@Nullable ZoneId local) {
     if (ownKeys == null) {
       ownKeys = ReadingKeys.ofElements(this, local);
@@ -113,7 +116,7 @@ final class Batch {
     return ownKeys;
   }
 
-  /// Returns the values of each message that are outside its elements.
+  /// Returns what remains of each message's payload when the elements of this batch are removed.
   List<Part> surroundings() {
     return samples.stream()
         .map(sample -> Part.of(sample, path.surroundings(sample.payload().tree())))
@@ -142,7 +145,8 @@ final class Batch {
     return new Batch(samples, steps, roles);
   }
 
-  /// Returns a name for a key field that does not clash with any value's name.
+  /// Returns a name for a placeholder in the path, such as `{device}`, that no value in the samples
+  /// already has.
   String freeName(String preferred) {
     String name = preferred;
     for (int number = 2; isTaken(name); number++) {

@@ -54,11 +54,10 @@ final class BatchProposal {
         .orElse(null);
   }
 
-  /// Returns the candidate batches within the containers. Each batch is listed after the batches
-  /// nested in its elements.
+  /// Returns the candidate batches within `roots`. A batch is a set of elements that may be
+  /// separate readings. Each batch is listed after the batches nested in its elements.
   ///
-  /// @param outer the batch whose elements are the containers, or null if the containers are the
-  ///   payloads
+  /// @param outer the batch whose elements are `roots`, or null if `roots` are the whole payloads
   private List<Batch> candidates(@Nullable Batch outer, List<Container> roots) {
     List<Batch> candidates = new ArrayList<>();
     List<String> keyed = new ArrayList<>();
@@ -117,8 +116,8 @@ final class BatchProposal {
         .toList();
   }
 
-  /// Returns the containers and the objects and arrays nested in their objects, by path, outermost
-  /// first.
+  /// Groups the roots, and the objects and arrays nested in them, by path, outermost first. It does
+  /// not look inside arrays.
   private static Map<String, List<Container>> byPath(List<Container> roots) {
     Map<String, List<Container>> places = new LinkedHashMap<>(Map.of("", roots));
     for (Container root : roots) {
@@ -126,7 +125,8 @@ final class BatchProposal {
         Part.members(
             root.tree,
             (path, value) -> {
-              // A path cannot refer to a key that looks like one of the path wildcards.
+              // Skip keys that a rule's path cannot express, such as keys that contain `*` or
+              // braces.
               if (Trees.isContainer(value) && !path.matches(".*([*{}]|\\.\\.).*|\\..*|.*\\.")) {
                 places
                     .computeIfAbsent(path, unused -> new ArrayList<>())
@@ -158,7 +158,9 @@ final class BatchProposal {
                 array -> TimeProposal.isTime(String.valueOf(array.getFirst()), container.sample));
   }
 
-  /// @return null if the containers are not objects whose keys are data
+  /// Returns a batch of the objects' members if their keys are data, such as device names or times.
+  ///
+  /// @return null if the keys are just field names
   private @Nullable Batch ofKeys(
       @Nullable Batch outer, String path, List<Container> objects, boolean hasValuesOutside) {
     var object =
@@ -208,8 +210,9 @@ final class BatchProposal {
         || TimeProposal.of(batch.parts(), local, true, new Questions(Map.of())) != null;
   }
 
-  /// Whether the elements of the batch are readings. Other lists, such as lamps or waypoints, have
-  /// no measured numbers or occur only in some messages.
+  /// Whether each element of the batch should be stored as a separate reading. Lists of other
+  /// things, such as lamps or waypoints, are recognized because they have no measured numbers or
+  /// occur only in some messages.
   private boolean hasReadings(Batch batch) {
     String subject = subject(batch);
     if (!batch.roles().isEmpty()) {
@@ -243,8 +246,8 @@ final class BatchProposal {
     return object.isEmpty() || path.startsWith(object + ".");
   }
 
-  /// Whether the path is a list of gateways. LoRaWAN servers list the gateways that have received a
-  /// message, in arbitrary order.
+  /// Whether the path leads to the list of LoRaWAN gateways that have received a message. The order
+  /// of that list is arbitrary, so its positions mean nothing.
   static boolean isOfGateways(String path) {
     return path.matches("(.*\\.)?(rx_metadata|rxInfo|gateways|hotspots)");
   }

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 ///
 /// Owner: one proposal.
 final class FilterProposal {
-  /// If the field level has more distinct names than this, it becomes a tag instead of one column
-  /// per name.
+  /// If the topic level that names the measured value, such as `temperature`, has more distinct
+  /// names than this, it becomes a tag instead of one field per name.
   private static final int FIELD_NAMES_MAX = 40;
 
   /// Matches final topic levels that describe the kind of a message, and not its source.
@@ -71,7 +71,7 @@ final class FilterProposal {
           .map(line -> List.of(line.replace("@", "[^/{}]+").split(" +")))
           .toList();
 
-  /// ESPHome begins its topics with the name of the device.
+  /// Matches ESPHome topics, whose first level is the name of the device.
   private static final Pattern ESPHOME = Pattern.compile("[^/]+/(binary_)?sensor/[^/]+/state");
 
   private final Sample chosen;
@@ -146,8 +146,9 @@ final class FilterProposal {
                             at -> (at == root && !rootIsDevice) || (endsInKind && at == last))
                         && chosen.isLike(sample))
             .toList();
-    // More devices may be added later, so each level that may be a name becomes a tag, unless the
-    // filter would then match other kinds of payloads.
+    // More devices may be added later, so each level that may be a name becomes a tag, even if it
+    // is the same in all samples. The exception is when the wider filter would also match samples
+    // with a different kind of payload.
     boolean isUniform =
         all.stream()
             .allMatch(
@@ -190,11 +191,12 @@ final class FilterProposal {
         && positions().filter(where).allMatch(at -> others.get(at).equals(levels.get(at)));
   }
 
-  /// Returns the index of the level that names a plain value, or -1 if there is none.
+  /// Returns the index of the topic level that names the value if the payload is a single value,
+  /// such as `temperature` in `home/hall/temperature`. Returns -1 if there is none.
   private int fieldLevel() {
     int likely = endsInKind && last - root >= 3 ? last - 1 : last;
-    // For `battery/soc`, a sibling like `battery/power` shows that the field is the later level,
-    // and not `battery`.
+    // In `battery/soc`, only `battery` is a known quantity. But if there is also a topic like
+    // `battery/power`, the field name is the level after `battery`.
     int quantityLevel = positions().filter(at -> is(QUANTITY, at)).max().orElse(last);
     return positions()
         .filter(

@@ -29,7 +29,8 @@ final class IgnoreProposal {
   private final Questions questions;
   private final List<String> ignored = new ArrayList<>();
 
-  /// @param readings the path to the readings, or null if each message is one reading
+  /// @param readings the path to the separate readings within a message, such as `sensors.*`, or
+  ///   null if each message is one reading
   IgnoreProposal(
       List<Sample> samples,
       @Nullable ReadingPath readings,
@@ -51,7 +52,8 @@ final class IgnoreProposal {
     return ignored;
   }
 
-  /// The paths of the arrays outside of the readings.
+  /// Returns the paths of the arrays in the samples, except for those that hold the readings or are
+  /// inside a reading.
   private List<String> arrays() {
     Set<String> paths = new LinkedHashSet<>();
     for (Sample sample : samples) {
@@ -94,7 +96,7 @@ final class IgnoreProposal {
   }
 
   private boolean isShuffled(String path, String key) {
-    Map<List<?>, String> names = new HashMap<>(); // by topic and position
+    Map<List<?>, String> names = new HashMap<>(); // the first name seen, by topic and array index
     for (Sample sample : samples) {
       List<?> array = array(sample, path);
       for (int position = 0; position < array.size(); position++) {

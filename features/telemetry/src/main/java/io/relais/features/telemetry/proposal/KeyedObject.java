@@ -46,14 +46,15 @@ final class KeyedObject {
   }
 
   private final String path;
-  private final List<Member> members = new ArrayList<>(); // objects and arrays of objects
+  // the members that are objects or arrays of objects
+  private final List<Member> members = new ArrayList<>();
   private boolean hasTimeKeys;
   private boolean hasOtherContainers;
   private boolean hasSingleValues;
   private boolean namesDevice;
 
-  /// @param path the path from the root of the payload, for use in questions
-  /// @param isOfDevice whether an outer key identifies a device
+  /// @param path the path from the root of the payload, which is shown in questions to the user
+  /// @param isOfDevice whether a key of an enclosing object identifies a device
   KeyedObject(String path, boolean isOfDevice) {
     namesDevice = isOfDevice;
     this.path = path;
@@ -103,7 +104,9 @@ final class KeyedObject {
     return hasTime;
   }
 
-  /// @param isNested whether the objects are inside the elements of a batch
+  /// Decides what the keys of the objects stand for, such as devices or times.
+  ///
+  /// @param isNested whether the objects are inside the elements of an outer [Batch]
   /// @param hasValuesOutside whether there are measured numbers outside the objects
   /// @return null if the keys are just field names
   @Nullable Keys decide(boolean isNested, boolean hasValuesOutside, Questions questions) {
@@ -113,7 +116,8 @@ final class KeyedObject {
     List<Member> arrays =
         members.stream().filter(member -> isArray(member) && member.hasReadings()).toList();
     if (distinctKeys(arrays) > 1 && (haveTimes(arrays) || areAlike(arrays))) {
-      // Within a device, each array of single values is one of the device's quantities.
+      // If an outer key already names the device, a key whose array holds single values names a
+      // quantity, such as temperature, and not another device.
       boolean areQuantities =
           namesDevice
               && arrays.stream()
@@ -175,7 +179,8 @@ final class KeyedObject {
     return candidates.stream().allMatch(Member::hasTime);
   }
 
-  /// Whether every member has a quantity in common with the first member.
+  /// Whether every member has the name of a measured value, such as `temp`, in common with the
+  /// first member.
   private static boolean areAlike(List<Member> candidates) {
     return candidates.stream()
         .noneMatch(

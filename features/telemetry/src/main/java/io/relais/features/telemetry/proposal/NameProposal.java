@@ -86,7 +86,7 @@ record NameProposal(String nameField, @Nullable String valueField) {
         .orElse(null);
   }
 
-  /// The parts that have a name.
+  /// Returns the parts that contain the name field.
   List<Part> named(List<Part> parts) {
     return parts.stream().filter(part -> part.values().containsKey(nameField)).toList();
   }

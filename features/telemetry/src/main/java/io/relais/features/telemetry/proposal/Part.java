@@ -102,13 +102,16 @@ record Part(Sample sample, Map<String, Object> values) {
     return BOOKKEEPING.matcher(words(path)).matches();
   }
 
-  /// Counts the parts that agree with an earlier part of the same message at `paths`, but have a
-  /// different number in some field.
+  /// Counts the parts that would overwrite a value if only `paths` identified them. Such a part has
+  /// the same values at `paths` as an earlier part of the same message, but a different number in
+  /// some field.
   static int conflicts(List<Part> parts, List<String> paths) {
     return bySample(parts).stream().mapToInt(message -> overlaps(message, paths)).sum();
   }
 
-  /// Like [#conflicts], but compares the parts across all messages of a topic.
+  /// Like [#conflicts], counts the parts that would overwrite a number of an earlier part with the
+  /// same values at `paths`. But it compares across all messages of a topic, and not only within
+  /// one message.
   static int overlaps(List<Part> parts, List<String> paths) {
     int count = 0;
     for (List<Part> same : series(parts, paths)) {
@@ -146,8 +149,8 @@ record Part(Sample sample, Map<String, Object> values) {
     return parts.size() - seen.values().stream().mapToInt(Set::size).sum();
   }
 
-  /// Whether any parts of the same topic differ at `path` although they agree at the `others`
-  /// paths.
+  /// Whether two parts have the same topic and the same values at `others`, but different values at
+  /// `path`.
   static boolean varies(List<Part> parts, String path, List<String> others) {
     return series(parts, others).stream()
         .anyMatch(

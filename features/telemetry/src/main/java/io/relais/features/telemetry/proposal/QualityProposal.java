@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the quality codes with which a device marks a value as bad. A bad value is usually 0, so a
-/// code counts as good if it also occurs with other values.
+/// Finds the quality codes with which a device marks a value as bad. Devices usually send 0 as a
+/// bad value, so a code counts as good if it also occurs with a non-zero value.
 final class QualityProposal {
   static final Pattern KEY =
       Pattern.compile(
@@ -26,7 +26,8 @@ final class QualityProposal {
   private static final List<String> BAD_IN_OPC =
       List.of("0", "4", "8", "12", "16", "20", "24", "28", "32");
 
-  /// For each key and code, whether the code has occurred with a value other than 0.
+  /// For each quality field, such as `qc`, and each of its codes: whether the code has occurred
+  /// with a non-zero measured value.
   private final Map<String, Map<String, Boolean>> codes = new TreeMap<>();
 
   /// @return entries for the rule's `ignore` setting, such as `qc=0`

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The questions on which a proposal had to guess, and the user's answers to them.
+/// The yes-or-no questions that a rule proposal asks the user where it had to guess, and the user's
+/// answers to them.
 ///
 /// Owner: one proposal.
 public final class Questions {
@@ -46,8 +47,8 @@ public final class Questions {
     return answer;
   }
 
-  /// Like [#ask], but just returns the guess if it is certain and the user has not answered the
-  /// question anyway.
+  /// Like [#ask], but if `isSure` is true, returns the guess without asking the user. An answer
+  /// that the user has already given still takes precedence.
   boolean decide(Kind kind, String subject, boolean guess, boolean isSure) {
     return isSure && !answers.containsKey(kind.id(subject)) ? guess : ask(kind, subject, guess);
   }

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The time, name and tags that distinguish readings.
 ///
-/// @param path the path to the readings, or null if each message is one reading
-/// @param needsReadingPath whether the `readings` setting would interpret the path incorrectly. If
-///   not, a proposal prefers that setting, because every cluster accepts it
+/// @param path the path to the readings within a message, or null if each message is one reading
+/// @param needsReadingPath whether the rule needs the `reading-path` setting, because the simpler
+///   `readings` setting would misinterpret the path. Otherwise, a proposal uses `readings`, because
+///   every cluster accepts that setting
 record ReadingKeys(
     @Nullable TimeProposal time,
     @Nullable NameProposal name,
@@ -30,8 +31,8 @@ record ReadingKeys(
         Level.MESSAGE, messages, TimeProposal.of(messages, local, false, questions), questions);
   }
 
-  /// Returns the keys that are in the elements of a batch themselves, and not inherited. Asks the
-  /// user no questions.
+  /// Finds the time, name and tag fields in the elements of a batch themselves, ignoring the
+  /// objects that enclose them. Asks the user no questions.
   static ReadingKeys ofElements(Batch batch, @Nullable ZoneId local) {
     var unasked = new Questions(Map.of());
     List<Part> ownParts = batch.ownParts();
@@ -53,8 +54,8 @@ record ReadingKeys(
     return new ReadingKeys(time, name, tags, null, false);
   }
 
-  /// Returns the keys of a batch. Each level of a batch can have tags: the message, the elements
-  /// that contain the readings, and the readings themselves.
+  /// Finds the time, name and tag fields of a batch. Tags can come from every nesting level: the
+  /// message, the elements that contain the readings, and the readings themselves.
   static ReadingKeys of(Batch batch, @Nullable ZoneId local, Questions questions) {
     TimeProposal time = time(batch, local, questions);
     List<String> tags = new ArrayList<>(batch.keyFields(KeyRole.DEVICE));
@@ -100,7 +101,10 @@ record ReadingKeys(
     return time != null ? time : TimeProposal.of(batch.surroundings(), local, false, questions);
   }
 
-  /// @param tags receives a group's name field if that field turns out to identify a device
+  /// Finds the field that names what each reading measures, or returns null if there is none.
+  ///
+  /// @param tags receives a name field of an enclosing element if that field turns out to identify
+  ///   a device instead
   private static @Nullable NameProposal name(
       Batch batch, @Nullable TimeProposal time, List<String> tags, Questions questions) {
     List<String> keys = batch.keyFields(KeyRole.NAME);
@@ -120,7 +124,8 @@ record ReadingKeys(
     return name;
   }
 
-  /// Determines from the readings whether they need a tag from an outer level.
+  /// Determines whether the readings need a tag from the enclosing element at the given nesting
+  /// level, to tell their devices apart.
   private static Need need(
       Batch batch,
       int level,
@@ -147,7 +152,7 @@ record ReadingKeys(
   private static List<String> outerTags(
       Batch batch, int level, List<String> used, Need need, Questions questions) {
     if (level > 0 && batch.path().steps().get(level - 1).keyField() != null) {
-      return List.of(); // the key already identifies the group
+      return List.of(); // the object key or array index already identifies these elements
     }
     List<Part> parts = level == 0 ? batch.surroundings() : batch.groups(level);
     List<String> visible = used.stream().filter(path -> !isHidden(batch, level, path)).toList();
@@ -155,15 +160,16 @@ record ReadingKeys(
         .tags(need);
   }
 
-  /// Whether a deeper level has a value with the same path.
+  /// Whether an element that is nested deeper than `level` has a value with the same path, which
+  /// would hide the value at `level`.
   private static boolean isHidden(Batch batch, int level, String path) {
     return batch.found().stream()
         .flatMap(found -> found.element().levels().stream().skip(level + 1L))
         .anyMatch(tree -> Trees.textAt(tree, path) != null);
   }
 
-  /// Returns the readings with their own values, plus only those inherited values that are listed
-  /// in `keys`.
+  /// Returns the readings with their own values. Of the values that they inherit from enclosing
+  /// elements, only those listed in `keys` are included.
   private static List<Part> readings(Batch batch, @Nullable NameProposal name, List<String> keys) {
     List<Part> readings = new ArrayList<>();
     for (Batch.Found found : batch.found()) {
@@ -183,8 +189,9 @@ record ReadingKeys(
     return name == null ? readings : name.named(readings);
   }
 
-  /// Adds the array index as a tag if many readings still collide, because then only their position
-  /// distinguishes them. A few collisions just mean that a device has measured twice in one second.
+  /// Adds the array index as a tag if many readings of a message still have the same time, name and
+  /// tags, because then only their position distinguishes them. A few such readings just mean that
+  /// a device has measured twice in one second.
   ///
   /// @param tags receives the field that contains the position
   private static Batch withPositions(

@@ -80,8 +80,8 @@ public final class RuleProposal {
         TypeProposal.of(untyped, read, libraries, questions));
   }
 
-  /// Returns the first format among the samples that a rule must set explicitly, unless that format
-  /// would garble the values of other messages.
+  /// Returns the first payload format among the samples that is not detected automatically, so that
+  /// the rule must specify it. It is not used if it would garble the values of other samples.
   private static Format format(List<Sample> samples) {
     Format needed =
         samples.stream()
@@ -161,12 +161,16 @@ public final class RuleProposal {
     return rule(name, filter, time == null ? null : time.field(), layout, List.of());
   }
 
+  /// Converts a path like `data.*` to the value of the `readings` setting, which is `data`.
+  ///
   /// @return null if the payload itself is the array
   private static @Nullable String asReadings(ReadingPath path) {
     String text = path.toString();
     return text.equals("*") ? null : text.substring(0, text.length() - ".*".length());
   }
 
+  /// Returns the value field if it is the only number of a reading that the rule should store.
+  ///
   /// @return null if the other numbers of a reading should be kept too
   private @Nullable String onlyValue(List<Part> parts, NameProposal name, ReadingKeys keys) {
     List<String> others =

@@ -53,24 +53,27 @@ final class TagProposal {
           "(?i)on|off|open|closed?|ok|true|false|yes|no|online|offline|idle|running|error");
   private static final Pattern LABEL = Pattern.compile("[\\p{L}\\d][\\p{L}\\d_ :./#-]{0,63}");
 
-  /// What the parts are.
+  /// The nesting level of the payload parts in which to look for tags.
   enum Level {
     /// Messages that each contain one reading.
     MESSAGE,
-    /// Messages that contain a batch.
+    /// Messages that each contain several readings.
     ENVELOPE,
-    /// Elements of a batch that contain readings.
+    /// Nested objects that each contain several readings, such as one object per device.
     GROUP,
-    /// The readings of a batch.
+    /// The individual readings of messages that contain several.
     READING
   }
 
-  /// Whether the readings within the parts need a tag from the parts.
+  /// Whether nested readings need a tag from the object that encloses them, to tell their devices
+  /// apart.
   enum Need {
-    /// Without such a tag, the readings of different messages would collide.
+    /// Without a tag from the enclosing object, readings from different messages would overwrite
+    /// each other.
     REQUIRED,
     POSSIBLE,
-    /// The readings already identify their devices.
+    /// The readings already identify their devices, so they probably need no tag from the enclosing
+    /// object.
     UNLIKELY
   }
 
@@ -80,7 +83,8 @@ final class TagProposal {
   private final Questions questions;
   private final List<String> tags = new ArrayList<>();
 
-  /// @param used the paths of the parts' time and name, and of the tags of outer levels
+  /// @param used the paths that already distinguish the parts: their time field, their name field,
+  ///   and the tags from enclosing objects
   TagProposal(Level level, List<Part> parts, List<String> used, Questions questions) {
     this.level = level;
     this.parts = parts;
@@ -145,8 +149,8 @@ final class TagProposal {
     return tags;
   }
 
-  /// Looks for a field that identifies a device, even if the readings do not collide. A batch often
-  /// contains several devices, now or in a later message.
+  /// Looks for a field that identifies a device, even if the sample readings can be told apart
+  /// without it. Messages with several readings often cover several devices, or will do so later.
   private void findDevice(List<String> paths, Need need) {
     List<String> named =
         paths.stream()
@@ -179,8 +183,8 @@ final class TagProposal {
     }
   }
 
-  /// Adds an integer field as a tag if it separates colliding parts, and looks more like an ID than
-  /// a measured value.
+  /// Adds an integer field as a tag if it tells apart readings that would otherwise overwrite each
+  /// other, and looks more like an ID than a measured value.
   private void findNumber(List<String> paths) {
     List<String> integers =
         paths.stream()
@@ -294,10 +298,11 @@ final class TagProposal {
         && identifiesReadings(parts, path, used);
   }
 
-  /// Whether the field is a unique ID of each element, across several messages. Such an ID is a
-  /// UUID, or else a counter or a long ID if the time already distinguishes the elements.
+  /// Whether the field at `path` is a unique ID of each reading across several messages, as opposed
+  /// to the ID of a device. UUIDs that never repeat always qualify. Counters and long IDs qualify
+  /// only if the `used` paths already distinguish the readings.
   ///
-  /// @param used the paths of the elements' time and of their other keys
+  /// @param used the paths of the readings' time and of their other identifying fields
   static boolean identifiesReadings(List<Part> parts, String path, List<String> used) {
     int further = Part.collisions(parts, List.of());
     if (further == 0 || further == parts.size() - 1 || !neverRepeats(parts, path)) {
@@ -337,7 +342,8 @@ final class TagProposal {
     return false;
   }
 
-  /// Whether every message has a different value, so that no series would get a second point.
+  /// Whether every message has a different value at the path. With that value as a tag, no series
+  /// would ever get a second point.
   private boolean isUnique(String path) {
     return parts.stream().map(part -> part.text(path)).distinct().count() == parts.size()
         && Part.collisions(parts, List.of()) == 0;

@@ -35,9 +35,11 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
   private static final Pattern ANY =
       Pattern.compile(".*(time|date|stamp|epoch|utc).*|(.* )?(at|ts|tst|t|dt|origin|created)");
 
+  /// Finds the field that contains the time of the readings.
+  ///
   /// @param local the user's time zone
-  /// @param areBuffered whether the parts are elements of an array, which the arrival time cannot
-  ///   distinguish
+  /// @param areBuffered whether the parts are elements of an array. They then share one arrival
+  ///   time, so they need a time of their own
   /// @return null if it is better to use the arrival time
   static @Nullable TimeProposal of(
       List<Part> parts, @Nullable ZoneId local, boolean areBuffered, Questions questions) {
@@ -138,8 +140,9 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
   private static @Nullable TimeProposal at(
       String path, List<Part> parts, @Nullable ZoneId local, boolean areBuffered) {
     List<Long> ages = ages(parts, path, ZoneOffset.UTC);
-    // A rule would reject the messages that lack the field, and a date without a time would merge a
-    // whole day.
+    // Prefer the arrival time if some messages lack the field, because the rule would reject them.
+    // The same applies to a date without a time of day, because all points of a day would get the
+    // same timestamp.
     if (ages.isEmpty()
         || (!areBuffered
             && (ages.size() < parts.size()

@@ -128,8 +128,8 @@ final class TypeProposal {
           ? Rule.Type.INTEGER
           : Rule.Type.AUTO;
     }
-    // If many devices share a field, a single ID among its values must not turn all its numbers
-    // into strings.
+    // Treat the values as codes only if all of them look like codes. Many devices can share a
+    // field, and one ID among its values must not turn all its numbers into strings.
     boolean areCodes =
         strings.stream().allMatch(text -> text.matches("\\p{XDigit}{4,}"))
             && strings.stream().anyMatch(text -> text.matches("\\d{16,}|.*[A-Fa-f].*"));
@@ -142,8 +142,8 @@ final class TypeProposal {
           ? Rule.Type.TEXT
           : Rule.Type.AUTO;
     }
-    // Leading zeros are ambiguous: a meter pads its count with them, and hexadecimal is padded to
-    // whole bytes.
+    // Ask the user about a value with leading zeros, like 0042. It can be a padded meter count, or
+    // a hexadecimal code that is padded to whole bytes.
     if (strings.stream().allMatch(text -> text.matches("\\p{XDigit}{1,12}"))
         && strings.stream()
             .anyMatch(
@@ -162,8 +162,9 @@ final class TypeProposal {
                     Quantities.guess(text) != null
                         && !text.matches(".*,.*,.*|.*\\..*\\..*|\\+\\d{7,}|0\\d{12,}|\\d{12}W"))
             .toList();
-    // These would be parsed as wrong numbers: 950 W next to 1.2 kW, 1.235 next to 1.234,5, and 70.6
-    // W as a longitude.
+    // Detect values that would be parsed as wrong numbers: mixed units (950 W and 1.2 kW), an
+    // ambiguous separator (1.235 next to 1.234,5), and a longitude like 70.6 W, which is not in
+    // watts.
     boolean isUnclear =
         numbers.stream()
                     .map(text -> text.replaceAll("[-+−.,'\\d\\h]", ""))

@@ -34,11 +34,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the messages that a rule republishes for one recorded message. It keeps no state between
-/// messages.
+/// Builds the messages that a data rule republishes for one recorded message. It keeps no state
+/// between messages.
 ///
-/// The publisher of each output lists the rules that the message has passed through, as in
-/// `$rule/first/second`.
+/// The publisher ID of each output message lists the rules that the message has passed through, as
+/// in `$rule/first/second`.
 ///
 /// Owner: one thread at a time. Limits: the constants below, per recorded message.
 public final class Reshaper {
@@ -47,8 +47,11 @@ public final class Reshaper {
   private static final int MESSAGES_MAX = 1_000;
   private static final int EXTRA_BYTES_MAX = 1 << 20;
 
+  /// One message to republish.
+  ///
   /// @param message the message to publish, without an expiry
-  /// @param content the message's payload, without the added time and publisher
+  /// @param content the payload without the time and publisher that the rule may add. The
+  ///   `on-change` setting compares this
   public record Output(Message message, byte[] content) {}
 
   private final Rule rule;
@@ -111,7 +114,7 @@ public final class Reshaper {
             ? List.of(publisher.split("/", RULES_MAX + 1))
             : List.of(PUBLISHER);
     if (passed.getLast().equals(rule.name())) {
-      return List.of(); // the rule's filter matches the rule's own output
+      return List.of(); // ignore the rule's own output, which its filter also matches
     }
     Decoded payload =
         readsPayload ? reader.admit(arrival) : new Decoded(Format.AUTO, null, null, null);
@@ -128,8 +131,8 @@ public final class Reshaper {
         .outputs(leftOut);
   }
 
-  /// Rejects an output that both this rule and the previous rule would read again. Such rules would
-  /// keep republishing each other's output, in every possible order.
+  /// Rejects an output message that matches the filters of both this rule and the rule that
+  /// published the input message. The two rules would keep republishing each other's output.
   ///
   /// @param others looks up the reshapers of other rules by rule name
   public void requireNoLoop(Output output, Function<String, @Nullable Reshaper> others)

@@ -43,8 +43,8 @@ public final class Throttle {
     }
   }
 
-  /// Whether a message may be published. If so, it counts as sent, unless [#settle] later reverts
-  /// it.
+  /// Whether the `throttle` and `on-change` settings let a message be published. If so, it is
+  /// recorded as sent, unless [#settle] later reverts that.
   ///
   /// @param run identifies a rule and an uninterrupted period in which this node has seen all of
   ///   that rule's messages
@@ -58,7 +58,8 @@ public final class Throttle {
     Sent last = topics.get(topic);
     boolean deletes = output.message().retain() && output.content().length == 0;
     if (last != null && !deletes) {
-      long age = Math.abs(cause.arrivalMillis() - last.millis); // the clock may have been set back
+      // abs(), because the clock may have been set back
+      long age = Math.abs(cause.arrivalMillis() - last.millis);
       // An unchanged value must be republished before it expires.
       boolean isFresh = rule.expiry() == null || age < rule.expiry().toMillis() / 2;
       if (age < rule.throttle().toMillis()
@@ -85,19 +86,21 @@ public final class Throttle {
     return topics.size() < topicsMax;
   }
 
-  /// Removes the entries of a run that has ended.
+  /// Forgets the topics that [#passes] has recorded for a `run`, once that run has ended.
   public void forget(long run) {
     topics.values().removeIf(sent -> sent.run == run);
   }
 
-  /// Returns how many messages have passed unchecked because the limit was reached. May be called
-  /// from any thread.
+  /// Returns how many messages were published without the `throttle` and `on-change` checks,
+  /// because too many topics were already being tracked. May be called from any thread.
   public long unchecked() {
     return unchecked.get();
   }
 
-  /// @param below the offset of the first message that was not published after all. The changes
-  ///   from this offset on are reverted
+  /// Confirms what [#passes] has recorded since the last call, or reverts it for messages that were
+  /// not published after all.
+  ///
+  /// @param below the stream offset of the first message whose output was not published
   public void settle(long below) {
     for (Change change : unsettled.reversed()) {
       if (change.offset >= below) {

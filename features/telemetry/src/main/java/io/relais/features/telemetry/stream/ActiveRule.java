@@ -6,7 +6,8 @@ import io.relais.telemetry.rule.Libraries;
 import io.relais.telemetry.rule.Rule;
 import java.util.Map;
 
-/// A rule of the current configuration. Its errors are kept when the rule is edited.
+/// A data rule of the current configuration, with its runtime state. `errors` is carried over when
+/// the rule is edited.
 ///
 /// @param sinkTags extra tags that sinks receive with each point. The history and the alarms do not
 ///   receive them

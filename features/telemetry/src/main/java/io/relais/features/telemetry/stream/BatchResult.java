@@ -18,9 +18,9 @@ final class BatchResult implements Sink.Rejections {
   private final Batch batch;
   private final IdentityHashMap<Point, Batch.Entry> origins = new IdentityHashMap<>();
   private final Map<Long, Map.Entry<Batch.Entry, String>> refusals =
-      new LinkedHashMap<>(); // by offset
+      new LinkedHashMap<>(); // each refused message and its reason, by offset
   long rejected;
-  long refused; // the part of `rejected` that was reported with refuse()
+  long refused; // the part of `rejected` that was reported with refuse(), and so may be retried
   @Nullable String reason;
 
   BatchResult(Batch batch) {

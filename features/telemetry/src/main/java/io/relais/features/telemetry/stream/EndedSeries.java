@@ -54,7 +54,8 @@ public final class EndedSeries {
     return tagNamesByRule.containsKey(rule);
   }
 
-  /// Returns the latest time at which the series was ended for the alarm, or [#NOT_ENDED].
+  /// Returns when the device of this series and alarm was last removed, or [#NOT_ENDED] if it was
+  /// not removed.
   long endedMillis(String rule, Rule.Condition alarm, Map<String, String> tags) {
     long latest = NOT_ENDED;
     for (Set<String> names : tagNamesByRule.getOrDefault(rule, Set.of())) {

@@ -50,7 +50,7 @@ final class EntryReader {
     }
     if (WrittenLines.isIn(entry.message())) {
       if (sink instanceof Republisher) {
-        return null; // the rule was a database when the entry was added
+        return null; // an InfluxDB write from before the rule was changed to republish
       }
       return sink.needsPoints()
           ? WrittenLines.read(entry.message(), active.seriesKeys())
@@ -61,7 +61,8 @@ final class EntryReader {
           Unreadable.Reason.INVALID_PAYLOAD,
           "The message was recorded before the rule became a database.");
     }
-    // The republisher checks the condition itself.
+    // Skip decoding if the sink needs no points and the rule has no schema or condition to check.
+    // Also skip it for the republisher, which checks them itself.
     if (sink instanceof Republisher || !(sink.needsPoints() || reader.isSelective())) {
       return List.of();
     }
@@ -95,8 +96,8 @@ final class EntryReader {
         : points.points().stream().map(this::withSinkTags).toList();
   }
 
-  /// Adds the sink tags to a point. A tag or field of the rule with the same name takes precedence,
-  /// because databases need distinct column names.
+  /// Adds the rule's extra tags for sinks to a point. An extra tag is skipped if the rule already
+  /// has a tag or field with that name, because databases need distinct column names.
   private Point withSinkTags(Point point) {
     SortedMap<String, String> tags = new TreeMap<>(point.tags());
     active
@@ -121,7 +122,7 @@ final class EntryReader {
         : sink instanceof History && ImportedPoints.replacesValues(entry.message());
   }
 
-  /// Writes the batch of a [correction][#isCorrection].
+  /// Applies an entry that deletes or replaces data in the sink (see [#isCorrection]).
   void correct(StreamBlock.Entry entry, Batch batch, Sink.Rejections rejections)
       throws IOException, InterruptedException {
     Deletion deletion =
@@ -140,7 +141,7 @@ final class EntryReader {
       corrections.overwrite(batch, rejections);
     } else {
       corrections.delete(batch.measurement(), deletion);
-      sink.write(batch, rejections); // stores the offset
+      sink.write(batch, rejections); // writes no points, but advances the history's offset
     }
   }
 

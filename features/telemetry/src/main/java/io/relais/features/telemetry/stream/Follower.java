@@ -57,19 +57,25 @@ final class Follower implements Worker.Task {
   private static final long PAGE_BYTES = 1 << 20;
   private static final long BATCH_BYTES = 6 << 20;
 
-  /// The maximum number of rules that write their first batch in one turn. A rule's first batch may
-  /// create its measurement, which delays the other rules.
+  /// The maximum number of rules that write their first batch in one pass over the rules. A rule's
+  /// first batch may have to create its measurement, which delays the other rules.
   private static final int FIRST_BATCHES_MAX = 64;
 
   private static final Duration IDLE = Duration.ofMillis(50);
-  private static final Duration WITHOUT_RULES = Duration.ofMillis(300); // see Sink.maintain
-  private static final Duration UNUSED_HISTORY = Duration.ofSeconds(2); // see HistoryRepair
+  // The pause while there are no rules. It is short because Sink.maintain must run several times
+  // per second.
+  private static final Duration WITHOUT_RULES = Duration.ofMillis(300);
+  // The pause while the history is unused. It matches the check interval of HistoryRepair.
+  private static final Duration UNUSED_HISTORY = Duration.ofSeconds(2);
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
+  /// The settings of a follower.
+  ///
   /// @param name the name of the sink
-  /// @param key the follower's name in the streams
+  /// @param key the name under which the store keeps this follower's offset in each stream
   /// @param isOnDuty whether this node currently writes to the sink
-  /// @param forcesSyncs whether messages must not wait for the store's sync interval
+  /// @param forcesSyncs whether the follower reads new messages immediately, although that forces
+  ///   the store to sync before its interval has passed
   record Task(
       String name,
       String key,
@@ -88,7 +94,10 @@ final class Follower implements Worker.Task {
     boolean poll() throws IOException, InterruptedException;
   }
 
-  /// @param send the part of the send action that fit in the batch
+  /// The result of one attempt to write a batch.
+  ///
+  /// @param send the range of messages that was actually sent, which can be smaller than the range
+  ///   that the [DeliveryMachine] asked for
   /// @param commit updates the counters, and advances the offset past the batch
   private record Attempt(Action.Send send, Answer answer, Runnable commit) {}
 
@@ -114,11 +123,12 @@ final class Follower implements Worker.Task {
     final NamedFilter filter;
     final DeliveryMachine delivery =
         new DeliveryMachine(clock, Backoff.DEFAULT, PROBE_PAUSE, new SplittableRandom());
-    // by the offset that each commit advances to
+    // The commit actions of finished batches, keyed by each batch's end offset. They wait here
+    // until all earlier batches have finished.
     final TreeMap<Long, Runnable> commits = new TreeMap<>();
-    // filled only during this rule's turn
+    // messages read from the store; cleared after each write of this rule, to save memory
     final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>();
-    long end; // end offset of the messages that the schedule has released
+    long end; // the offset (exclusive) up to which ReadSchedule allows reading
     boolean isEndSynced;
     boolean hasSinkOffset;
     boolean triesAlone;
@@ -149,7 +159,8 @@ final class Follower implements Worker.Task {
   private final Store store;
   private final Lane lane;
   private final Worker worker;
-  private final Map<Long, Long> endsAtStart = new HashMap<>(); // by stream
+  // each stream's end offset when the follower was created, by stream ID
+  private final Map<Long, Long> endsAtStart = new HashMap<>();
   private final Map<String, Place> places = new ConcurrentHashMap<>(); // by rule
   private final Retry upkeep;
   private volatile List<ActiveRule> rules;
@@ -207,8 +218,8 @@ final class Follower implements Worker.Task {
     return pause.multipliedBy(1 + rules.size() / 200);
   }
 
-  /// Whether the follower was already woken within the last batch time. One wake-up per batch is
-  /// enough.
+  /// Whether to ignore wake-ups, because the follower was already woken less than `task.batchTime`
+  /// ago. One wake-up per batch is enough.
   private boolean ignoresWakes() {
     return clock.nanos() - wokenNanos < task.batchTime.toNanos();
   }
@@ -287,8 +298,8 @@ final class Follower implements Worker.Task {
 
   private Place place(ActiveRule active, StreamState stream, StreamState.Position stored) {
     Place place = places.get(stream.name());
-    // The stored offset is ahead if the store has deleted messages, or if another node has written
-    // them to the sink.
+    // Use the larger offset. The store's offset is ahead of this follower's if the store has
+    // deleted messages, or if another node has written them to the sink.
     long offset =
         place == null || place.stream != stream.id()
             ? stored.offset()
@@ -316,7 +327,8 @@ final class Follower implements Worker.Task {
     }
     if (place.couldSkip != place.delivery.canSkip()) {
       place.couldSkip = place.delivery.canSkip();
-      failures.cancelSkip(); // a pending skip request was meant for an earlier outage
+      // An operator's pending request to skip a message was meant for an earlier outage.
+      failures.cancelSkip();
     }
   }
 
@@ -363,7 +375,8 @@ final class Follower implements Worker.Task {
           ? write(prepare(place, send))
           : null;
     } catch (IOException | RuntimeException e) {
-      place.hasSinkOffset = false; // the sink may have stored the batch despite the error
+      // ask the sink for its offset again, as it may have stored the batch despite the error
+      place.hasSinkOffset = false;
       Answer answer =
           e instanceof Sink.TryLater later
               ? new Answer.NotNow(forOperators(e), later.pause())
@@ -372,7 +385,9 @@ final class Follower implements Worker.Task {
     }
   }
 
-  /// @return whether the sink was ahead, so that messages were skipped
+  /// Advances the offset past the messages that the sink already has.
+  ///
+  /// @return whether any messages were skipped
   private boolean skipsStored(Place place) throws IOException {
     long sinkOffset = place.hasSinkOffset ? 0 : offsetOfSink(place);
     if (sinkOffset <= place.offset) {
@@ -414,9 +429,12 @@ final class Follower implements Worker.Task {
     advance(place, place.offset + 1, 0, 0, 1);
   }
 
-  /// Returns the offset up to which the sink has the messages. After a crash, the history is ahead
-  /// of its offset in the store. But if it is ahead of the whole stream, the store was restored
-  /// from a backup, and reuses these offsets for new messages.
+  /// Returns the offset up to which the sink has the rule's messages. After a crash, this can be
+  /// ahead of the offset that the store has recorded for the sink.
+  ///
+  /// The result is capped at the end that the stream had at startup. A sink can be beyond that end
+  /// only if the store was restored from a backup, and then the store reuses those offsets for new
+  /// messages, which must not be skipped.
   private long offsetOfSink(Place place) throws IOException {
     long sinkOffset = sink.offset(place.active.rule().name(), place.stream);
     long end = endsAtStart.getOrDefault(place.stream, Long.MAX_VALUE);

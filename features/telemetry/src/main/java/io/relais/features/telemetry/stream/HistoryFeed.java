@@ -18,8 +18,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Adds imports, deletions and database writes to a rule's stream. Every node's history therefore
-/// receives them at the same position among the messages, even if the node is currently down.
+/// Adds imports, deletions and InfluxDB write requests to a data rule's stream. Every node's
+/// history therefore receives them at the same position among the messages, even if the node is
+/// currently down.
 ///
 /// Owner: the thread that created it. Limits: at most about [#AHEAD_BYTES_MAX] bytes of added
 /// entries wait for this node's history.
@@ -31,7 +32,8 @@ final class HistoryFeed implements Import.Destination {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration QUICK_POLL = Duration.ofMillis(2);
 
-  /// A query waits until the database's backlog is written, so the backlog must stay small.
+  /// The backlog size above which InfluxDB write requests must wait. It is small because a query
+  /// first waits for the history to write that backlog.
   private static final long WRITE_BACKLOG_BYTES_MAX = 4 << 20;
 
   private static final int WRITE_ENTRY_BYTES_MAX = 512 << 10;
@@ -56,7 +58,8 @@ final class HistoryFeed implements Import.Destination {
   @Override
   public void add(Message entry) throws IOException, InterruptedException {
     if (isDatabase) {
-      // The other half of the backlog stays free for writers.
+      // Use only half of the allowed backlog, so that InfluxDB write requests still have room
+      // during an import.
       awaitBacklog(writeBacklogBytesMax() / 2, TIMEOUT);
     }
     submit(entry, TIMEOUT);
@@ -89,8 +92,8 @@ final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Returns the maximum entry size, which is small enough that one entry cannot evict unread
-  /// entries from the backlog.
+  /// Returns the maximum size of a stream entry. A full backlog drops its oldest entries, so this
+  /// is only a fraction of the stream's share of the backlog limit.
   int entryBytesMax() {
     return (int) Math.min(WRITE_ENTRY_BYTES_MAX, store.streams().fairShareBytes() / 4);
   }

@@ -48,7 +48,8 @@ final class HistoryLossCheck {
 
   private void check(StreamState stream, long offset) throws IOException {
     long historyOffset = history.offset(stream.name(), stream.id());
-    // A new cluster node has no history yet, and copies it from another node.
+    // An empty history is not a loss in a cluster, because a new node has no history yet, and
+    // copies it from another node.
     if (historyOffset < offset && (historyOffset > 0 || !store.isShared())) {
       LOG.warn(
           "The history is missing the last {} messages of the rule {}",

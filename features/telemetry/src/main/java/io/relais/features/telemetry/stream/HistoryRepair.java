@@ -33,8 +33,11 @@ import org.slf4j.LoggerFactory;
 /// the backlog covers. The history is compared with that of every other node after startup, and
 /// whenever it gets a new gap.
 ///
-/// Owner: the history's follower, which writes nothing during a repair. The copy therefore only has
-/// to reach this node's offsets, because the streams still hold all later messages.
+/// The copy does not have to be fully up to date. It only has to reach this node's offsets in the
+/// streams, because the streams still hold all later messages.
+///
+/// Owner: the history's follower, which writes nothing during a repair, so those offsets do not
+/// advance.
 final class HistoryRepair {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRepair.class);
   private static final String COVERAGE = "history coverage";
@@ -130,7 +133,9 @@ final class HistoryRepair {
       checkInterval.endAfter(RETRY_DELAY);
       return false;
     }
-    var caughtUp = new CountDownLatch(1); // the copy may be ahead of this node's streams
+    // Wait until this node has caught up with the cluster's log, because the copied history may be
+    // ahead of this node's streams.
+    var caughtUp = new CountDownLatch(1);
     lane.catchUp();
     lane.look(unused -> true, unused -> caughtUp.countDown());
     lane.flush();
@@ -138,8 +143,9 @@ final class HistoryRepair {
     return true;
   }
 
-  /// @return the other node's coverage, or null if that node does not respond, for example during
-  ///   its startup
+  /// Asks another node which messages its history contains.
+  ///
+  /// @return null if that node does not respond, for example during its startup
   private @Nullable Coverage requestCoverage(String other) {
     try {
       return transfers.ask(other, COVERAGE, (in, unused) -> Coverage.read(in));
@@ -149,8 +155,9 @@ final class HistoryRepair {
     }
   }
 
-  /// Returns the remote coverage without the new measurements whose messages are all still in this
-  /// node's backlog.
+  /// Returns the other node's [Coverage], without the measurements that this node lacks only
+  /// because their messages are all still waiting in its backlog. Those measurements need no
+  /// repair.
   private Coverage withoutBacklog(Coverage remote, Coverage local) {
     Map<String, Coverage.Part> parts = new TreeMap<>(remote.parts());
     parts
@@ -163,8 +170,9 @@ final class HistoryRepair {
     return new Coverage(parts);
   }
 
-  /// Whether the other node's history has every message that the streams no longer keep for this
-  /// node's history.
+  /// Whether the other node's history has reached this node's offset in every stream. Otherwise, a
+  /// copy would leave a gap, because the streams may already have deleted the messages before that
+  /// offset.
   private boolean hasCaughtUp(Coverage remote, Coverage local) {
     for (Map.Entry<String, Coverage.Part> entry : remote.parts().entrySet()) {
       Coverage.Part part = entry.getValue();

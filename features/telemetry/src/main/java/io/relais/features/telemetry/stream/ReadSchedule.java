@@ -32,8 +32,9 @@ final class ReadSchedule {
     nextWriteNanos = clock.nanos();
   }
 
-  /// Sets the interval between regular writes, which delays even synced messages. This is for a
-  /// sink whose own writes also require a sync.
+  /// Sets the minimum interval between regular writes to the sink. Even messages that are already
+  /// synced wait for it. This saves syncs for a sink that syncs each of its own writes, such as the
+  /// history.
   void setWriteInterval(Supplier<Duration> interval) {
     writeInterval = interval;
   }
@@ -43,12 +44,14 @@ final class ReadSchedule {
     requested.merge(stream.id(), below, Math::max);
   }
 
-  /// Starts a turn of the follower. All streams become due in the same turn, so that they can share
-  /// one write.
+  /// Starts one pass of the follower over its streams. It decides once, for all streams, whether a
+  /// regular write is due, so that they can share one write.
   void beginTurn() {
     isWriteDue = clock.nanos() - nextWriteNanos >= 0;
   }
 
+  /// Whether a call to [#request] is still waiting for messages of this stream.
+  ///
   /// @param offset the offset up to which the follower has written the stream
   boolean isRequested(StreamState stream, long offset) {
     Long below = requested.get(stream.id());
@@ -75,7 +78,8 @@ final class ReadSchedule {
     return end;
   }
 
-  /// Whether a full batch is waiting, or so much data that a further delay could lose messages.
+  /// Whether a full batch is waiting, or so much data that a further delay could make the backlog
+  /// exceed its size limit and drop messages.
   boolean isBacklogLarge(StreamState stream, long offset) {
     return stream.next() - offset >= task.batchPoints()
         || waitingBytes(stream, offset)

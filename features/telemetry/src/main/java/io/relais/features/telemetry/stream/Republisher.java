@@ -93,7 +93,7 @@ final class Republisher implements Sink {
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     ActiveRule active = rules.get(batch.measurement());
     if (active == null || active.rule().republish() == null) {
-      return; // the rule has just changed
+      return; // the rule was just deleted, or no longer republishes
     }
     Run run = runs.get(batch.measurement());
     if (run == null
@@ -176,7 +176,8 @@ final class Republisher implements Sink {
   }
 
   /// Submits the commands and waits for their outcomes. If the store refuses a command, the later
-  /// commands have no effect, because their expected offset does not match.
+  /// commands have no effect, because each one applies only at the offset at which the previous one
+  /// ends.
   private void submit(Run run, List<Command.Republish> commands)
       throws IOException, InterruptedException {
     var outcomes = new Outcome[commands.size()];

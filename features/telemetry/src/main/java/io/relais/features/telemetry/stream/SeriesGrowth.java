@@ -9,7 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Detects a rule that creates a new series for every message, because one of its tags is a message
-/// ID. A new fleet of devices also creates many series, but from many clients and topics.
+/// ID. A new fleet of devices also creates many series, but it is not reported, because its
+/// messages come from many clients and topics.
 ///
 /// Owner: the history's follower. Limits: remembers at most [#MESSAGES] series.
 final class SeriesGrowth {
@@ -47,7 +48,7 @@ final class SeriesGrowth {
         isNew && Math.min(topics.size(), clients.size()) <= MESSAGES / 4 && !isStored.test(tags);
     Unreadable notice = grows ? describe(tags) : null;
     messagesToSkip =
-        // back off, so that a healthy rule has little overhead
+        // skip more after each passed check, to keep the overhead low
         grows ? 0 : Math.min(++passedChecks, 20) * MESSAGES;
     repeats = 0;
     recent.clear();

@@ -37,7 +37,7 @@ record StoredPast(History history) implements ValueAlarms.Past {
     }
     List<Point> points = new ArrayList<>();
     for (Map.Entry<Column, List<List<Series>>> field : groups.entrySet()) {
-      // The result has at most one row for each series.
+      // The scan needs no value limit, because the result has at most one row for each series.
       var scan =
           new Scan(
               database, field.getValue(), 0, futureNanos, null, new ValueBudget(Integer.MAX_VALUE));

@@ -30,12 +30,12 @@ import org.slf4j.LoggerFactory;
 final class StreamKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(StreamKeeper.class);
 
-  /// The backlog may always reach this size, however full the disk is. This is also the backlog
-  /// limit of an in-memory store.
+  /// Low disk space never reduces the backlog limit below this size. It is also the backlog limit
+  /// of an in-memory store.
   private static final long SMALL_BYTES = 64 << 20;
 
-  /// The time that sinks have to catch up after startup before messages expire. The node may have
-  /// been down for weeks.
+  /// For this long after startup, no messages are deleted because of their age. The node may have
+  /// been down for weeks, and the sinks need time to catch up.
   private static final long GRACE_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
   private static final long LOSS_REPORT_MILLIS = TimeUnit.MINUTES.toMillis(1);
@@ -54,7 +54,8 @@ final class StreamKeeper {
   StreamKeeper(Store store) {
     this.store = store;
     this.lane = store.lane(Runnable::run);
-    this.self = store.isShared() ? store.node() : ""; // the name of a single node can change
+    // empty outside a cluster, where a node can be renamed
+    this.self = store.isShared() ? store.node() : "";
     this.startMillis = store.logTimeMillis();
   }
 

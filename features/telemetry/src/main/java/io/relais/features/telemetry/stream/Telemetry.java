@@ -61,8 +61,8 @@ public final class Telemetry implements AutoCloseable {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration UNUSED_POLL = Duration.ofSeconds(2);
 
-  /// Unless it is being read, the history commits only once per this many sync intervals of the
-  /// store.
+  /// The history normally commits only once in this many sync intervals of the store. A query makes
+  /// it commit earlier.
   private static final int SYNCS_PER_COMMIT = 6;
 
   private record Running(NamedSink settings, Follower follower) {}
@@ -83,7 +83,8 @@ public final class Telemetry implements AutoCloseable {
   private final Map<String, Running> sinks = new ConcurrentSkipListMap<>();
   private final Map<String, ActiveRule> rules = new ConcurrentSkipListMap<>();
   private final Worker checks = Worker.platform("telemetry", this::poll);
-  private final ReentrantLock growthLock = new ReentrantLock(true); // see DatabaseWrite
+  // Held by an InfluxDB write request that adds a series or a field; see DatabaseWrite.
+  private final ReentrantLock growthLock = new ReentrantLock(true);
   private volatile List<Trouble> backlogs = List.of();
   private volatile TelemetrySettings settings;
   private boolean hasBegun;
@@ -244,7 +245,7 @@ public final class Telemetry implements AutoCloseable {
     if (!checks.isStopped()) {
       keeper.poll(settings);
       backlogs = keeper.troubles(settings);
-      watchValues(); // the leader may have changed
+      watchValues(); // only the leader evaluates value alarms, and the leader may have changed
     }
     return rules.isEmpty() && store.streams().all().isEmpty()
         ? UNUSED_POLL
@@ -421,7 +422,8 @@ public final class Telemetry implements AutoCloseable {
         : new Import(active.rule(), history, feedOf(rule), replaces, clock);
   }
 
-  /// Whether points can be written to databases. In a cluster, this requires a finalized upgrade.
+  /// Whether the InfluxDB API can write points to databases. In a cluster, this requires that the
+  /// rolling upgrade to cluster format 6 has been finalized.
   public boolean hasDatabases() {
     return store.format() >= ClusterFormats.SIXTH;
   }
@@ -502,14 +504,14 @@ public final class Telemetry implements AutoCloseable {
     return store.isShared() && canCorrect() && ruleOf(measurement) != null;
   }
 
-  /// Deletes values, including the values of messages that the history has not written yet. If the
-  /// measurement has no rule, there is no stream that could carry the deletion to other nodes.
-  /// Requires [#canCorrect].
+  /// Deletes values, including the values of messages that the history has not written yet. The
+  /// deletion reaches other nodes through the rule's stream, so if the measurement has no rule,
+  /// only this node deletes the values. Requires [#canCorrect].
   public void delete(String measurement, Deletion deletion)
       throws IOException, InterruptedException {
     String rule = ruleOf(measurement);
-    // When the disk is full, the history does not read its streams, but a direct deletion can free
-    // space.
+    // Bypass the stream if there is none, or if the history of a single node is failing. When the
+    // disk is full, the history does not read its streams, but a direct deletion can free space.
     if (rule == null || (!store.isShared() && historyFollower.problem() != null)) {
       requireNonNull(history.corrections()).delete(measurement, deletion);
       return;
@@ -535,8 +537,9 @@ public final class Telemetry implements AutoCloseable {
         .orElse(null);
   }
 
-  /// Returns the problems that should currently have an alarm. There must be only one caller,
-  /// because a value that briefly crosses a threshold is reported only once.
+  /// Returns the problems that should currently have an alarm. There must be only one caller: a
+  /// value that has briefly crossed a threshold is returned by only one call, so a second caller
+  /// could miss it.
   public List<Trouble> troubles() {
     List<Trouble> found = new ArrayList<>(backlogs);
     for (Follower follower : followers()) {
@@ -559,7 +562,8 @@ public final class Telemetry implements AutoCloseable {
     return alarms.isNormal(origin);
   }
 
-  /// Ends the alarms of the given series, and resumes the alarms of all other series.
+  /// Sets the series whose devices were removed, which ends their alarms. Series that are no longer
+  /// in the set can raise alarms again.
   public void setEnded(EndedSeries series) {
     alarms.setEnded(series);
   }

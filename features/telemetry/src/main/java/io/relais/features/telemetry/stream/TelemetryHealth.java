@@ -12,8 +12,9 @@ public final class TelemetryHealth {
   static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
   static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
 
-  /// The history recounts its pending deletions after it is reopened, and the alarm must not clear
-  /// during that time.
+  /// Raised while the history keeps expired data that it is about to delete. The alarm clears only
+  /// after three good checks, because a reopened history reports no pending deletions until it has
+  /// counted them again.
   static final AlarmKind DELETION_PENDING =
       AlarmKind.warning("history-deletion-pending").after(1, 3);
 

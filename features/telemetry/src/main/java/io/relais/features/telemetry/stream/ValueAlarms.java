@@ -35,14 +35,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Watches the points of rules for values beyond a threshold, and for series that stop reporting.
-/// It is a separate sink, so it keeps working while other sinks fail. After startup, it loads the
-/// latest values from the history.
+/// Watches the points of data rules for values beyond a threshold, and for series that stop
+/// reporting. It is a separate sink, so it keeps working while other sinks fail. After startup, it
+/// loads the latest values from the history.
 ///
-/// Owner: its lock. Limits: the watched series use at most [#HEAP_BYTES_MAX]. Per condition, up to
-/// [#LISTED_MAX] series get their own alarm, and one additional alarm counts the rest. Once
-/// [#ALL_LISTED_MAX] series have an alarm in total, only the first series of each condition gets
-/// its own alarm.
+/// Owner: its lock. Limits: the watched series use at most [#HEAP_BYTES_MAX]. For each alarm
+/// condition of a rule, up to [#LISTED_MAX] series get their own alarm, and one additional alarm
+/// counts the rest. Once [#ALL_LISTED_MAX] series have an alarm across all conditions, only the
+/// first series of each condition gets its own alarm.
 final class ValueAlarms implements Sink {
   static final String NAME = "alarms";
   private static final long HEAP_BYTES_MAX = 48 << 20;
@@ -54,9 +54,9 @@ final class ValueAlarms implements Sink {
   /// The time that devices have to reconnect after startup before their silence raises an alarm.
   private static final long GRACE_MILLIS = 60_000;
 
-  /// In a database, a point whose timestamp is more than this far ahead of its arrival is a
-  /// forecast, or comes from a wrong clock. Such a point is evaluated only if its series has had no
-  /// current point for [#FORECAST_IGNORED_MILLIS].
+  /// A point from an InfluxDB client whose timestamp is more than this far ahead of its arrival is
+  /// a forecast, or comes from a wrong clock. Such a point is evaluated only if its series has had
+  /// no point with a current timestamp for [#FORECAST_IGNORED_MILLIS].
   private static final long FUTURE_MILLIS = 60_000;
 
   private static final long FORECAST_IGNORED_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -64,8 +64,8 @@ final class ValueAlarms implements Sink {
   interface Past {
     List<Measurement> measurements() throws IOException;
 
-    /// For each numeric field whose latest value is later than `futureNanos`, returns the last
-    /// value up to that time.
+    /// Returns the current values that forecasts hide. For each numeric field whose latest value
+    /// has a timestamp after `futureNanos`, this is the last value up to that time.
     default List<Point> hiddenByForecasts(Measurement database, long futureNanos)
         throws IOException {
       return List.of();
@@ -96,7 +96,7 @@ final class ValueAlarms implements Sink {
     double value; // the last value that was beyond a threshold
     long beyondSinceMillis = NEVER;
     boolean isUnreported; // the condition was met since the last check, perhaps only briefly
-    boolean isListed; // the series has its own alarm, which no other series can displace
+    boolean isListed; // it has its own alarm (their number is limited) and keeps it
   }
 
   private static final class Watch {
@@ -119,8 +119,8 @@ final class ValueAlarms implements Sink {
   private long heapBytes;
 
   /// @param lagMillis returns how long the newest messages of a rule have been waiting for a sync.
-  ///   Conditions are evaluated as of that much earlier, so that the delay is not mistaken for
-  ///   silence
+  ///   That delay is subtracted from the current time when conditions are evaluated, so that it is
+  ///   not mistaken for a silent device
   ValueAlarms(Past past, LongSupplier steadyMillis, ToLongFunction<String> lagMillis, Clock clock) {
     this.lagMillis = lagMillis;
     this.clock = clock;
@@ -248,7 +248,7 @@ final class ValueAlarms implements Sink {
     Watched series = watch.series.get(key);
     if (series == null) {
       if (heapBytes >= HEAP_BYTES_MAX) {
-        return; // reported by #troubles
+        return; // the memory limit is reached, which troubles() reports
       }
       heapBytes += heapBytes(key);
       series = new Watched();
@@ -281,8 +281,9 @@ final class ValueAlarms implements Sink {
     }
   }
 
-  /// Whether the point is a forecast that must be ignored. When a current point arrives, this
-  /// method also resets any state that came from an evaluated forecast.
+  /// Whether the point has a future timestamp and must be ignored. Such a point is evaluated after
+  /// all if the series has had no current point for [#FORECAST_IGNORED_MILLIS]. In that case, this
+  /// method resets the series' alarm state when the next current point arrives.
   private static boolean isForecast(Watched series, Point point, long latestMillis) {
     long pointMillis = TimeUnit.NANOSECONDS.toMillis(point.timeNanos());
     if (pointMillis > latestMillis + FUTURE_MILLIS) {
@@ -302,8 +303,8 @@ final class ValueAlarms implements Sink {
     return false;
   }
 
-  /// Whether an alarm is raised and stays raised, because the value has not moved back past the
-  /// threshold by the hysteresis.
+  /// Whether hysteresis keeps a raised alarm active. For example, with a threshold of above 30 and
+  /// a hysteresis of 2, the alarm stays until the value falls to 28.
   private static boolean isHeld(Rule.Condition condition, Watched series, double value, long now) {
     if (condition.hysteresis() == null
         || series.beyondSinceMillis > now - condition.duration().toMillis()) {

@@ -33,8 +33,8 @@ public final class WriteResult {
     }
   }
 
-  /// Returns the error message. Telegraf and other clients search it for the phrases that InfluxDB
-  /// uses.
+  /// Returns the error message for the response. It must keep InfluxDB's wording, because Telegraf
+  /// and other clients search it for certain phrases.
   ///
   /// @return null if all lines were stored
   public @Nullable String error() {

@@ -48,7 +48,9 @@ class ProposalSamplesTest {
             .toList();
     var questions = new Questions(Map.of());
     Rule rule = RuleProposal.of(messages, "", null, List.of(), new NoLibraries(), questions);
-    if (sample.has("question")) { // the proposal guesses the wrong answer to this question
+    // This sample names a question for which the proposal guesses wrong, so propose again with the
+    // opposite answer.
+    if (sample.has("question")) {
       String id = sample.get("question").asString();
       assertThat(questions.asked()).map(ProposedRule.Question::id).contains(id);
       boolean guess =

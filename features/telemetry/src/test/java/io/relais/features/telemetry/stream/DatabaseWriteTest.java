@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests database writes against an in-memory store. No history reads the store's stream.
+/// Tests InfluxDB write requests against an in-memory store. The test runs no history, so the
+/// written entries stay in the stream.
 class DatabaseWriteTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 

@@ -86,7 +86,8 @@ public final class Database implements AutoCloseable {
     options.setProperty("max_temp_directory_size", 4 * memoryBytes + "B");
     options.setProperty("autoinstall_known_extensions", "false");
     options.setProperty("autoload_known_extensions", "false");
-    // With streaming, the driver hides errors that occur after the start of a statement.
+    // Do not stream results. With streaming, the driver hides errors that occur after the start of
+    // a statement.
     options.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "false");
     options.setProperty(DuckDBDriver.JDBC_INSTANCE_CACHE, "false");
     Database database;
@@ -138,7 +139,7 @@ public final class Database implements AutoCloseable {
   /// `setAutoCommit(false)`, appenders would commit on their own.
   public void inTransaction(Work work) throws SQLException {
     run("BEGIN TRANSACTION");
-    work.run(); // after a failure, the owner closes the connection, which rolls back
+    work.run(); // no ROLLBACK: after a failure, the caller closes the connection
     run("COMMIT");
   }
 

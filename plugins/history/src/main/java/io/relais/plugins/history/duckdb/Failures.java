@@ -10,13 +10,14 @@ public final class Failures {
       Pattern.compile(
           "FATAL|INTERNAL|Serialization Error|[Cc]orrupt|not a valid DuckDB|replaying WAL|Could not read enough bytes");
 
-  /// The pattern is anchored, because a query's error message can quote text that the user wrote.
+  /// Matches the errors for a part of the file that cannot be read. It matches only at the start,
+  /// because the rest of an error message can quote text that a user wrote.
   private static final Pattern UNREADABLE =
       Pattern.compile(
           "^(Data Corruption Error|Serialization Error|IO Error: (Corrupt|Could not read))");
 
-  /// Matches errors that are not caused by the files. This includes a "previous fatal" error, which
-  /// a query can cause.
+  /// Matches errors that do not indicate damaged database files, such as a full disk. This includes
+  /// DuckDB's "previous fatal" error, because a mere query can cause it.
   private static final Pattern ENVIRONMENTAL =
       Pattern.compile(
           "(?i)no space|quota|memory|allocate|pin block|permission|read-only|too many open|too large|version|previous fatal");
@@ -38,8 +39,8 @@ public final class Failures {
     return problem.startsWith("TransactionContext Error: Cannot CHECKPOINT");
   }
 
-  /// Whether the cause lies in the environment and not in the database files, so that new files
-  /// would not help.
+  /// Whether an error is caused by the environment, such as a full disk, and not by damaged
+  /// database files. Replacing the files would then not help.
   public static boolean isEnvironmental(String problem, @Nullable Path folder) {
     return ENVIRONMENTAL.matcher(problem.replace(String.valueOf(folder), "")).find();
   }

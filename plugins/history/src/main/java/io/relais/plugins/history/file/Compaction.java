@@ -25,7 +25,8 @@ public final class Compaction {
   // time of the next check, unless deletions trigger one earlier
   private long nextCheckMillis = Long.MIN_VALUE;
 
-  /// Must not be called while a deletion is in progress.
+  /// Whether the database should be compacted now. Must not be called while a deletion is in
+  /// progress.
   ///
   /// @param spareBytes the disk space that is still available
   public boolean isDue(Database database, long spareBytes, long nowMillis) throws SQLException {

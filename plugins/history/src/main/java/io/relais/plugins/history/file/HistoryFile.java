@@ -62,7 +62,8 @@ public final class HistoryFile implements AutoCloseable {
   private volatile @Nullable Database database;
   private volatile @Nullable Catalog catalog;
   private int damages; // failures that suggest damage, since points were last written
-  // the folder with the WAL's copy, if the database was opened with a damaged WAL
+  // The folder with a copy of the damaged WAL, if the WAL was found damaged when the database was
+  // opened.
   private @Nullable Path recoveredLog;
   private volatile BooleanSupplier keepsOldFormat = () -> false;
   private boolean isClockRestored;
@@ -126,8 +127,9 @@ public final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// After each checkpoint, DuckDB creates a new WAL and fsyncs the file, but not its folder. A
-  /// power failure could then lose the WAL, including points that the store has already deleted.
+  /// Syncs the history's folder if its entries have changed. After each checkpoint, DuckDB creates
+  /// a new WAL and fsyncs the file, but not its folder. A power failure could otherwise lose the
+  /// WAL, including points whose messages the store has already deleted.
   private void syncFolderIfChanged() throws IOException {
     if (folderChanges != null) {
       folderChanges.ifChanged(() -> PrivateFiles.sync(requireNonNull(folder)));
@@ -143,7 +145,7 @@ public final class HistoryFile implements AutoCloseable {
       boolean mustClose = folder != null && database != null && !PrivateFiles.isPosix(folder);
       if (mustClose) {
         closeCatalog();
-        closeDatabase(); // if the reader fails, the next write or query reopens the database
+        closeDatabase(); // if the backup fails, the next write or query reopens the database
       }
       to.read(folder == null ? List.of() : files(folder));
       if (mustClose) {
@@ -201,7 +203,7 @@ public final class HistoryFile implements AutoCloseable {
   /// Replaces the database with a copy that has no free blocks. Must be called at the end of a
   /// [#write].
   ///
-  /// @return false if queries have kept the database busy
+  /// @return false if the database was not replaced, because running queries did not finish in time
   public boolean compact(Catalog open) throws IOException, SQLException {
     if (folder == null) {
       return true;
@@ -236,7 +238,9 @@ public final class HistoryFile implements AutoCloseable {
     DataDirectory.delete(requireNonNull(folder).resolve(COPY));
   }
 
-  /// Call this within [#write] if the history turns out to lack points that it had committed.
+  /// Call this within [#write] if the history turns out to lack points that it had committed. If a
+  /// damaged WAL was found when the database was opened, its saved copy is marked as the cause of
+  /// the loss.
   public void onLostPoints() throws IOException {
     if (recoveredLog != null) {
       LogRecovery.markAsLoss(recoveredLog);
@@ -244,7 +248,8 @@ public final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// Call this within [#write] after points were stored.
+  /// Resets the count of failures that suggest damage. Call this within [#write] after points were
+  /// stored.
   public void onWritten() {
     damages = 0;
   }
@@ -319,7 +324,7 @@ public final class HistoryFile implements AutoCloseable {
         damageRecords.onUnreadableBlock(problem);
       }
       if (Failures.mayBeDamage(problem)) {
-        // if the database has stopped working, this fails and triggers recovery
+        // Try a write. If the database has stopped working, the write fails and triggers recovery.
         write(Catalog::check);
       }
       throw e;

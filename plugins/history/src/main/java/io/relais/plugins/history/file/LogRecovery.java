@@ -30,8 +30,8 @@ final class LogRecovery {
   /// The name prefix of folders with a damaged log that has lost committed points.
   static final String DAMAGED = "damaged-log-";
 
-  /// The name prefix of folders with a damaged log that has lost nothing, because its points were
-  /// still in the backlog.
+  /// The name prefix of folders that hold a copy of a damaged log whose damage lost no points. The
+  /// affected messages were still in their stream, so they could be written again.
   private static final String RECOVERED = "recovered-log-";
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);

@@ -69,8 +69,9 @@ final class AggregateSql {
     return (isOneSeries ? "arg_max(%s, %s)" : "max({k: %2$s, v: %1$s}).v").formatted(value, key);
   }
 
-  /// Returns the columns with the time and value of the point that a selector chooses within one
-  /// summary. A summary does not store the times of its minimum and maximum.
+  /// Returns the summary columns with the time and value that a selector, such as `min()` or
+  /// `first()`, picks from one summary. A summary does not store the times of its minimum and
+  /// maximum, so for those, the time of its last value is used.
   static String pointOfSummary(Aggregate selector) {
     return switch (selector.kind()) {
       case MIN -> "time, low";
@@ -94,14 +95,16 @@ final class AggregateSql {
     };
   }
 
-  /// Whether no summary of this length crosses a bucket boundary.
+  /// Whether each summary of `summaryMillis` lies entirely within one of the query's time buckets,
+  /// which begin at `starts`.
   static boolean fitsBuckets(long[] starts, long summaryMillis) {
     long nanos = TimeUnit.MILLISECONDS.toNanos(summaryMillis);
     return Arrays.stream(starts, 1, starts.length).allMatch(start -> start % nanos == 0);
   }
 
-  /// An expression for the index of the bucket that contains `time`. Buckets have equal lengths
-  /// except where a time zone changes its offset, so a few divisions cover all of them.
+  /// Returns an SQL expression for the index of the bucket that contains `time`. Buckets have equal
+  /// lengths except where a time zone changes its offset. So the expression needs only a few cases,
+  /// each of which divides the time by one bucket length.
   static String bucketIndex(long[] starts) {
     List<Integer> runs = new ArrayList<>(); // the first bucket of each run of equal lengths
     for (int i = 0; i < starts.length; i++) {

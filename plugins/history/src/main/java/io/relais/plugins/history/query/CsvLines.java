@@ -37,7 +37,8 @@ final class CsvLines {
   /// header line.
   ///
   /// @param guards whether to protect against spreadsheet formulas; see [FormulaGuard]
-  /// @param untyped the columns whose strings may be read as numbers
+  /// @param untyped the labels of the string columns that are not quoted just because a value looks
+  ///   like a number, for example tags
   static String of(
       Database database, String select, boolean guards, TimeFormat times, Set<String> untyped)
       throws SQLException {

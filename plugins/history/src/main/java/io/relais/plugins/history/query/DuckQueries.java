@@ -220,10 +220,12 @@ public final class DuckQueries implements Queries {
     return filled(export -> write(executor, rows, options, export.file()));
   }
 
-  /// Returns the labels of the columns whose strings may be read as numbers: tags, and number
-  /// fields, which share a column with the field's strings in a single-field export.
+  /// Returns the labels of the columns that a CSV export does not quote just because a string looks
+  /// like a number. These are the tags and the numeric fields. A numeric field is included because
+  /// an export of a single field puts its numbers and strings into one column.
   ///
-  /// @param measurement the exported measurement, or null for the tags of all measurements
+  /// @param measurement the exported measurement, or null to return only the tags, but of all
+  ///   measurements
   private static Set<String> untyped(Catalog catalog, @Nullable String measurement) {
     return catalog.measurements().stream()
         .filter(candidate -> measurement == null || candidate.name().equalsIgnoreCase(measurement))

@@ -36,10 +36,11 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the scans of a query language in DuckDB. It reads summaries instead of points wherever they
-/// give the same result.
+/// Executes each [Scan] of an InfluxQL query in DuckDB. It reads precomputed summaries instead of
+/// points wherever they give the same result.
 ///
-/// Owner: the query thread, within its transaction. Limits: the budget of each [Scan].
+/// Owner: the query thread, within its transaction. Limits: the number of values that the budget of
+/// each [Scan] allows.
 final class DuckSnapshot implements Snapshot {
   /// Wraps a DuckDB error so that it can pass through code that does not declare `SQLException`.
   private static final class UncheckedSqlException extends RuntimeException {
@@ -60,7 +61,8 @@ final class DuckSnapshot implements Snapshot {
     this.database = database;
   }
 
-  /// @param isDatabase tests whether the rule with the given name is a database
+  /// @param isDatabase tests whether the data rule with the given name is a database rule, which
+  ///   gets its points from InfluxDB clients instead of from messages
   static <T> T read(
       Catalog catalog, Database database, Predicate<String> isDatabase, Function<Snapshot, T> query)
       throws SQLException {
@@ -189,8 +191,9 @@ WHERE %1$s < last_bucket LIMIT 1
 
   /// Whether some values in the range exist only as summaries, because their points have expired.
   ///
-  /// @param needsPoints the part of the query that needs raw points and fails without them, or null
-  ///   if summaries are sufficient
+  /// @param needsPoints names the part of the query that needs raw points, such as `median()`, or
+  ///   is null if summaries are sufficient. If it is not null and points have expired, this method
+  ///   throws an error with that name
   private boolean hasExpiredPoints(ScanSql sql, List<Column> fields, @Nullable String needsPoints) {
     long newestNanos;
     try {
@@ -381,8 +384,9 @@ GROUP BY 1, 2
     selectInRange(scan.withGroups(pending), bucketStarts, selector, fields, consumer);
   }
 
-  /// Removes the series that lack the field. In a database, this often leaves nothing to scan and
-  /// saves a statement.
+  /// Removes the series that lack the field from the scan. A data rule that InfluxDB clients write
+  /// to has many fields that most series lack, so often no series is left and no statement has to
+  /// run.
   private static Scan withField(Scan scan, Column field) {
     return scan.withGroups(
         scan.groups().stream()
@@ -525,9 +529,9 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
     }
   }
 
-  /// Limits a statement so that it stops once its rows exceed the budget, because DuckDB holds the
-  /// whole result off-heap. Reading the excess rows then fails, so a result is never silently
-  /// truncated.
+  /// Wraps a statement so that it stops just after its rows exceed the budget, because DuckDB holds
+  /// the whole result off-heap. The row that exceeds the budget is still returned and makes the
+  /// query fail, so a result is never silently truncated.
   private static String limited(String statement, List<ValueType> types, ValueBudget budget) {
     String rows =
         "FROM (%s) LIMIT %s".formatted(statement, budget.remaining() / (types.size() + 1) + 1);

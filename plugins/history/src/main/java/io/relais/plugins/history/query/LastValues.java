@@ -12,9 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Computes `last()` for a database from the latest values in memory, because one statement for
-/// each of hundreds of measurements or fields would take seconds. This works only for databases:
-/// for other rules, the latest value in memory does not always have the newest timestamp.
+/// Computes `last()` from the latest values in memory, because one statement for each of hundreds
+/// of measurements or fields would take seconds. This works only for database rules (data rules
+/// that InfluxDB clients write to). For other data rules, the latest value in memory does not
+/// always have the newest timestamp.
 final class LastValues {
   private static final double EXACT_MAX = 0x1p53;
 
@@ -65,9 +66,9 @@ final class LastValues {
     return newest;
   }
 
-  /// Whether the value in memory is exactly the stored value. It holds only the beginning of a long
-  /// string, and holds an integer as a double. It may also have been replaced by a value of the
-  /// other type (string or number).
+  /// Whether the latest value in memory is exactly the stored value. Memory holds only the
+  /// beginning of a long string, and holds an integer as a double. Also, if the series has both
+  /// numbers and strings in this field, a value of the other type may have replaced this one.
   private static boolean isExact(
       StoredMeasurement database, StoredSeries series, Column field, Series.Value value) {
     String text = value.text();

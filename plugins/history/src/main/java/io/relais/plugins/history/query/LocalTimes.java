@@ -10,8 +10,9 @@ import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Formats the times of a CSV export in the query's time zone, all with the same width. The offsets
-/// come from Java, as in [Steps], so that a daily step is always written as midnight.
+/// Formats the times of a CSV export in the query's time zone, all with the same width. Like
+/// [Steps], it takes the zone offsets from Java instead of from DuckDB, so that the start of a
+/// one-day time bucket is always written as midnight.
 final class LocalTimes {
   private LocalTimes() {}
 
@@ -20,8 +21,8 @@ final class LocalTimes {
   static String sql(Query query, String column) {
     ZoneRules rules = requireNonNullElse(query.zone(), ZoneOffset.UTC).getRules();
     List<ZoneOffsetTransition> transitions = new ArrayList<>();
-    // Start at the epoch, because the first step and the previous value can lie long before the
-    // range.
+    // Collect all zone transitions since 1970, because the export can contain times long before the
+    // range: the start of the first time bucket, and the last value before the range.
     for (ZoneOffsetTransition next = rules.nextTransition(Instant.EPOCH);
         next != null && next.getInstant().toEpochMilli() < query.belowMillis();
         next = rules.nextTransition(next.getInstant())) {

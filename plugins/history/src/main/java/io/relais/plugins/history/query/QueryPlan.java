@@ -256,9 +256,12 @@ final class QueryPlan {
     };
   }
 
-  /// Returns a statement with a counter's increase per step. The increase between two values
-  /// belongs to the step of the later value. A summary already excludes the dips inside it, but
-  /// only the neighboring rows show whether its first or last value is a dip.
+  /// Returns a statement with a counter's increase per step (time bucket). The increase between two
+  /// values belongs to the step of the later value.
+  ///
+  /// Dips are ignored. A dip is a single low value from which the counter recovers, as in 100, 0,
+  /// 101. A summary already excludes the dips inside it, but only the neighboring rows show whether
+  /// its first or last value is a dip.
   private String increases(Readings readings, List<StoredSeries> chosen, String series)
       throws SQLException {
     List<TimeRange> ranges =
@@ -280,7 +283,8 @@ FROM %s)
                 Summaries.isDip("second_newest", "newest", "later"),
                 Summaries.increase("second_newest", "newest"),
                 rows);
-    // A row whose only value is a dip has no good value, and adds nothing.
+    // If a row's only value is a dip (a single low reading that is ignored), `first_good` is NULL,
+    // and the row adds nothing.
     return grouped(
         "round(fsum(%s + coalesce(inside - (first_good - oldest), 0)), 9)"
             .formatted(Summaries.increase("last_good", "first_good")),

@@ -29,7 +29,8 @@ final class Readings {
   /// outside its range.
   private static final int SCANS_MAX = 6;
 
-  /// The distances that the search for neighboring values tries in turn. The last one is unlimited.
+  /// How far to search before or after a query's range for the neighboring values, in milliseconds.
+  /// The distances are tried in order, and the last one is unlimited.
   private static final List<Long> DISTANCES = List.of(2 * TimeRange.DAY, TimeRange.ALL.below());
 
   /// The columns that a query needs. Each additional column increases the planning time.
@@ -49,15 +50,15 @@ final class Readings {
   private static final Shape COUNTER =
       new Shape(
           "n, oldest, newest, increase, second_oldest, second_newest",
-          // Summaries from earlier versions lack these two columns. Their first and last values
-          // then never count as dips.
+          // Summaries from earlier versions lack `second_oldest` and `second_newest`. With these
+          // fallbacks, their first and last values are never ignored as dips (single low readings).
           "n, oldest, newest, increase, coalesce(second_oldest, CASE WHEN n > 1 THEN oldest END) AS second_oldest, coalesce(second_newest, CASE WHEN n > 1 THEN newest END) AS second_newest",
           "1, v, v, 0, NULL, NULL");
   private static final Shape AREAS =
       new Shape(
           "since, newest, coalesce(area, 0)",
-          // Summaries from earlier versions have no area. All of their values then get the same
-          // weight.
+          // Summaries from earlier versions lack `area`, the integral of the value over time.
+          // Estimate it from the plain mean, which gives all of their values the same weight.
           "since, newest, coalesce(area, total / n * (epoch_ns(time) - epoch_ns(since)) / 1e9) AS area",
           "time, v, 0");
 
@@ -99,11 +100,11 @@ final class Readings {
   }
 
   /// Like [#totals], but adds the first time and value of each row. The table also includes the
-  /// points of one extra millisecond on either side of the range, so that the caller can cut it at
-  /// any nanosecond.
+  /// points of one extra millisecond on either side of the range, so that the caller can filter it
+  /// with nanosecond precision.
   ///
-  /// @param withQuarters whether to include the 15-minute summaries of expired points. May be false
-  ///   if the range [has cached summaries][#hasCachedSummaries]
+  /// @param withQuarters whether to include the 15-minute summaries of expired points. The caller
+  ///   may pass false only if the range [has cached summaries][#hasCachedSummaries]
   String totalsWithFirst(TimeRange range, String series, LongPredicate fits, boolean withQuarters) {
     return table(
         TOTALS_WITH_FIRST,

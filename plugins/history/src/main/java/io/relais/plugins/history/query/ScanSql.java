@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 ///
 /// Owner: the query thread.
 final class ScanSql {
-  /// DuckDB needs much time and memory to plan longer lists of literals.
+  /// The maximum number of series IDs in an `IN` list. DuckDB needs a lot of time and memory to
+  /// plan longer lists of literals.
   private static final int LITERALS_MAX = 100;
 
   final Scan scan;
@@ -196,7 +197,8 @@ final class ScanSql {
     };
   }
 
-  /// No template repeats an operand, because nested expressions would then grow exponentially.
+  /// Returns the SQL format string for an operator. Each operand appears only once in it, because
+  /// nested expressions would otherwise grow exponentially.
   private static String template(PointFilter.Operator operator) {
     return switch (operator) {
       case ADD -> "(%s + %s)";

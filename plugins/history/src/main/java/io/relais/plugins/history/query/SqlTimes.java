@@ -120,7 +120,8 @@ final class SqlTimes {
     try (Database other = database.another()) {
       other.run("DESCRIBE FROM query(" + Database.text(sql) + ")");
       return false;
-    } catch (SQLException e) { // any other error recurs when the statement runs
+    } catch (SQLException e) {
+      // ignore other errors here, because running the statement reports them
       return Database.problem(e).matches(".*(WITH TIME ZONE|TIMESTAMPTZ).*");
     }
   }

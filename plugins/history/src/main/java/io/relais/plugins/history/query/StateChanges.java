@@ -4,13 +4,14 @@ import io.relais.telemetry.history.Curves;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Builds SQL that finds the changes of a state, with their exact times.
+/// Builds SQL that finds when a field's value changes, for example from `open` to `closed`, with
+/// the exact times.
 ///
-/// Limits: each step returns its first [#FIRST_CHANGES] changes, the first change to each other
-/// value, and its last change. So a rare state is returned no matter how briefly it lasted, and the
-/// size of the result does not depend on how often the state changes. If a step has more than
-/// [#VALUES_MAX] distinct values, such as timestamps, only its first changes and its last change
-/// are returned.
+/// Limits: for each step (time bucket), the SQL returns the first [#FIRST_CHANGES] changes, the
+/// first change to each distinct value, and the last change. So a rare value is returned no matter
+/// how briefly it lasted, and the size of the result does not depend on how often the value
+/// changes. If a step has more than [#VALUES_MAX] distinct values, such as timestamps, only its
+/// first changes and its last change are returned.
 final class StateChanges {
   private static final int FIRST_CHANGES = 6;
   private static final int VALUES_MAX = 12;

@@ -19,7 +19,8 @@ final class Steps {
   private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long WEEK_NANOS = TimeUnit.DAYS.toNanos(7);
 
-  /// The epoch, 1 January 1970, is three days after a Monday.
+  /// The shift that makes weekly time buckets start on a Monday. The epoch, 1 January 1970, is
+  /// three days after a Monday.
   private static final long MONDAY_NANOS = TimeUnit.DAYS.toNanos(3);
 
   private final Query query;
@@ -31,7 +32,8 @@ final class Steps {
     this.query = query;
     step = TimeUnit.MILLISECONDS.toNanos(query.stepMillis());
     ZoneRules rules = requireNonNullElse(query.zone(), ZoneOffset.UTC).getRules();
-    // months differ in length
+    // Look back a little more than one step. Monthly steps need a larger margin, because months
+    // differ in length.
     long margin = query.stepMonths() > 0 ? 3 * TimeRange.DAY : TimeRange.HOUR;
     Instant from =
         Instant.ofEpochMilli(Math.max(0, query.fromMillis() - query.stepMillis() - margin));
@@ -66,7 +68,8 @@ final class Steps {
         : "(%s + %s)".formatted(column, step);
   }
 
-  /// Whether each bucket of this size lies within one step.
+  /// Whether each summary bucket of this size lies entirely within one of the query's steps (time
+  /// buckets), so that the query can use such summaries.
   boolean consistOf(long bucketMillis) {
     long bucket = TimeUnit.MILLISECONDS.toNanos(bucketMillis);
     return (query.stepMonths() > 0 || step % bucket == 0)

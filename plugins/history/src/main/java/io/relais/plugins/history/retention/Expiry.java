@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the history's writer. Any thread may call [#knownPending] and [#hasCounted].
 public final class Expiry {
-  /// A step may grow to this many values, to avoid splitting a 15-minute summary interval.
+  /// One expiry transaction may grow to this many values, so that it does not have to end in the
+  /// middle of a 15-minute summary interval.
   private static final long QUARTER_VALUES_MAX = 10 * Slice.VALUES;
 
   /// A batch with at least this many expired points is assumed to be part of an import.
@@ -29,8 +30,8 @@ public final class Expiry {
 
   private static final long PAUSE_MILLIS = 10_000;
 
-  /// The maximum total pause, so that a device that keeps sending old points cannot stop the
-  /// expiry.
+  /// The maximum total time for which the expiry pauses while old points are imported. Without this
+  /// limit, a device that keeps sending old points could stop the expiry.
   private static final long PAUSES_MILLIS_MAX = TimeRange.HOUR;
 
   /// The oldest times that are kept, for points and for summaries.
@@ -51,7 +52,8 @@ public final class Expiry {
     }
   }
 
-  /// Everything that a [PendingDeletion] depends on.
+  /// The inputs from which a [PendingDeletion] is computed. The data is counted again only if they
+  /// change.
   private record Delay(Cutoff current, Cutoff desired, @Nullable Long dueMillis) {}
 
   private final Database database;
@@ -61,7 +63,7 @@ public final class Expiry {
   private final SummaryCache cache;
   private final Database.Work removeEmptySeries;
   private @Nullable Cutoff finished;
-  private long doneBelowMillis; // progress of the current round
+  private long doneBelowMillis; // the current expiry pass has handled all points before this time
   private long pausedUntilSteadyMillis = Long.MIN_VALUE;
   private long pauseLimitMillis = Long.MAX_VALUE;
   private @Nullable Delay counted;
@@ -83,9 +85,9 @@ public final class Expiry {
     this.removeEmptySeries = removeEmptySeries;
   }
 
-  /// Pauses the expiry while old points are being imported. Otherwise, later batches of the import
-  /// would find summaries of its earlier batches, and would count as duplicates or delete those
-  /// summaries.
+  /// Pauses the expiry while old points are being imported. Otherwise, the import's first batches
+  /// would be summarized at once. Later points within those summaries would then be skipped as
+  /// duplicates or, if they overwrite values, would delete the summaries.
   public void onWriting(List<Row> rows, RetentionClock clock) {
     RetentionPolicy policy = retention.current();
     if (policy.hasLastingSummaries()) {
@@ -141,8 +143,8 @@ public final class Expiry {
     var summarized = new TimeRange(Math.max(range.from(), cutoff.summaries), range.below());
     if (!summarized.isEmpty()) {
       Quarters.add(database, measurement, summarized);
-      // Store the latest values, because at startup those of the newest chunk are read from its
-      // points, which are deleted here.
+      // Store the latest values if the points that are deleted here include one of them. Otherwise
+      // it would be lost at a restart, because startup reads recent latest values from the points.
       if (measurement.series.values().stream()
           .flatMap(series -> series.values().stream())
           .anyMatch(value -> summarized.containsNanos(value.timeNanos()))) {
@@ -174,16 +176,18 @@ public final class Expiry {
     return pending;
   }
 
-  /// Whether [#knownPending] takes the given retention into account.
+  /// Whether the result of [#knownPending] was computed with the given retention, and so is up to
+  /// date.
   ///
-  /// @param rulePolicy the retention of the measurement's rule, or null if it has no rule
+  /// @param rulePolicy the retention of the measurement's data rule, or null if it has no rule
   public boolean hasCounted(@Nullable RetentionPolicy rulePolicy) {
     RetentionPolicy policy = countedRetention;
     return policy != null && (rulePolicy == null || rulePolicy.equals(policy));
   }
 
-  /// Counts the data that is kept only because its deletion is delayed. It recounts only if the
-  /// cutoffs have moved since the last call.
+  /// Counts the expired data whose deletion is delayed, either because the retention was shortened
+  /// recently or because a clock jump has not been confirmed. It recounts only if the oldest times
+  /// to keep or the end of the delay have changed since the last call.
   public void countPending(RetentionClock clock) throws SQLException {
     boolean isClockUnconfirmed = clock.needsConfirmation();
     Long due = isClockUnconfirmed ? null : retention.dueMillis();

@@ -20,7 +20,8 @@ public final class Retention {
   private RetentionPolicy configured;
   private @Nullable Hold hold;
 
-  /// @param row a row of `relais.measurements`, joined with its summary retention and its hold
+  /// @param row a row of `relais.measurements`, joined with `relais.summary_retentions` and
+  ///   `relais.retention_holds`
   public Retention(Database database, ResultSet row) throws SQLException {
     this.database = database;
     measurement = row.getInt("id");
@@ -40,7 +41,8 @@ public final class Retention {
     return configured;
   }
 
-  /// Returns the retention that is in effect now, which is longer than the rule's during a hold.
+  /// Returns the retention that is in effect now. After the data rule's retention has been
+  /// shortened, the previous retention stays in effect for [#DELAY_MILLIS].
   public RetentionPolicy current() {
     return hold == null
         ? configured
@@ -77,7 +79,8 @@ public final class Retention {
     if (hold != null && clock.hasReached(hold.untilMillis)) {
       endHold();
     } else if (hold != null && hold.untilMillis - nowMillis > 2 * DELAY_MILLIS) {
-      // The clock was wrong when the hold began.
+      // The end of the delay is too far away, so the clock was wrong when the retention was
+      // shortened. Restart the delay.
       hold = new Hold(hold.pointMillis, hold.summaryMillis, nowMillis + DELAY_MILLIS);
       store();
     }

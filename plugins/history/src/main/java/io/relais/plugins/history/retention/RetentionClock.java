@@ -30,8 +30,9 @@ public final class RetentionClock {
   private long wall; // the system time at the last update
   private long steady;
   private long trusted;
-  private long doubtedJump; // the jump that has not been accepted yet, or 0
-  private long doubtedSince; // when the jump was noticed, in trusted time
+  // how far the system clock has jumped, if this clock has not followed yet; otherwise 0
+  private long doubtedJump;
+  private long doubtedSince; // when the system clock's jump was noticed, according to `trusted`
   private long stored;
 
   /// @param steadyMillis a monotonic clock
@@ -50,8 +51,8 @@ public final class RetentionClock {
     return steadyMillis.getAsLong();
   }
 
-  /// Resumes from the time that is stored in the history. A history from an earlier version has
-  /// only the arrival time of its last message.
+  /// Resumes from the time that is stored in the history. An earlier version did not store this
+  /// time, so for its history, the arrival time of the last message is used instead.
   public void restore(Database database) throws SQLException {
     steady = steadyMillis();
     trusted =
@@ -85,7 +86,8 @@ public final class RetentionClock {
     stored = trusted;
   }
 
-  /// Reads both clocks, and advances the trusted time.
+  /// Advances this clock by the time that has passed on the monotonic clock, and decides whether to
+  /// follow a jump of the system clock.
   public void update() {
     long passed = steadyMillis() - steady;
     steady += passed;
@@ -99,7 +101,8 @@ public final class RetentionClock {
       doubtedSince = trusted;
     } else if (!needsConfirmation()
         && trusted - doubtedSince >= (jump > 0 ? DOUBT_MILLIS : DOUBT_BEHIND_MILLIS)) {
-      // Accept only the original jump. Any further jump since then must wait for its own day.
+      // Follow only the jump that was first noticed. If the system clock has jumped further since
+      // then, the additional jump gets its own waiting period.
       trusted += jump > 0 ? Math.min(jump, doubtedJump) : Math.max(jump, doubtedJump);
       doubtedJump = 0;
     }
@@ -114,7 +117,8 @@ public final class RetentionClock {
     return wall - trusted > FOLLOWED_MILLIS_MAX;
   }
 
-  /// Returns the current time from which a retention period is counted backwards.
+  /// Returns the current time for deciding which data has expired. It is the earlier of the system
+  /// time and this clock's time, so that a clock jump cannot delete data early.
   public long millis() {
     return Math.min(wall, trusted);
   }

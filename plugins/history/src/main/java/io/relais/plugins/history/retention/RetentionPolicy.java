@@ -1,9 +1,10 @@
 package io.relais.plugins.history.retention;
 
-/// The settings of a rule that apply to its measurement.
+/// The settings of a data rule that apply to its measurement.
 ///
 /// @param summaryMillis how long summaries are kept, which is at least as long as the points
-/// @param repeatsValues see `DuplicatePointFilter`
+/// @param repeatsValues whether a message can contain several readings. `DuplicatePointFilter` then
+///   compares individual values instead of whole points
 public record RetentionPolicy(
     long pointMillis, long summaryMillis, boolean repeatsValues, boolean isDatabase) {
   boolean isShorterThan(RetentionPolicy other) {

@@ -19,9 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The 15-minute summaries that outlive their points. There is one per numeric field, series and
-/// quarter hour, because in every time zone a day starts on a quarter hour. They cover only deleted
-/// points.
+/// The 15-minute summaries that remain after their points have expired. There is one per numeric
+/// field, series and quarter hour. A quarter hour is used because in every time zone, a day starts
+/// on a quarter hour. These summaries never cover points that are still stored.
 public final class Quarters {
   private static final String QUARTER = "epoch_ns(time) // 900000000000";
 
@@ -104,8 +104,8 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
     if (rows.stream().noneMatch(Row::isLate)) {
       return rows;
     }
-    // Use the time of the newest summary rather than the retention, which may have been extended
-    // since the summaries were created.
+    // Only rows up to the time of the newest summary can be covered by a summary. That time cannot
+    // be derived from the retention, which may have been extended since the summaries were created.
     long newestNanos =
         database.number(
             "SELECT epoch_ns(time) FROM %s ORDER BY time DESC LIMIT 1"

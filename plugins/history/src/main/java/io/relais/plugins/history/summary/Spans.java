@@ -83,7 +83,8 @@ public final class Spans {
     put(from, below, buckets);
   }
 
-  /// Adds a gap without points, for which any bucket size is right.
+  /// Adds a span for a time range that has no points. Any bucket size is valid there, so it takes
+  /// the size of the span that directly follows, and the two spans merge.
   void addEmpty(TimeRange gap) {
     Span after = byStart.get(gap.below());
     add(gap, after == null ? Buckets.NONE : after.buckets);

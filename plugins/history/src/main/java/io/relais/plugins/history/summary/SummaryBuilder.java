@@ -31,7 +31,9 @@ final class SummaryBuilder {
   private double secondNewest;
   private double thirdNewest;
   private double area;
-  private double increase; // excludes the step to the newest value, which may turn out to be a dip
+  // excludes the change to the newest value, which is ignored if the next value shows that it was a
+  // single low reading
+  private double increase;
 
   SummaryBuilder(
       DuckDBAppender rows, StoredMeasurement measurement, long bucketMillis, boolean isOfHours) {
@@ -41,7 +43,8 @@ final class SummaryBuilder {
     this.isOfHours = isOfHours;
   }
 
-  /// The values must be sorted by slot, series, time and value.
+  /// Adds a value to the current summary, or starts the next summary. The values must be sorted by
+  /// field (`valueSlot`), series, time and value.
   void add(int valueSlot, int valueSeries, long nanos, double value) throws SQLException {
     if (count > 0 && (valueSlot != slot || valueSeries != series || nanos >= endNanos)) {
       finish();
@@ -92,15 +95,17 @@ final class SummaryBuilder {
     count = 0;
   }
 
-  /// Returns the counter's increase from the previous good value to the newest value. See
-  /// `Summaries.increase`.
+  /// Returns the counter's increase from the previous value to the newest value. If the previous
+  /// value was a single low reading ([#isDip]), the value before it is used. Resets are handled as
+  /// in `Summaries.increase`.
   private double lastStep() {
     double before =
         count > 2 && isDip(thirdNewest, secondNewest, newest) ? thirdNewest : secondNewest;
     return newest < before - Math.abs(before) / 10 ? newest : newest - before;
   }
 
-  /// See `Summaries.isDip`.
+  /// Whether `value` is a dip: a single low reading from which the counter recovers, as in 100, 0,
+  /// 101. This is the Java version of `Summaries.isDip`.
   private static boolean isDip(double before, double value, double after) {
     return value < before
         && value < after

@@ -30,11 +30,12 @@ import org.jspecify.annotations.Nullable;
 public final class SummaryCache {
   private static final int VALUES_PER_SUMMARY = 50;
 
-  /// The minimum number of points worth summarizing. Queries read fewer points quickly, so those do
-  /// not justify a transaction.
+  /// The minimum number of points worth summarizing. A query can read a smaller number of points
+  /// quickly, so summarizing them does not justify a transaction.
   private static final int POINTS_MIN = 5_000;
 
-  /// A late point that invalidates a bucket counts as this many new points.
+  /// A late point that invalidates a bucket's summaries counts as this many new points toward
+  /// [#POINTS_MIN], so that the summaries are rebuilt sooner.
   private static final int POINTS_PER_INVALIDATED_BUCKET = 500;
 
   /// Below this rate, queries with short steps are fast enough without one-minute buckets.
@@ -50,7 +51,8 @@ public final class SummaryCache {
   private final StoredMeasurement measurement;
   private final Spans spans;
   private long newPoints = POINTS_MIN; // points written since the last pass began
-  private long passMillis = NO_PASS; // the time that the current pass over the gaps has reached
+  // how far the current pass over the unsummarized time ranges has got, or NO_PASS
+  private long passMillis = NO_PASS;
   private long lastPassMillis;
 
   public SummaryCache(Database database, StoredMeasurement measurement) throws SQLException {
@@ -74,9 +76,10 @@ public final class SummaryCache {
     }
   }
 
-  /// Must be called in the transaction that deletes values.
+  /// Deletes or invalidates the summaries of deleted values. Must be called in the transaction that
+  /// deletes the values.
   ///
-  /// @param condition an SQL condition that selects the deleted series and slots
+  /// @param condition an SQL condition that selects the deleted series and fields
   public void onDeleted(TimeRange range, String condition) throws SQLException {
     measurement.delete(database, measurement.tables.cache(), condition + " AND " + range.sql());
     boolean cutsAtStart = spans.removeBucketAcross(range.from());
@@ -123,9 +126,9 @@ public final class SummaryCache {
     return true;
   }
 
-  /// Returns the next slice of the newest gap, or null if there is too little to summarize. The
-  /// current hour is not summarized until it is over, unless it has more points than fit in one
-  /// slice.
+  /// Returns the next slice of the newest time range without summaries, or null if there is too
+  /// little to summarize. The current hour is not summarized until it is over, unless it has more
+  /// points than fit in one slice.
   private @Nullable Slice sliceOfNewest(TimeRange settled) throws SQLException {
     Slice slice = Slice.first(database, measurement, settled, Slice.VALUES);
     if (slice == null || slice.range().below() < settled.below()) {
@@ -136,7 +139,8 @@ public final class SummaryCache {
     return points < POINTS_MIN ? null : new Slice(hours, slice.firstMillis(), points);
   }
 
-  /// @param slice the slice to summarize, or null if the gap has no points
+  /// @param gap a time range that has no valid summaries
+  /// @param slice the part of `gap` to summarize, or null if `gap` has no points
   private void summarize(TimeRange gap, @Nullable Slice slice) throws SQLException {
     TimeRange range = slice == null ? gap : slice.range();
     Spans.Buckets buckets = slice == null ? Spans.Buckets.NONE : buckets(slice);

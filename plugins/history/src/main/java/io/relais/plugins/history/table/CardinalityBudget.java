@@ -27,10 +27,13 @@ public final class CardinalityBudget {
     add(measurement, -1);
   }
 
-  /// Returns the budget within which one measurement may grow. Afterwards, the caller must
-  /// [subtract][#take] the measurement's usage from this budget again. A measurement is guaranteed
-  /// a hundredth of the series and heap, and a fiftieth of the columns, even if others have used up
-  /// the budget. A small measurement has a smaller guarantee, and its columns do not count.
+  /// Returns the budget within which one measurement may grow. This call adds the measurement's
+  /// current usage back to this budget, so afterwards the caller must [subtract][#take] its new
+  /// usage.
+  ///
+  /// A measurement is guaranteed a hundredth of the series and heap, and a fiftieth of the columns,
+  /// even if others have used up the budget. A measurement in shared [Tables], which belongs to a
+  /// single device, has a smaller guarantee, and its columns do not count.
   public CardinalityBudget lendTo(StoredMeasurement measurement) {
     add(measurement, 1);
     CardinalityBudget share = withGuaranteedShare(measurement.tables.isShared);

@@ -19,21 +19,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Adds and removes the columns of a measurement, and keeps its SQL view up to date. Names from
-/// payloads appear only in the view.
+/// Adds and removes the columns of a measurement, and keeps its SQL view up to date. The tables use
+/// generated column names, so names from payloads appear only in the view.
 ///
-/// Owner: the history's writer. Limits: [#FIELDS_MAX] and [#TAGS_MAX], or for a database
-/// [#DATABASE_FIELDS_MAX] and [#DATABASE_TAGS_MAX].
+/// Owner: the history's writer. Limits: [#FIELDS_MAX] and [#TAGS_MAX], or [#DATABASE_FIELDS_MAX]
+/// and [#DATABASE_TAGS_MAX] for a data rule that InfluxDB clients write to.
 public final class Columns {
   public static final int FIELDS_MAX = 200;
   public static final int TAGS_MAX = 32;
   public static final int DATABASE_FIELDS_MAX = 2_000;
   public static final int DATABASE_TAGS_MAX = 250;
 
-  /// A column as stored in the measurement's layout. A missing flag means false.
+  /// A column as stored in the JSON list of the measurement's columns. A missing flag means false.
   ///
-  /// @param yields whether this string column gives up its label if numbers arrive later for the
-  ///   same field
+  /// @param yields whether this string column is renamed, for example from `state` to `state_text`,
+  ///   if numbers arrive later for the same field
   /// @param integer whether the column contains only integers, and stores them exactly
   /// @param bool whether all of the column's integers were written as booleans
   private record Stored(
@@ -51,9 +51,12 @@ public final class Columns {
   private final Map<String, Column> numbers = new HashMap<>();
   private final Map<String, Column> strings = new HashMap<>();
   private final List<Column> all = new ArrayList<>();
-  private final BitSet yielding = new BitSet(); // indexed by slot
-  private final BitSet integers = new BitSet(); // indexed by slot
-  private final BitSet booleans = new BitSet(); // indexed by slot
+  // string columns that are renamed if their field gets numbers, by `Column.slot`
+  private final BitSet yielding = new BitSet();
+  // columns that contain only integers, by `Column.slot`
+  private final BitSet integers = new BitSet();
+  // columns that contain only booleans, by `Column.slot`
+  private final BitSet booleans = new BitSet();
 
   /// @param stored the layout as JSON, as written by [#store]
   public Columns(Database database, StoredMeasurement measurement, String stored) {
@@ -92,8 +95,8 @@ public final class Columns {
     Set<Column> fractional = new HashSet<>();
     Set<Column> numeric = new HashSet<>(); // boolean columns that now get other values
     for (Point point : points) {
-      // Skip the tags of an existing series, which already have columns. The lookup is fast if the
-      // series key is known.
+      // Skip the tags of an existing series, because they already have columns. Look up the series
+      // only for `KeyedTags`, whose series key is already known, so that the lookup is fast.
       if (!(point.tags() instanceof KeyedTags)
           || measurement.find(Series.key(point.tags())) == null) {
         point.tags().forEach((tag, unused) -> add(Column.Kind.TAG, tag, null, room, isOfDatabase));
@@ -199,7 +202,8 @@ public final class Columns {
 
   private void remove(Column field) throws SQLException {
     measurement.tables.remove(database, field);
-    // Delete all data for this slot, because another field may reuse it.
+    // Delete everything that is stored under this field's number (its slot), because a new field
+    // may reuse the number.
     measurement.delete(database, measurement.tables.cache(), "slot = " + field.slot());
     measurement.delete(database, measurement.tables.quarters(), "slot = " + field.slot());
     database.run(

@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The series of a database that belong to one InfluxDB measurement, with their tags and fields.
+/// One InfluxDB measurement within a database rule (a data rule that InfluxDB clients write to).
+/// Such a rule stores all its points in one [StoredMeasurement]. This class selects the series,
+/// tags and fields that belong to one InfluxDB measurement.
 ///
 /// Owner: one query, or one check of a write.
 public final class DatabaseMeasurement implements Measurement {
@@ -30,7 +32,7 @@ public final class DatabaseMeasurement implements Measurement {
     this.name = name;
   }
 
-  /// Returns the InfluxDB measurements of a database, by name.
+  /// Returns the InfluxDB measurements, by name, of a data rule that InfluxDB clients write to.
   public static Map<String, DatabaseMeasurement> allIn(StoredMeasurement database) {
     Map<String, DatabaseMeasurement> found = new HashMap<>();
     for (StoredSeries series : database.series.values()) {
@@ -45,8 +47,9 @@ public final class DatabaseMeasurement implements Measurement {
     return found;
   }
 
-  /// Returns the [StoredMeasurement] that holds a measurement's points, whether or not the
-  /// measurement belongs to a database.
+  /// Returns the [StoredMeasurement] that holds a measurement's points. For a
+  /// [DatabaseMeasurement], this is the one that contains it. Any other measurement is returned as
+  /// it is.
   public static StoredMeasurement stored(Measurement measurement) {
     return measurement instanceof DatabaseMeasurement part
         ? part.database

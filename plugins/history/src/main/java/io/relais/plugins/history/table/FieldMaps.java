@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.duckdb.DuckDBAppender;
 
-/// Builds SQL for the three map columns in which a database stores most of its fields, keyed by
-/// slot.
+/// Builds SQL for the three map columns in which a database rule (a data rule that InfluxDB clients
+/// write to) stores most of its fields. The map key is the field's number, `Column.slot`.
 ///
-/// A database has hundreds of fields, but each point has only a few. With one column per field,
+/// Such a rule has hundreds of fields, but each point has only a few. With one column per field,
 /// DuckDB would process and log every missing value, which costs kilobytes per point.
 ///
 /// `numbers` contains every number, so a field can change from integer to float without a rewrite.
-/// `integers` contains only the integers that a double cannot hold exactly. An empty map is stored
-/// as NULL.
+/// `integers` contains only the integers that a double cannot hold exactly. `texts` contains the
+/// strings. An empty map is stored as NULL.
 ///
 /// Owner: an instance collects the values of one row, and belongs to the history's writer.
 public final class FieldMaps {

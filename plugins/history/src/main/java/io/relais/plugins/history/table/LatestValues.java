@@ -38,8 +38,9 @@ public final class LatestValues {
     }
   }
 
-  /// Reloads latest values from the tables after a deletion. It never assumes that no other values
-  /// remain, because after a wrong clock, the latest value may not have had the newest timestamp.
+  /// Reloads the latest values that a deletion may have removed. It always searches the tables for
+  /// a replacement, even at later times, because after a clock error, the latest value in memory
+  /// may not be the one with the newest timestamp.
   ///
   /// @param deleted returns the time range in which a column may have lost values
   public void repair(Collection<StoredSeries> candidates, Function<Column, TimeRange> deleted)

@@ -5,9 +5,10 @@ import io.relais.telemetry.history.Column;
 import java.sql.SQLException;
 import java.util.List;
 
-/// The summary format of version 1.1.0: one summary per minute of each full chunk of points. It
-/// replaces the `SummaryCache` until the upgrade of a cluster is finalized, so that a node can
-/// still be rolled back to that version.
+/// The summary format of version 1.1.0, with one summary per minute. The summaries are created each
+/// time a chunk (a fixed number of rows in the points table) is full. This format is used instead
+/// of the `SummaryCache` until the upgrade of a cluster is finalized, so that a node can still be
+/// rolled back to version 1.1.0.
 public final class MinuteSummaries {
   static final String COLUMNS =
       "slot INTEGER, series INTEGER, time TIMESTAMP_NS, n INTEGER, newest DOUBLE, total DOUBLE, low DOUBLE, high DOUBLE";

@@ -25,7 +25,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The columns and series of one rule's points. `MeasurementWriter` describes how they are stored.
+/// The columns and series of one data rule's points. `MeasurementWriter` describes how they are
+/// stored.
 ///
 /// Owner: the history's writer. Any thread may read.
 public final class StoredMeasurement implements Measurement {
@@ -37,7 +38,7 @@ public final class StoredMeasurement implements Measurement {
   /// The estimated heap usage of the series. Other threads may read an outdated value.
   public long heapBytes;
 
-  /// Changed only by [#add] and [#remove].
+  /// The series, sorted by key. Only [#add] and [#remove] may change this map.
   public final NavigableMap<String, StoredSeries> series = new ConcurrentSkipListMap<>();
 
   /// A hash index of the series. Keys share long prefixes, which makes lookups in the sorted map
@@ -206,8 +207,9 @@ public final class StoredMeasurement implements Measurement {
     return own(tables.quarters());
   }
 
-  /// Whether the measurement may have `Quarters`. Few do, so the cached result saves most queries a
-  /// statement.
+  /// Whether the measurement may have 15-minute summaries of expired points (`Quarters`). Few
+  /// measurements have any, and the answer is cached, so most queries need no statement to look for
+  /// them.
   public boolean mayHaveQuarters(Database database) throws SQLException {
     if (hasQuarters.get() == null) {
       hasQuarters.compareAndSet(
@@ -216,7 +218,8 @@ public final class StoredMeasurement implements Measurement {
     return Boolean.TRUE.equals(hasQuarters.get());
   }
 
-  /// Must be called before the transaction that adds `Quarters` commits.
+  /// Records that the measurement has 15-minute summaries of expired points. Must be called before
+  /// the transaction that adds them commits.
   public void onQuartersAdded() {
     hasQuarters.set(true);
   }

@@ -44,8 +44,9 @@ public final class StoredPoints {
     times = moments.stream().map(Moment::nanos).toList();
   }
 
-  /// Reads the points, up to a limit: [#ALWAYS_READ], plus for each moment [#PER_MOMENT_MAX] points
-  /// and one more per field.
+  /// Reads the stored points that have the given series and timestamps. The limit is [#ALWAYS_READ]
+  /// points, plus an allowance for each pair of series and timestamp: [#PER_MOMENT_MAX] points and
+  /// one point per field of the measurement.
   ///
   /// @return false if there are more points than the limit
   public boolean read(BiConsumer<Moment, List<Point.Field>> reader) throws SQLException {

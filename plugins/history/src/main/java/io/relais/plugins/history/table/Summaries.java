@@ -26,25 +26,27 @@ public final class Summaries {
         .formatted(before, value);
   }
 
-  /// Returns SQL that tests whether a value is a dip: a drop from which the counter recovers with
-  /// its next value. The result is NULL if a neighbor is missing. If the counter more than doubles
-  /// across the drop, as a rain gauge can, it was really reset. Two consecutive values are never
-  /// both dips.
+  /// Returns SQL that tests whether a value is a dip: a single low reading from which the counter
+  /// recovers with its next value, as in 100, 0, 101. The result is NULL if a neighbor is missing.
+  /// If `after` is more than twice `before`, as can happen with a rain gauge, the drop counts as a
+  /// real reset instead. Two consecutive values are never both dips.
   public static String isDip(String before, String value, String after) {
     return "(%2$s < %1$s AND %2$s < %3$s AND %3$s BETWEEN %1$s - abs(%1$s) / 10 AND %1$s + abs(%1$s))"
         .formatted(before, value, after);
   }
 
-  /// Returns SQL that yields `before`, or `secondBefore` if `before` is a dip.
+  /// Returns SQL for the counter reading that precedes `value`. This is `before`, or `secondBefore`
+  /// if `before` is a single low reading that must be ignored ([#isDip]).
   public static String lastGoodValue(String secondBefore, String before, String value) {
     return "(CASE WHEN %s THEN %s ELSE %s END)"
         .formatted(isDip(secondBefore, before, value), secondBefore, before);
   }
 
-  /// Returns a statement with one summary per slot, series and bucket, sorted so that a query for
-  /// one series can skip most summaries. Its columns have the same names as in the summary tables.
+  /// Returns a statement with one summary per field, series and time bucket, sorted so that a query
+  /// for one series can skip most summaries. Its columns have the same names as in the summary
+  /// tables.
   ///
-  /// @param values a table with the columns `slot`, `series`, `time` and `v`
+  /// @param values a table with the columns `slot` (the field's number), `series`, `time` and `v`
   public static String of(StoredMeasurement measurement, String values, long bucketMillis) {
     return
 """

@@ -16,22 +16,24 @@ import org.duckdb.DuckDBAppender;
 import org.jspecify.annotations.Nullable;
 
 /// The tables that hold the points and summaries of one measurement, or of up to [#SHARING] small
-/// measurements. Each column that is written uses memory, so thousands of devices cannot each have
-/// their own tables.
+/// measurements, each of which belongs to a single device. Each column that is written uses memory,
+/// so thousands of devices cannot each have their own tables.
 ///
 /// A small measurement has a negative ID. In shared tables, the `owner` column contains that ID,
-/// and each slot has one column per type, such as `n3` (number), `i3` (integer) and `t3` (text). An
-/// integer is also stored in `n3`, so that the field can become floating point without changing the
-/// table.
+/// and each field number (slot) has one column per type, such as `n3` (number), `i3` (integer) and
+/// `t3` (text). An integer is also stored in `n3`, so that the field can become floating point
+/// without changing the table.
 ///
-/// In a database, only the first [#DATABASE_COLUMNS] fields get a column. All later fields are
-/// stored in the [FieldMaps], which are the last columns of the table.
+/// For a data rule that InfluxDB clients write to, only the first [#DATABASE_COLUMNS] fields get a
+/// column. All later fields are stored in the [FieldMaps], which are the last columns of the table.
 ///
-/// Owner: the history's writer. Any thread may query the names.
+/// Owner: the history's writer. Any thread may query the table and column names.
 public final class Tables {
   public static final int SHARING = 64;
 
-  /// A column is faster than a map entry, but costs time in every row that lacks the field.
+  /// How many fields get their own column in a data rule that InfluxDB clients write to. Further
+  /// fields go into the [FieldMaps]. A column is faster than a map entry, but costs time in every
+  /// row that lacks the field.
   public static final int DATABASE_COLUMNS = 8;
 
   private record Slot(char type, int number) {
@@ -47,7 +49,7 @@ public final class Tables {
 
   private final String suffix;
   private final List<Slot> slots = new ArrayList<>(); // in the column order of a shared table
-  // only for tables that are not shared
+  // the numbers of the fields that have their own column; unused if the tables are shared
   private final Set<Integer> slotsWithColumn = ConcurrentHashMap.newKeySet();
   private volatile boolean hasMaps;
 
@@ -72,7 +74,7 @@ public final class Tables {
     return (hasOldFormat ? "relais.minutes_" : "relais.summaries_") + suffix;
   }
 
-  /// Returns the table name of the `Quarters`.
+  /// Returns the name of the table with the 15-minute summaries of expired points (`Quarters`).
   public String quarters() {
     return "relais.quarters_" + suffix;
   }
@@ -133,8 +135,8 @@ public final class Tables {
     }
   }
 
-  /// Returns the SQL expression for a field's value in the points table. Unless the field is
-  /// mapped, this is a column name.
+  /// Returns the SQL expression for a field's value in the points table. This is a column name,
+  /// unless the field is stored in the [FieldMaps].
   String column(Column field, boolean isInteger) {
     if (isMapped(field)) {
       return FieldMaps.value(field, isInteger);
@@ -198,8 +200,8 @@ public final class Tables {
     return byPlace(fields, this::clearColumn, FieldMaps::clear).collect(joining(", "));
   }
 
-  /// Returns one SQL fragment for each field that has a column, and one for all mapped fields
-  /// together.
+  /// Returns one SQL fragment for each field that has its own column, and a single fragment for all
+  /// fields that are stored in the [FieldMaps].
   private Stream<String> byPlace(
       List<Column> fields,
       Function<Column, String> ofColumn,
@@ -252,7 +254,8 @@ public final class Tables {
     }
   }
 
-  /// Reads the latest values in the newest chunks, as rows shaped like those of `relais.latest`.
+  /// Reads the latest values from each measurement's newest chunk, which holds the points that were
+  /// written since the last chunk was full. The rows have the same columns as `relais.latest`.
   ///
   /// @param measurement any measurement that is stored in these tables
   public void readLatest(

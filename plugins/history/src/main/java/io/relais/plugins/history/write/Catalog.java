@@ -67,7 +67,8 @@ public final class Catalog implements AutoCloseable {
   private final NavigableMap<String, MeasurementWriter> writers =
       new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  private final Map<String, Tables> tables = new HashMap<>(); // by suffix
+  // by table name suffix, such as `3` or `shared_0`
+  private final Map<String, Tables> tables = new HashMap<>();
 
   private Catalog(Database database, boolean hasOldFormat) {
     this.hasOldFormat = hasOldFormat;
@@ -114,8 +115,9 @@ public final class Catalog implements AutoCloseable {
     return found;
   }
 
-  /// Loads the series and their latest values. The latest values were stored when the previous
-  /// chunk was closed, and newer ones are read from the newest chunk.
+  /// Loads the series and their latest values. The latest values are saved in `relais.latest` each
+  /// time a chunk (a fixed number of points) is full. Newer values are read from the points of the
+  /// current chunk.
   private void loadSeries() throws SQLException {
     Map<Integer, MeasurementWriter> byId = new HashMap<>();
     Map<List<Integer>, Column> fields = new HashMap<>();

@@ -21,12 +21,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the limits of [MeasurementWriter] and [Columns] to points before they enter a database's
-/// stream. It reads the catalog without a lock, so the writer can still reject a point that passes
-/// this check.
+/// Checks the points that an InfluxDB client writes against the limits of [MeasurementWriter] and
+/// [Columns], before they enter the data rule's stream. It reads the catalog without a lock, so the
+/// writer can still reject a point that passes this check.
 ///
-/// Owner: the request's thread. Limits: it tracks only the additions that fit in the history's
-/// share of the heap.
+/// Owner: the request's thread. Limits: it remembers new series and fields only as far as they fit
+/// in the history's share of the heap.
 public final class DatabaseWriteCheck implements WriteCheck {
   private record Name(Column.Kind kind, String name) {}
 
@@ -35,7 +35,8 @@ public final class DatabaseWriteCheck implements WriteCheck {
   private final boolean allowsMixedTypes;
   private @Nullable Growth growth;
 
-  /// @param stored the stored database, or null if it has no points yet
+  /// @param stored the stored data of the rule that the client writes to, or null if it has no
+  ///   points yet
   /// @param budget supplies the budget, and is called only if a point adds a series or a field
   public DatabaseWriteCheck(
       @Nullable StoredMeasurement stored,
@@ -76,7 +77,8 @@ public final class DatabaseWriteCheck implements WriteCheck {
     return new Name(Columns.kind(field), field.name());
   }
 
-  /// The state of the database as it will be once the accepted points are written.
+  /// The series, tags and fields that the data rule will have once the points accepted so far are
+  /// written.
   private final class Growth {
     final Map<String, Set<Name>> addedToSeries = new HashMap<>(); // by series key
 
@@ -110,7 +112,8 @@ public final class DatabaseWriteCheck implements WriteCheck {
         return problem;
       }
       boolean isNewSeries = series == null && added.isEmpty();
-      // The latest values of a series are an array with a reference for each slot.
+      // A series keeps its latest values in an array, which takes 4 bytes for each tag and field of
+      // the data rule.
       long heapBytes = added.isEmpty() ? 4L * (tags.size() + fields.size() + fresh.size()) : 0;
       heapBytes +=
           isNewSeries ? new StoredSeries(0, key).heapBytes() + 4L * point.tags().size() : 0;

@@ -102,7 +102,8 @@ public final class Deleter {
           });
       left = new TimeRange(range.below(), left.below());
     }
-    // A summary is always deleted completely, and can end after the range.
+    // A 15-minute summary that overlaps the range is deleted as a whole, so values up to 15 minutes
+    // after the range can be lost too.
     var reached =
         new TimeRange(
             deletion.fromMillis(),

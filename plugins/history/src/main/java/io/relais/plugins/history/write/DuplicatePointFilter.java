@@ -28,12 +28,12 @@ final class DuplicatePointFilter {
   private final Columns columns;
   private final boolean byValue;
   private final Set<Seen> seen = new HashSet<>();
-  // the merged values of all stored points at each moment
+  // for each series and timestamp, the values of all stored points, merged into one map
   private final Map<Moment, Map<String, Object>> stored = new HashMap<>();
 
   /// @param byValue whether to compare individual values instead of whole points. This is needed if
-  ///   a message contains several readings, because its other values are attached to its newest
-  ///   reading
+  ///   a message contains an array of readings. The values outside the array are added only to the
+  ///   message's newest reading, so the same reading can arrive again with different fields
   DuplicatePointFilter(Columns columns, boolean byValue) {
     this.columns = columns;
     this.byValue = byValue;
@@ -74,9 +74,9 @@ final class DuplicatePointFilter {
     return isNew(moment, fields) ? fields : List.of();
   }
 
-  /// Whether these values are new at this moment. A subset of the stored values is not new, because
-  /// a row in an imported file can have fewer fields than the stored point, or combine the fields
-  /// of several points.
+  /// Whether these values are new for this series and timestamp. A subset of the stored values is
+  /// not new, because a row in an imported file can have fewer fields than the stored point, or
+  /// combine the fields of several points.
   private boolean isNew(Moment moment, List<Point.Field> fields) {
     Map<String, Object> values = byName(fields);
     return seen.add(new Seen(moment, values))

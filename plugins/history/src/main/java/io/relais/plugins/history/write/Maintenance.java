@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the history's writer.
 public final class Maintenance {
-  /// The time budget of a turn. No further step starts once it is used up.
+  /// The time budget of one call to [#turn]. No further maintenance step starts once it is used up.
   private static final long TURN_MILLIS = 100;
 
   /// While new points are arriving, writing gets this many times as much time as maintenance.
@@ -26,7 +26,7 @@ public final class Maintenance {
 
   private final RetentionClock clock;
   private final Map<String, Long> pausedUntilMillis = new HashMap<>(); // by measurement
-  private String current = ""; // the measurement that had the last turn
+  private String current = ""; // the measurement that was maintained last
   private long restUntilMillis = Long.MIN_VALUE;
   private boolean hasNewPoints;
   private boolean hasWorkedInRound;
@@ -39,8 +39,8 @@ public final class Maintenance {
     hasNewPoints = true;
   }
 
-  /// Called when the last turn has hit damage in the file. Pauses maintenance of the affected
-  /// measurement.
+  /// Called when maintenance has run into a damaged block of the history file. Pauses maintenance
+  /// of the affected measurement.
   public void onDamage() {
     pausedUntilMillis.put(current, clock.steadyMillis() + PAUSE_AFTER_DAMAGE_MILLIS);
   }
@@ -56,7 +56,8 @@ public final class Maintenance {
     }
     hasNewPoints = false;
     if (catalog.writers().higherKey(current) == null && hasWorkedInRound) {
-      current = ""; // start a new round: the previous turn ran out of time at the last measurement
+      // start a new round over the measurements: the previous call ran out of time at the last one
+      current = "";
       hasWorkedInRound = false;
     }
     int small = 0;

@@ -134,8 +134,10 @@ public final class MeasurementWriter {
     }
     boolean isDatabase = retention.configured().isDatabase();
     columns.widen(points, room, isDatabase);
-    // In a database, the latest value must be the one with the newest timestamp, even if it is a
-    // forecast. Otherwise, a repeated point would not be recognized as late after a restart.
+    // For a data rule that InfluxDB clients write to, never treat a future timestamp as a clock
+    // error. The latest value must be the one with the newest timestamp, even if it is a forecast.
+    // Otherwise, a repeated point would look new after a restart, and would not be merged with the
+    // stored point.
     long futureNanos =
         isDatabase ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000);
     List<StoredSeries> added = new ArrayList<>();
@@ -150,8 +152,9 @@ public final class MeasurementWriter {
     return new Admitted(this, batch, added, admitted, null);
   }
 
-  /// Removes the values that the history already has, either as points or in summaries. For a
-  /// database, repeated points are merged instead.
+  /// Removes the values that the history already has, either as points or in summaries. For a data
+  /// rule that InfluxDB clients write to, a point with the same series and time as a stored point
+  /// is merged with it instead.
   public Admitted withoutRepeats(Admitted all, Sink.Rejections rejections) throws SQLException {
     if (retention.configured().isDatabase()) {
       return merged(all, rejections);
@@ -295,7 +298,8 @@ public final class MeasurementWriter {
     List<Column> fields =
         measurement.fields().stream().filter(field -> !tables.isMapped(field)).toList();
     int slots = 1 + fields.stream().mapToInt(Column::slot).max().orElse(0);
-    // A shared table also has the slots of other measurements.
+    // Make room for every possible field number, because a shared table also has columns for the
+    // fields of other measurements.
     Point.@Nullable Field[] bySlot =
         new Point.Field[Math.max(slots, Columns.FIELDS_MAX + Columns.TAGS_MAX)];
     var maps = new FieldMaps();
@@ -373,7 +377,8 @@ public final class MeasurementWriter {
     forget(empty);
   }
 
-  /// Must be called in a transaction, and followed by [#forget].
+  /// Deletes the series and their latest values from the tables. Must be called in a transaction,
+  /// and followed by [#forget], which removes them from memory.
   void deleteSeriesRows(List<StoredSeries> ended) throws SQLException {
     for (List<StoredSeries> group : StoredMeasurement.inGroups(ended)) {
       String ids = StoredMeasurement.ids(group);

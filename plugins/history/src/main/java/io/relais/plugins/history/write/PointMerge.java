@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param rows the rows to append
 /// @param replaced the stored points to delete first, or null if there are none
 record PointMerge(List<Row> rows, @Nullable StoredPoints replaced) {
-  /// Merges the rows, but looks up stored points only for late rows, so points that arrive in order
-  /// cost nothing.
+  /// Merges the rows, but looks up stored points only for the rows that are not the newest of their
+  /// series ([Row#isLate]). So points that arrive in order cost nothing.
   ///
   /// @return null if too many stored points have the same timestamps
   static @Nullable PointMerge ofLateRows(
@@ -55,8 +55,9 @@ record PointMerge(List<Row> rows, @Nullable StoredPoints replaced) {
             .read(
                 (moment, values) -> {
                   Row replacement = requireNonNull(merged.get(moment));
-                  // Except in a database, several points can have the same series and time. The
-                  // first of them receives the new values.
+                  // Several stored points can have the same series and time, except in a data rule
+                  // that InfluxDB clients write to. The first of them receives the new values, and
+                  // the others lose their values for those fields.
                   result.add(
                       matched.add(moment)
                           ? joined(values, replacement)

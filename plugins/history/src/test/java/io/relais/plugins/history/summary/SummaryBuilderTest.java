@@ -27,7 +27,8 @@ class SummaryBuilderTest {
       var tables = new Tables(measurementId, false);
       tables.open(database);
       var measurement = new StoredMeasurement(measurementId, "meter", tables);
-      // Use few distinct values, so that there are many dips, resets and repeated timestamps.
+      // Use few distinct values, so that there are many single low readings (dips), counter resets
+      // and repeated timestamps.
       database.run(
           """
           CREATE TABLE numbers AS SELECT (i % 2)::INTEGER AS slot, (hash(i) % 40)::INTEGER AS series,

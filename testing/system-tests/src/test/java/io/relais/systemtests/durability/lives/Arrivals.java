@@ -26,10 +26,10 @@ final class Arrivals {
   private long sinceNanos = Message.NOT_YET;
 
   /// @param prefix the prefix of the subscribed topics
-  /// @param isGroup whether this is a shared group, whose members take turns, so that order is not
-  ///   checked
-  /// @param dropsBehind the number of later messages that a full queue holds when it drops a
-  ///   message
+  /// @param isGroup whether this is a shared group. Its members take turns, so the order of
+  ///   messages is not checked
+  /// @param dropsBehind the minimum number of newer messages that must be queued behind a message
+  ///   before a full queue may drop it
   Arrivals(String name, String prefix, boolean isGroup, int dropsBehind, Messages messages) {
     this.name = name;
     this.prefix = prefix;
@@ -76,7 +76,8 @@ final class Arrivals {
       problem = "a second time";
     } else if (!again && !isGroup && message.isOrdered) {
       int last = lastNumbers.merge(message.topic, message.number, Math::max);
-      // If a message was resent, its first copy may have been dropped or may have expired.
+      // A resent message may arrive out of order if its first copy was dropped or expired. So check
+      // the order only if this must be the first copy.
       boolean isFirstCopy =
           message.copies == 1 || dropsBehind > messages.count() && message.expirySeconds == 0;
       if (last > message.number && isFirstCopy && message.sentNanos > sinceNanos) {
@@ -114,8 +115,8 @@ final class Arrivals {
   }
 
   /// Whether a full queue may have dropped the message. A full queue drops its oldest message that
-  /// is not in flight. Some later messages may be dropped too, but never the newest ones, so at
-  /// least `dropsBehind` later messages must arrive or expire.
+  /// is not in flight, and always keeps its newest messages. A drop is therefore possible only if
+  /// at least `dropsBehind` later messages have arrived or may have expired.
   private boolean mayBeDropped(Message message, long now) {
     int behind = message.copies - 1;
     for (Message other : messages.open()) {

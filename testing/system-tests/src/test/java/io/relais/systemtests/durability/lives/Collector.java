@@ -51,6 +51,8 @@ final class Collector {
     }
   }
 
+  /// Reconnects and subscribes if necessary, and processes the packets that have arrived.
+  ///
   /// @return whether any packet arrived
   boolean settle() {
     if (!line.isOpen() || !isSubscribed) {
@@ -60,7 +62,8 @@ final class Collector {
   }
 
   /// Returns the topics on which a message must still arrive. A topic is excluded if its retained
-  /// message was replaced by one that expires, because then no message may arrive at all.
+  /// message was replaced by one that expires, because it is then possible that neither message
+  /// arrives.
   Set<String> owed() {
     if (mayDrop || owed.isEmpty()) {
       return Set.of();

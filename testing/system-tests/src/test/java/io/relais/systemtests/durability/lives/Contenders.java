@@ -45,7 +45,8 @@ final class Contenders {
 
   private final List<Contender> contenders = new ArrayList<>();
 
-  /// The clients that may hold the subscription. One of them does, unless the subscription is free.
+  /// The clients that might hold the subscription, as far as the test knows. Exactly one of them
+  /// holds it, unless the subscription is free.
   private final Set<Contender> holders = new LinkedHashSet<>();
 
   private boolean mayBeFree = true;
@@ -137,7 +138,8 @@ final class Contenders {
     } else {
       holders.remove(contender);
     }
-    // The broker may only now notice that a holder's connection has ended.
+    // A holder whose session ends with its connection may have disconnected without the broker
+    // noticing yet, so the subscription can still become free.
     mayBeFree =
         holders.stream()
             .anyMatch(holder -> holder.session != Lasting.STAYS && !holder.line.isOpen());

@@ -95,6 +95,8 @@ final class Line {
     return now == null ? null : now.request(packet);
   }
 
+  /// Ends the current connection in the given way, and discards unread packets.
+  ///
   /// @return whether the server closed the connection after a DISCONNECT
   boolean leave(Leaving leaving) {
     Endpoint now = endpoint;

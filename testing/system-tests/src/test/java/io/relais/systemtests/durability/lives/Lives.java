@@ -10,19 +10,20 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
-/// One test history, in which clients perform random steps, one at a time, while the broker is
-/// killed and restarted again and again. Each run of the broker process is called a life.
+/// One randomized test run, in which clients perform random steps, one at a time, while the broker
+/// is killed and restarted again and again. Each run of the broker process is called a life.
 ///
 /// Owner: the test thread, which performs all steps. The seed determines the steps, but not how far
 /// the broker has processed them.
 final class Lives implements AutoCloseable {
-  /// How long to wait for a required message, counted from when it is due and nothing else is
-  /// arriving.
+  /// How long to wait for a required message. The time counts from when the message is due or from
+  /// when a client last received a packet, whichever is later.
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private static final int STEPS_MAX = 1_500;
 
-  /// The possible queue limits. Each history picks one at random.
+  /// The possible limits for the number of messages in a session's queue. Each instance picks one
+  /// at random.
   private static final int[] QUEUES = {10, 100_000};
 
   private final Random random;
@@ -87,11 +88,12 @@ final class Lives implements AutoCloseable {
     return node;
   }
 
-  /// Runs one life: starts the broker, performs many steps, and ends the process.
+  /// Runs one life of the broker: starts its process, performs many random client actions, and ends
+  /// the process.
   void live() {
     lives++;
     Death[] deaths = Death.values();
-    // Use each kind of death once first, so that even a short history covers them all.
+    // First use each way of ending the process once, so that even a short test covers them all.
     Death death = deaths[lives <= deaths.length ? lives - 1 : random.nextInt(deaths.length)];
     history.note("life " + lives + ", to end by " + death);
     boolean early = lives > 1 && random.nextInt(8) == 0;
@@ -150,7 +152,7 @@ final class Lives implements AutoCloseable {
     return all.get(random.nextInt(all.size()));
   }
 
-  /// Runs a final life, which lasts until all required messages have arrived.
+  /// Runs the broker one last time, until all required messages have arrived.
   void end() {
     node.start("n1");
     visitors.forEach(Visitor::onRestart);

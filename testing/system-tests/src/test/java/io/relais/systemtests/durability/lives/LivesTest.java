@@ -22,8 +22,8 @@ class LivesTest {
           SECONDS == Long.MAX_VALUE ? Node.Death.values().length : Integer.MAX_VALUE);
   private static final long SEED = Long.getLong("relais.seed", 1);
 
-  /// The maximum number of lives per history. Further rounds use new histories with the following
-  /// seeds.
+  /// The maximum number of broker runs (lives) per [Lives] instance. After that many, the test
+  /// starts a new instance with the next seed.
   private static final int LIVES_MAX = 40;
 
   private static final int LINES_REPORTED = 60;

@@ -112,8 +112,8 @@ final class Message {
         && nanos - earliestNanos >= TimeUnit.SECONDS.toNanos(expirySeconds) - CLOCK_NANOS;
   }
 
-  /// Whether the message has certainly expired by the given time, however late the broker accepted
-  /// it.
+  /// Whether the message has certainly expired by the given time, even if the broker accepted it at
+  /// the latest possible moment.
   boolean isExpired(long nanos) {
     return expirySeconds > 0
         && dueNanos != NOT_YET

@@ -76,7 +76,10 @@ final class Node {
     this.history = history;
   }
 
-  /// @return false if the process died during startup, which is expected only after [#doom]
+  /// Starts the broker process.
+  ///
+  /// @return false if the process died during startup, which is expected only after [#doom] has
+  ///   injected a disk fault
   boolean start(String nodeId) {
     List<String> settings =
         new ArrayList<>(
@@ -136,7 +139,8 @@ final class Node {
     return deaths;
   }
 
-  /// Whether the broker may refuse the message with 0x97 (quota exceeded).
+  /// Whether the broker may refuse the message with 0x97 (quota exceeded): the disk has been nearly
+  /// full, or the message is retained or delayed and so counts toward a small limit.
   boolean mayRefuse(Message message) {
     return wasFull || message.topic.startsWith(Shelf.PREFIX) || message.delaySeconds > 0;
   }
@@ -148,8 +152,8 @@ final class Node {
     disk.free(full ? NEARLY_FULL_BYTES : 0);
   }
 
-  /// Injects a disk fault that ends the process after `passes` successful calls. Does nothing if
-  /// this kind of death is not caused by a disk fault.
+  /// Injects a disk fault that ends the process after `passes` more successful writes or syncs.
+  /// Does nothing if `death` ends the process without a disk fault, as `KILL` does.
   void doom(Death death, int passes) {
     isDoomed = true;
     switch (death) {

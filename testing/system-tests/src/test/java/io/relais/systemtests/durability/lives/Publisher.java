@@ -64,7 +64,8 @@ final class Publisher {
   private void connect() {
     Connecting options = new Connecting(line.version, line.id);
     if (wantsNewSession) {
-      inFlight.clear(); // these messages may or may not arrive
+      // the new session does not resend these messages, so they may or may not arrive
+      inFlight.clear();
       options.sessionExpiry(600);
     } else {
       options.persistent();
@@ -85,8 +86,8 @@ final class Publisher {
   private void publish(Random random) {
     int qos = 1 + random.nextInt(2);
     int choice = random.nextInt(20);
-    // MQTT 3.x cannot report a refusal, so a 3.x client would resend a refused retained or delayed
-    // message forever.
+    // Only MQTT 5 clients send retained or delayed messages, which the broker may refuse. MQTT 3.x
+    // cannot report a refusal, so a 3.x client would resend such a message forever.
     boolean v5 = line.version.isV5();
     boolean retain = v5 && choice < 2;
     int delay = v5 && choice == 2 ? 1 + random.nextInt(3) : 0;
@@ -94,8 +95,8 @@ final class Publisher {
         retain
             ? Shelf.PREFIX
             : delay > 0 ? "w/" : choice < 6 ? "s/" : choice < 8 ? Rules.PREFIX : "x/";
-    // MQTT does not order messages across QoS levels: a resent QoS 1 message may replace a later
-    // QoS 2 message.
+    // Use a separate topic for each QoS, because MQTT does not order messages across QoS levels: a
+    // resent QoS 1 message could replace a later QoS 2 message.
     String topic = prefix + line.id + "/" + qos;
     var message = new Message(line.id, ++lastNumber, topic, qos);
     message.delaySeconds = delay;
@@ -152,7 +153,8 @@ final class Publisher {
     Rules.State allowed =
         message.topic.startsWith(Rules.PREFIX) ? rules.since(message.rules) : Rules.State.OPEN;
     if (reason.isError()) {
-      // At QoS 1, an earlier copy may have been accepted.
+      // A refused message must never arrive, unless it is a resent QoS 1 message, whose earlier
+      // copy the broker may have accepted.
       message.fate = message.copies == 1 || message.qos == 2 ? Fate.NEVER : Fate.MAY;
       return reason == ReasonCode.NOT_AUTHORIZED
           ? allowed != Rules.State.OPEN
@@ -165,7 +167,8 @@ final class Publisher {
       }
       case UNSURE -> {}
       case CLOSED -> {
-        message.fate = Fate.NEVER; // MQTT 3.x clients get no error for a denied message
+        // the access rules denied the message, but MQTT 3.x clients still get a normal ack
+        message.fate = Fate.NEVER;
         return !line.version.isV5();
       }
     }

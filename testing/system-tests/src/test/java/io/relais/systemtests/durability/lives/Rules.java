@@ -19,7 +19,8 @@ final class Rules {
   enum State {
     OPEN,
     CLOSED,
-    /// A change got no response, or the rules changed in the meantime.
+    /// Publishing may be allowed or denied, because a request to change the rules got no response,
+    /// or because the rules changed after the version that was passed to `since`.
     UNSURE
   }
 
@@ -71,7 +72,8 @@ final class Rules {
     }
   }
 
-  /// Returns the API key. The key is created only once, because it survives every kill.
+  /// Returns an administrator's API key. The key is created only once, because the broker keeps it
+  /// even when it is killed.
   private String key(ApiClient api) throws IOException {
     String known = key;
     if (known == null) {

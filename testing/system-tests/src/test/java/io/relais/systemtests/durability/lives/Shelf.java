@@ -44,8 +44,8 @@ final class Shelf {
     return message.number % 5 == 0 ? NOTHING : message.payload();
   }
 
-  /// Publishes the retained fence message, whose arrival shows that all other retained messages
-  /// have been received.
+  /// Publishes a retained marker message on the topic `fence`. [#check] subscribes to this topic
+  /// last, so the marker's arrival shows that all other retained messages have been received.
   void begin() {
     line.connect(new Connecting(line.version, line.id));
     line.send(

@@ -30,7 +30,7 @@ final class Subscriber {
   private final Arrivals arrivals;
   private final boolean keepsSession;
 
-  /// The QoS 2 messages that have arrived but have not been released, by packet id.
+  /// The QoS 2 messages that have arrived but whose PUBREL has not, by packet id.
   private final Map<Integer, Received> unreleased = new HashMap<>();
 
   /// The packet ids on this connection whose acknowledgement flow is not complete.
@@ -135,7 +135,8 @@ final class Subscriber {
         case Packet.Publish message -> onMessage(message);
         case Packet.Pubrel(int packetId, ReasonCode _, Properties _) -> {
           unreleased.remove(packetId);
-          inFlight.add(packetId); // the flow may have begun on an earlier connection
+          // add the id, because its PUBLISH may have arrived on an earlier connection
+          inFlight.add(packetId);
           unsent.add(new Packet.Pubcomp(packetId, ReasonCode.SUCCESS, Properties.NONE));
         }
         case Packet other -> line.violation("an unexpected " + other);
@@ -159,7 +160,8 @@ final class Subscriber {
       arrivals.arrived(message, line);
     } else if (!before.name.equals(name)
         || !message.dup()
-            // DUP may be missing after a crash; see docs/internals/crash-tests.md
+            // After a crash, the broker may resend a message without DUP, so require DUP only if
+            // the broker has not died in between. See docs/internals/crash-tests.md.
             && before.deaths == now.deaths) {
       line.violation(
           "packet id %d stands for %s, which is not released, and now for %s (DUP %s)"

@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the thread that runs [Lives].
 final class Visitor {
-  /// The minimum time for which the broker delays wills after it was killed.
+  /// After a kill and restart, the broker delays the wills of the interrupted connections for at
+  /// least this long, so that their clients can reconnect.
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// How late the broker may act on a busy machine.
+  /// How much later than scheduled the broker may publish a will or expire a session, to allow for
+  /// a busy machine.
   private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int[] DELAYS = {0, 0, 1, 2, 5};
@@ -48,8 +50,8 @@ final class Visitor {
     /// The time by which the session has expired.
     private long expiredNanos;
 
-    /// When the server closed the connection after a DISCONNECT, or 0 if it did not or has been
-    /// killed since.
+    /// The time at which the broker closed the connection after the client's DISCONNECT. It is 0 if
+    /// the broker did not close the connection, or if the broker has been killed since.
     private long goodbyeNanos;
 
     private Visit(Message will, int delaySeconds, int expirySeconds) {
@@ -69,8 +71,8 @@ final class Visitor {
       will.fate = isAccepted ? Fate.MUST : Fate.MAY;
     }
 
-    /// Adjusts the deadlines after a broker restart. Only the first restart matters, because the
-    /// deadlines are in the store from then on.
+    /// Adjusts the expected times of the will and the session expiry after a broker restart. Only
+    /// the first restart matters, because the broker has these times in its store from then on.
     private void onRestart() {
       if (wasRestarted) {
         return;
@@ -91,7 +93,7 @@ final class Visitor {
 
     private void sayGoodbye(boolean serverClosed) {
       end();
-      will.fate = Fate.MAY; // DISCONNECT has no ack
+      will.fate = Fate.MAY; // DISCONNECT has no ack, so it may be lost and the will may arrive
       goodbyeNanos = serverClosed ? System.nanoTime() : 0;
     }
   }
@@ -111,8 +113,8 @@ final class Visitor {
     this.line = clients.apply(0);
   }
 
-  /// Updates the model after a broker restart. Timers that the broker had not started before the
-  /// kill start now.
+  /// Updates the expected times of wills and session expiries after a broker restart. If the broker
+  /// had not started a will delay or session expiry before it was killed, that period starts now.
   void onRestart() {
     abandoned.removeIf(oldVisit -> oldVisit.will.hasArrived());
     abandoned.forEach(Visit::onRestart);
@@ -153,8 +155,8 @@ final class Visitor {
     }
   }
 
-  /// Checks whether the last DISCONNECT is known to be on disk, which is the case once a later
-  /// message is. From then on, the will must never arrive.
+  /// Checks whether the broker is known to have written the client's last DISCONNECT to disk. This
+  /// is known once a later message is on disk. From then on, the will must never arrive.
   void confirm() {
     Visit last = visit;
     if (last != null && last.goodbyeNanos > 0 && messages.isPersisted(last.goodbyeNanos)) {
