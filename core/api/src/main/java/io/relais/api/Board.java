@@ -59,9 +59,9 @@ public record Board(
   /// @param kind Whether the tile shows a chart or the current value.
   /// @param title The title, with up to 200 characters. It can be empty if `device` is set, and the
   ///   tile then shows the current names of the device and its entity.
-  /// @param measurement The measurement to read from the history, which has the name of the data
-  ///   rule ([RuleDefinition]) that records it. If `device` is set, `measurement` and `field` can
-  ///   both be empty.
+  /// @param measurement The name of the measurement to read from the history. A measurement has the
+  ///   same name as the data rule ([RuleDefinition]) that records it. If `device` is set,
+  ///   `measurement` and `field` can both be empty.
   /// @param field The field of the measurement. If `device` is set, `measurement` and `field` can
   ///   both be empty.
   /// @param tags Up to 16 tag filters that select the series, such as `site:lyon`. If null or
@@ -93,9 +93,9 @@ public record Board(
   /// @param entity The ID of the entity that the tile shows. An entity is one value or control of
   ///   `device`. Required if `device` is set, and must otherwise be null or omitted.
   /// @param staleSeconds The age after which the value is marked as stale, in seconds, from 1 to
-  ///   4,294,967,295. If null or omitted, a tile of a discovered device shows the `status` of its
-  ///   entity, and any other tile marks a number as stale after two hours, unless the tile has
-  ///   `states`.
+  ///   4,294,967,295. If null or omitted, a numeric value becomes stale after two hours. This
+  ///   default does not apply to a tile with `states`. It also does not apply to a tile of a
+  ///   discovered device, which shows the `status` of its entity instead.
   public record Tile(
       Kind kind,
       String title,

@@ -59,8 +59,9 @@ public record BoardValues(Board board, List<Tile> tiles) {
   ///   or its device is offline.
   /// @param deviceClass The Home Assistant device class of the entity, such as `temperature`. Empty
   ///   if there is none.
-  /// @param value The value as the device last reported it. Null if the tile shows the recorded
-  ///   value from `latest` instead, if no value is known, or if the caller may not see the value.
+  /// @param value The value as the device last reported it. Null if no value is known, or if the
+  ///   caller may not see the value. Also null if the tile instead shows the value from the time
+  ///   series database, which is in the `latest` field of the tile's data.
   /// @param updatedAt When the device last reported the value. Null if that is unknown, or the tile
   ///   shows no discovered device.
   /// @param control The commands that the entity accepts. Null if there are none, or the caller may

@@ -298,13 +298,14 @@ public record RuleDefinition(
   /// @param expression The JSONata expression, such as `volts * amperes`, up to 4,096 characters.
   public record Computed(String name, String expression) {}
 
-  /// The settings with which a data rule ([RuleDefinition]) publishes the data that it reads from
-  /// each MQTT message as a new message.
+  /// The settings for republishing. A data rule ([RuleDefinition]) with these settings reads the
+  /// data from each matching MQTT message, and publishes that data in a new message.
   ///
-  /// @param topic The topic of the new message, such as `home/{room}`. A name in braces is replaced
-  ///   by the topic level that has this name in the rule's `filter`, or else by the payload field
-  ///   of this name. `{topic}` stands for the original topic, and `{client}` for the publisher's
-  ///   client ID. The topic cannot begin with `$`.
+  /// @param topic The topic of the new message. It can contain placeholders, as in `home/{room}`.
+  ///   If the rule's `filter` has a wildcard of the same name, as in `sensors/{room}`, the
+  ///   placeholder is replaced by the topic level that the wildcard matched. Otherwise, it is
+  ///   replaced by the payload field of that name. `{topic}` stands for the original topic, and
+  ///   `{client}` for the publisher's client ID. The topic cannot begin with `$`.
   /// @param split Whether to publish each value to its own subtopic of `topic`. If null or omitted,
   ///   it is false.
   /// @param payload A JSONata expression for the new payload. If null or omitted, the payload is

@@ -14,14 +14,15 @@ import tools.jackson.databind.JsonNode;
 ///
 /// @param topic The topic of the sample message.
 /// @param matches Whether the rule's filter matches the topic.
-/// @param rows The time series points that the rule would store. The list ends after about 200 tags
-///   and fields in total.
+/// @param rows The time series points that the rule would store. Once the listed points contain 200
+///   or more tags and fields in total, further points are omitted.
 /// @param error Why the rule cannot read the message. Null if there is no error.
 /// @param warning Why the rule leaves out part of the message. Null if there is no warning.
 /// @param skipped True if the message does not meet the rule's `condition`, and null otherwise.
-/// @param published The messages that the rule would publish, up to about 64 KiB. Earlier messages
-///   are not considered, so `onChange` and `throttleSeconds` have no effect. Null if the rule has
-///   no `republish` settings, or does not process this message.
+/// @param published The messages that the rule would publish. Once the listed messages total about
+///   64 KiB, further messages are omitted. Each sample message is previewed on its own, so the
+///   `republish.onChange` and `republish.throttleSeconds` settings have no effect. Null if the rule
+///   has no `republish` settings, or does not process this message.
 public record RulePreview(
     String topic,
     boolean matches,

@@ -180,11 +180,13 @@ public interface Sink extends AutoCloseable {
     return true;
   }
 
-  /// Returns the offset at which Relais should resume writing the messages of a data rule. An
-  /// offset is the sequence number of a message in the rule's log of recorded messages, its
-  /// [stream][Batch#stream]. Relais skips the messages below the returned offset, because the
-  /// destination already has them. It calls this method before it writes the first batch of a rule,
-  /// and again after a failed write.
+  /// Returns the offset at which Relais should resume writing a data rule's messages to this sink.
+  /// Each data rule records its messages in a log called a [stream][Batch#stream]. An offset is the
+  /// sequence number of a message in that stream.
+  ///
+  /// Relais calls this method before it writes the first batch of a rule, and again after a failed
+  /// write. Relais skips the messages below the returned offset, because the destination already
+  /// has them.
   ///
   /// To avoid duplicates, store [Batch#nextOffset] in the same transaction as the data, and return
   /// it here. The default implementation returns 0.

@@ -386,7 +386,8 @@ public final class State implements KeptState, AutoCloseable {
     return digest;
   }
 
-  /// The latest log time of a command.
+  /// The current time on the store's clock ("log time"): the highest timestamp of all commands
+  /// applied so far. It never runs backwards.
   public long logTimeMillis() {
     return progress.nowMillis();
   }

@@ -23,7 +23,8 @@ public final class Topics {
   /// will once, in any order.
   public static final String WILLS = "lab/wills/q2";
 
-  /// The prefix of the topics of the [Pair], which uses a new topic each time it connects.
+  /// The topic prefix for [Pair], a publisher and a subscriber that test message order. They use a
+  /// new topic each time they connect.
   static final String PAIRS = "lab/pairs/";
 
   /// The topic on which the `LARGE_MESSAGE` fault publishes. It has no subscribers.

@@ -82,8 +82,8 @@ public final class FaultyDisk {
     /// after its last sync, and the first few of the sectors (512 bytes) that were overwritten
     /// since then.
     TORN,
-    /// Like [#TORN], but in log files (`*.log` and `log_inprogress_*`) the rest of the appended
-    /// data is replaced by zeros or garbage.
+    /// Like [#TORN], where only the first part of the unsynced appended data survives. In log files
+    /// (`*.log` and `log_inprogress_*`), zeros or garbage take the place of the lost part.
     TORN_AND_DIRTY,
     /// Random unsynced pages (4 KiB) survive. In data that was appended to a log file after its
     /// last sync, the lost pages are zeros. In any file, each page that was overwritten has either

@@ -662,7 +662,8 @@ final class Dispatcher {
         (to, affectedEntries) -> to.eventLoop().execute(() -> offer(to, affectedEntries, removed)));
   }
 
-  /// Offers the entries to their members. Runs on the members' loop.
+  /// Offers each queue entry to the member of the shared subscription that it was assigned to. Runs
+  /// on `to`, the event loop of all these members.
   private void offer(Loop to, List<AssignedEntry> entries, boolean removed) {
     assert to.inEventLoop();
     to.updateTime();

@@ -31,7 +31,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     this.clustered = clustered;
   }
 
-  /// Called once, before the applier runs.
+  /// Must be called once, before the store starts applying commands.
   public void start(RemoteNodes nodes) {
     remote = nodes;
   }
@@ -109,7 +109,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// Called when a member's load has changed. May be called from any loop.
+  /// Called when the load (in-flight and waiting messages) of a client in this shared subscription
+  /// has changed. May be called from any loop.
   void onLoad(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {

@@ -118,8 +118,8 @@ public final class EntryApplier implements AutoCloseable {
     }
   }
 
-  /// Describes an entry for messages, for example "entry 7 of the log, from n2, with the commands
-  /// {Append=2}".
+  /// Describes a log entry for warnings and error messages, for example "entry 7 of the log, from
+  /// n2, with the commands {Append=2}".
   public static String name(Position at, LogEntry entry) {
     return "entry %d of the log, from %s, with the commands %s"
         .formatted(

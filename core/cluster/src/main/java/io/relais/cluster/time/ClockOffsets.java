@@ -110,9 +110,9 @@ final class ClockOffsets {
     return new ClockOffsets(next);
   }
 
-  /// Returns the index of the past period that is best merged into its predecessor. Merging shifts
-  /// the period's calendar times, so this chooses the period with the smallest shift relative to
-  /// its age.
+  /// Returns the index of the past period that can be merged into the previous period with the
+  /// least error. A merged period takes the previous period's clock offset, which shifts the
+  /// timestamps that users see for it. The error is this shift divided by the period's age.
   private static int leastImportant(List<Period> periods) {
     long nowMillis = periods.getLast().startMillis;
     int best = 1;

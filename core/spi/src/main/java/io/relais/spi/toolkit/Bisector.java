@@ -148,9 +148,11 @@ public final class Bisector<T> {
   }
 
   /// Implements [Sink#write] for a sink that writes points. It sends the points of a batch, and
-  /// reports to `rejections` what the destination did not store: both the points that the bisector
-  /// isolated after a [Refused] response, and the number of points that [Stored] responses reported
-  /// as not stored.
+  /// reports to `rejections` the points that the destination did not store.
+  ///
+  /// If the destination refuses a request ([Refused]), the bisector splits the request to find the
+  /// invalid points, and reports each of them. If the destination accepts a request but rejects
+  /// some of its points, only the number of those points is reported.
   ///
   /// @param bisector The sink's bisector, from [#ofPoints].
   /// @param batch The batch that was passed to the sink.

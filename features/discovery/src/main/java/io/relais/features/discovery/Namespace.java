@@ -7,13 +7,14 @@ import org.jspecify.annotations.Nullable;
 /// If the message was published in a tenant, every topic that it refers to gets that tenant's mount
 /// point.
 ///
-/// @param mount the tenant's mount, or null if the message belongs to no tenant
-/// @param hasLocalTopics whether topics are always relative to the tenant. False if the configured
-///   discovery prefix itself includes the mount point, as in `acme/homeassistant`. Topics in a
-///   payload may then already include the mount point
-/// @param hasOwnIds whether device IDs get the tenant as a prefix. False if the discovery prefix
-///   includes the mount point: IDs cannot collide then, because only that tenant uses the prefix,
-///   and release 1.1.0 stored such devices with plain IDs
+/// The configured discovery prefix can itself include a mount point, as in `acme/homeassistant`.
+/// For messages under such a prefix, both flags are normally false.
+///
+/// @param mount the tenant's mount point, or null if the message belongs to no tenant
+/// @param hasLocalTopics whether the message's topics are always relative to the tenant. If false,
+///   the mount point is added only to topics that do not already start with it
+/// @param hasOwnIds whether the tenant is added to device IDs. Under a discovery prefix that only
+///   one tenant uses, IDs cannot collide, so they stay unchanged, as release 1.1.0 stored them
 record Namespace(@Nullable Mount mount, boolean hasLocalTopics, boolean hasOwnIds) {
   /// Returns the topic of a discovery message as Home Assistant, Tasmota or Homie defines it, by
   /// removing the tenant's mount point where necessary.

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests which results summaries give, how much space they use, and how corrections change them.
+/// Tests the summaries (precomputed aggregates) of recorded values: their query results, their
+/// size, and how they change when values are deleted or replaced.
 class SummariesTest {
   private final MeterHistory meter;
 

@@ -15,7 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The start screen, which lists the groups. Restores the terminal when the program exits.
+/// The manager's start screen, which lists the groups. A group is one managed broker: a single node
+/// or a cluster. This class also restores the terminal when the program exits.
 ///
 /// Owner: the UI thread. The shutdown hook calls [#end].
 public final class Screens {

@@ -110,10 +110,11 @@ public final class FieldMaps {
     return "'" + fields.stream().map(Column::slot).toList() + "'::SMALLINT[]";
   }
 
-  /// Reads the [#NAMES] columns from a row.
+  /// Reads the three map columns (`numbers`, `integers` and `texts`) from a row.
   ///
   /// @param first the index of the first of these columns
-  /// @return the values by slot. An integer is returned as a `Double` if a double holds it exactly
+  /// @return the field values, keyed by field number (`Column.slot`). An integer is returned as a
+  ///   `Double` if a double holds it exactly
   static Map<Integer, Object> read(ResultSet row, int first) throws SQLException {
     Map<Integer, Object> values = new LinkedHashMap<>();
     for (int index = first; index < first + 3; index++) {
