@@ -69,7 +69,7 @@ public final class ApiDescriptions extends TreePathScanner<Void, Void> {
         add(name + "#" + words[1], words[2]);
       }
     }
-    super.visitClass(type, unused);
+    super.visitClass(type, null);
     enclosingTypes.removeLast();
     return null;
   }

@@ -42,6 +42,7 @@ import org.awaitility.core.ConditionFactory;
 /// Owner: the test's thread.
 public final class StoreCluster implements AutoCloseable {
   public static final Engines ENGINES = new Engines(new RocksEngine(), 1 << 20, new Raft());
+  @SuppressWarnings("MutablePublicArray") // passed to methods with variable arguments
   public static final String[] ALL = {"n1", "n2", "n3"};
   public static final String COLLECTION = "test";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

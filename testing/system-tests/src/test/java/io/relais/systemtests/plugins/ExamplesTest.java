@@ -220,7 +220,7 @@ class ExamplesTest {
         String[] blocks =
             Files.readString(file).replaceAll("(?m)^/// ?", "").split("```(java)?\n", -1);
         assertThat(blocks).as("the text and the example of %s", file).hasSize(3);
-        Path source = folder.resolve(file.getParent().getFileName() + ".java");
+        Path source = folder.resolve(file.getName(file.getNameCount() - 2) + ".java");
         javac.add(Files.writeString(source, blocks[1]).toString());
       }
     }
