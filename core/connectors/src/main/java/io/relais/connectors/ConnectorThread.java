@@ -1,5 +1,7 @@
 package io.relais.connectors;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.relais.broker.Broker;
 import io.relais.protocol.Topics;
 import io.relais.runtime.Backoff;
@@ -95,13 +97,22 @@ public final class ConnectorThread {
       prepared.countDown();
       attempts.run();
     } catch (IOException e) {
-      onFailure(String.valueOf(e.getMessage()));
+      onFailure(requireNonNullElseGet(e.getMessage(), e::toString));
+    } catch (InterruptedException e) {
+      if (worker.isStopped()) {
+        throw e;
+      }
+      onFailure("The thread was interrupted");
     } catch (RuntimeException e) {
       if (!worker.isStopped()) {
         LOG.error("The {} failed because of an internal error", id, e);
       }
       onFailure("An internal error occurred; see the log");
     } finally {
+      if (!worker.isStopped()) {
+        // A plugin may have left the interrupt flag set, which would end this thread for good.
+        Thread.interrupted();
+      }
       prepared.countDown();
       connected = false;
       delay = null;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// A source keeps running across a configuration change if its entry and `limits.payload-bytes` are
 /// unchanged. Otherwise, and at shutdown, [Context#isActive] becomes false. A source that has
 /// called [Context#onConnected] then has three seconds to finish before Relais interrupts its
-/// thread. Any other source is interrupted immediately.
+/// thread. Any other source is interrupted immediately. Relais does not wait for an interrupted
+/// thread to end.
 ///
 /// In a cluster, a source runs only on the node that is currently elected as the leader. When the
 /// leader changes, `isActive` becomes false on the old leader, without an interrupt, and the new
@@ -33,14 +34,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// # Failures
 ///
-/// - If `run` throws an [IOException], Relais raises the `source-failing` alarm with the
-///   exception's message, and starts a new run. The first retry comes within 250 ms, and the delay
-///   doubles with each failure, up to 30 seconds. The delay is reset after a run that was connected
-///   for five seconds.
+/// - If `run` throws an [IOException], Relais starts a new run. The first retry comes within 250
+///   ms, and the delay doubles with each failure, up to 30 seconds. The delay is reset after a run
+///   that was connected for five seconds. If the failures last for ten seconds, Relais raises the
+///   `source-failing` alarm with the exception's message.
 /// - An unchecked exception from `open` or `run` is retried in the same way, and also counts as a
 ///   [plugin failure][Plugin].
-/// - An [InterruptedException] ends the source's thread without a retry. Throw it only if Relais
-///   has interrupted the thread.
+/// - An [InterruptedException] ends the source if Relais is stopping it, and is otherwise retried
+///   like an `IOException`.
 /// - If `run` returns while the source is still active, Relais starts a new run after 100 ms.
 @FunctionalInterface
 public interface Source {

@@ -12,9 +12,15 @@ import io.relais.protocol.ReasonCode;
 import io.relais.spi.Authenticator;
 import io.relais.spi.Authorizer;
 import io.relais.spi.Client;
+import io.relais.spi.Extension;
 import io.relais.spi.Interceptor;
+import io.relais.spi.Key;
 import io.relais.spi.Message;
+import io.relais.spi.Plugin;
+import io.relais.spi.Source;
+import io.relais.spi.SourceRecord;
 import io.relais.testkit.MqttSocket;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests authenticators, authorizers and interceptors from a client's point of view.
+/// Tests authenticators, authorizers, interceptors and sources in a running broker.
 class ExtensionsTest {
   @RegisterExtension final Running running = new Running();
 
@@ -295,5 +301,57 @@ class ExtensionsTest {
 
     assertThat(Running.responseTo(publisher, "a", "x").reason().isError()).isFalse();
     releaseLogins.countDown();
+  }
+
+  /// A source that interrupts itself in its first run, and publishes a message in its second run.
+  record SelfInterrupting(@Key("Whether to set the interrupt flag.") boolean setsFlag)
+      implements Source.Settings {
+    @Override
+    public String address() {
+      return "nowhere";
+    }
+
+    @Override
+    public Source open() {
+      return context -> {
+        if (context.hasConnected()) {
+          context.publish(List.of(new SourceRecord(null, Map.of(), new byte[] {'x'})));
+          return;
+        }
+        context.onConnected();
+        if (setsFlag) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException();
+        }
+        throw new InterruptedException();
+      };
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_source_that_interrupts_itself_runs_again(boolean setsFlag) {
+    Plugin plugin =
+        new Plugin() {
+          @Override
+          public String name() {
+            return "test";
+          }
+
+          @Override
+          public List<Extension> extensions() {
+            return List.of(new Extension("flaky", "Flaky", SelfInterrupting.class));
+          }
+        };
+    running.start(
+        Relais.builder()
+            .plugin(plugin)
+            .yaml(
+                "telemetry: {sources: {s: {type: flaky, to: in, sets-flag: %s}}}"
+                    .formatted(setsFlag)));
+
+    MqttSocket client = running.connected("a").subscribe("in", 0);
+
+    assertThat(text(client.receive())).isEqualTo("x");
   }
 }
