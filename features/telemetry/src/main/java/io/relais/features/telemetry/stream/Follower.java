@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.stream;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
 import io.relais.runtime.Backoff;
@@ -293,6 +295,8 @@ final class Follower implements Worker.Task {
       String problem = forOperators(e);
       lastError = new LastError(problem, clock.instant());
       upkeep.onFailure(problem);
+      // A plugin's sink may have been replaced, and a new sink must be asked for its offsets first.
+      places.values().forEach(place -> place.hasSinkOffset = false);
     }
   }
 
@@ -334,7 +338,7 @@ final class Follower implements Worker.Task {
 
   private String forOperators(Exception failure) {
     if (failure instanceof IOException) {
-      return String.valueOf(failure.getMessage());
+      return requireNonNullElseGet(failure.getMessage(), failure::toString);
     }
     LOG.error(
         "The sink {} is failing because of an internal error; its messages remain queued",

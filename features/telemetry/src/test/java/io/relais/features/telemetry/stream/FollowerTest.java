@@ -52,6 +52,7 @@ class FollowerTest {
   private IOException failure = new IOException("down");
   private long offsetOfSink;
   private int writes;
+  private boolean failsMaintenance;
 
   private final class Destination implements Sink {
     @Override
@@ -72,6 +73,13 @@ class FollowerTest {
     @Override
     public long offset(String measurement, long stream) {
       return offsetOfSink;
+    }
+
+    @Override
+    public void maintain() throws IOException {
+      if (failsMaintenance) {
+        throw failure;
+      }
     }
 
     private static int number(Batch.Entry entry) {
@@ -343,6 +351,28 @@ class FollowerTest {
     offsetOfSink = 3;
     runTwoMinutes();
     assertThat(accepted).containsExactly(3, 4);
+  }
+
+  @Test
+  void the_sink_is_queried_for_its_offset_after_its_maintenance_has_failed() throws Exception {
+    publish(0, 1);
+    runTwoMinutes();
+    failsMaintenance = true;
+    follower.step();
+    failsMaintenance = false;
+    offsetOfSink = 3;
+    publish(1, 5);
+    runTwoMinutes();
+    assertThat(accepted).containsExactly(0, 3, 4);
+  }
+
+  @Test
+  void an_exception_without_a_message_is_reported_by_its_class() throws Exception {
+    failure = new IOException();
+    failsMaintenance = true;
+    publish(0, 1);
+    runTwoMinutes();
+    assertThat(follower.problem()).isEqualTo("java.io.IOException");
   }
 
   @Test
