@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param message A description of what is wrong and how to fix it.
 /// @param value The measured value, in a unit that depends on the kind of alarm. The list of active
 ///   alarms has the current value. The alarm history and `$events` messages have the value that
-///   raised the alarm.
+///   raised the alarm. It is 0 for an alarm that measures nothing, such as `sink-failing`, and
+///   `threshold` then has no meaning.
 /// @param threshold The value at which the alarm is raised, in the same unit as `value`.
 /// @param raisedAt When the alarm was raised.
 /// @param clearedAt When the alarm was cleared. Null if it is still active.

@@ -11,7 +11,8 @@ public enum Encoding {
   /// The payload is a Base64-encoded string.
   @JsonProperty("base64")
   BASE64,
-  /// The payload is any JSON value, and is published as its JSON text. Allowed only in requests.
+  /// The payload is any JSON value, and is published as its JSON text. Allowed only in a request to
+  /// publish a message.
   @JsonProperty("json")
   JSON
 }

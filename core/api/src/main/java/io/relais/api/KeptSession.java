@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///   connected, or if the session never expires.
 /// @param subscriptions The number of subscriptions.
 /// @param queuedMessages The number of queued messages, including messages in flight.
-/// @param queuedBytes The total size of the queued messages, in bytes.
+/// @param queuedBytes The total size of the queued messages, in bytes, including the broker's
+///   overhead for each message.
 /// @param will Whether the session has a will message that has not been published yet.
 /// @param node The node that the client is connected to. Null if the client is offline.
 public record KeptSession(

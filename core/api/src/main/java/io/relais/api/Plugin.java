@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param file The name of the plugin's JAR file or directory. Null if the plugin is on the class
 ///   path.
 /// @param extensions The extensions that the plugin provides.
-/// @param failures The number of exceptions that the plugin has thrown on this node since the node
-///   started.
+/// @param failures The number of unexpected exceptions and invalid results from the plugin on this
+///   node since the node started.
 /// @param timeouts The number of calls on this node that timed out or were rejected because too
 ///   many calls were waiting, since the node started.
 /// @param lastError The message of the most recent exception or timeout. Null if there was none

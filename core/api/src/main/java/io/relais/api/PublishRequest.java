@@ -24,7 +24,7 @@ public record PublishRequest(
     @Nullable Boolean retain,
     @Nullable Properties properties) {
 
-  /// The MQTT 5 properties of a [PublishRequest] or a [Message].
+  /// The MQTT 5 properties of a message.
   ///
   /// @param contentType The Content Type, such as `application/json`. If null or omitted, the
   ///   message has none.

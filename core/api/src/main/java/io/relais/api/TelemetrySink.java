@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param setIn Where the sink is defined outside the API, such as a position in the configuration
 ///   file. Null if the API can change the sink, and for the history.
 /// @param rules The names of the data rules that write to the sink.
-/// @param failing Whether the most recent attempt to write failed.
+/// @param failing Whether the sink's most recent write or its periodic maintenance failed.
 /// @param received The number of messages recorded for the sink on all nodes, since each of its
 ///   rules began writing to it.
 /// @param written The number of points that the sink has stored, since each of its rules began

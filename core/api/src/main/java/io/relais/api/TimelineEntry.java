@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param username The authenticated user name. Null if the client is anonymous or not
 ///   authenticated yet, and in a trace that selects messages by topic filter.
 /// @param address The client's network address. Empty if the entry does not belong to a connection.
-/// @param direction Whether the entry is a packet from the client (`in`), a packet to the client
-///   (`out`), or a note from Relais (`note`).
+/// @param direction Whether the entry is an incoming packet, an outgoing packet or a note.
 /// @param packet The MQTT packet type, such as `PUBLISH`. Null if the entry is not about a packet.
 /// @param bytes The size of the packet, in bytes. It is 0 for notes and in a trace that selects
 ///   messages by topic filter.

@@ -70,7 +70,9 @@ public final class OpenApi {
         .put("title", "Relais")
         .put("version", version)
         .put(
-            "description", "The API of a Relais node: everything that you can do in the dashboard.")
+            "description",
+            "The API of a Relais node: everything that you can do in the dashboard."
+                + " A field that can be null may also be omitted from a response.")
         .putObject("license")
         .put("name", "Apache-2.0")
         .put("identifier", "Apache-2.0");

@@ -83,10 +83,10 @@ public interface Authenticator extends AutoCloseable {
       Decision decision,
       @Nullable String username,
       Set<String> groups,
-      /// The answer for a user that this authenticator does not know. Relais then tries the next
-      /// authentication source, such as another authenticator.
       @Nullable Instant expiresAt,
       @Nullable String reason) {
+    /// The answer for a user that this authenticator does not know. Relais then tries the next
+    /// authentication source, such as another authenticator.
     public static final LoginAnswer UNKNOWN =
         new LoginAnswer(Decision.UNKNOWN, null, Set.of(), null, null);
 

@@ -32,7 +32,8 @@ public sealed interface Event {
   /// @param filter The topic filter.
   record Unsubscribed(Client client, String filter) implements Event {}
 
-  /// The broker has dropped a message instead of delivering it.
+  /// The broker has dropped a message instead of delivering it. There is no event for a message
+  /// that an [Interceptor] refuses or fails to process.
   ///
   /// @param reason Why the message was dropped, as named in the metrics, such as `queue-full` or
   ///   `expired`.

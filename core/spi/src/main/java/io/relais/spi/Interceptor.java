@@ -27,7 +27,8 @@ import java.io.IOException;
 /// but the messages of one connection arrive one at a time and in order. A call may block, and
 /// Relais reads no further packets from that client in the meantime. A call must return within
 /// `limits.plugin-timeout` (5 seconds by default), which includes any wait for a free thread.
-/// Relais interrupts a call that exceeds this limit.
+/// Relais interrupts a call that exceeds this limit, but does not wait for it to return, so that
+/// call can overlap with the call for the client's next message.
 ///
 /// # Failures
 ///
@@ -73,8 +74,9 @@ public interface Interceptor extends AutoCloseable {
     }
   }
 
-  /// Returns the topic filter that selects the messages for this interceptor. The default is `#`.
-  /// Other messages bypass the interceptor and are not delayed, so keep the filter narrow.
+  /// Returns the topic filter that selects the messages for this interceptor. The default is `#`,
+  /// which does not match topics that start with `$`. Other messages bypass the interceptor and are
+  /// not delayed, so keep the filter narrow.
   ///
   /// Relais calls this method once, at startup. If the filter is invalid, the node does not start.
   default String filter() {
@@ -84,10 +86,10 @@ public interface Interceptor extends AutoCloseable {
   /// Inspects a message, and returns the message to publish in its place.
   ///
   /// Relais ignores a changed QoS, and keeps the original expiry interval if the returned message
-  /// has none. It does not check a changed topic against the access rules. The returned message is
-  /// invalid, and is treated like an unexpected exception, if a changed topic starts with `$` or
-  /// contains control characters, if the payload exceeds the size limit, or if the message cannot
-  /// be encoded as an MQTT packet.
+  /// has none. It does not check a changed topic against the access rules or `limits.topic-levels`.
+  /// The returned message is invalid, and is treated like an unexpected exception, if a changed
+  /// topic starts with `$` or contains wildcards or control characters, if the payload exceeds the
+  /// size limit, or if the message cannot be encoded as an MQTT packet.
   ///
   /// @param client The publisher.
   /// @param message The message. If it was published to `$delayed/SECONDS/TOPIC`, its topic is just

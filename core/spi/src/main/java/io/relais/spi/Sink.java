@@ -43,10 +43,10 @@ import java.util.List;
 /// `telemetry.backlog-age`, `telemetry.backlog-bytes` and the free disk space. At a limit, Relais
 /// deletes the oldest messages. Publishers are not affected.
 ///
-/// - If [#write] or [#offset] throws an [IOException], Relais raises the `sink-failing` alarm with
-///   the exception's message, and retries with the same sink. The first retry comes within 250 ms,
-///   and the delay doubles with each failure, up to 30 seconds. A [TryLater] can request a longer
-///   delay.
+/// - If [#write] or [#offset] throws an [IOException], Relais retries with the same sink. The first
+///   retry comes within 250 ms, and the delay doubles with each failure, up to 30 seconds. A
+///   [TryLater] can request a longer delay. If the failures last for ten seconds, Relais raises the
+///   `sink-failing` alarm with the exception's message.
 /// - Any other exception, or a timeout, also counts as a [plugin failure][Plugin]. Relais closes
 ///   the sink, and retries in the same way with a new sink.
 /// - Data that the destination will never accept must be reported to [Rejections]. If the sink
@@ -67,7 +67,8 @@ public interface Sink extends AutoCloseable {
 
     /// Creates a sink. This method must not block or connect to the destination: connect in the
     /// first [Sink#write] instead. Relais can call it several times, for example to replace a sink
-    /// that has failed.
+    /// that has failed. If this method throws or returns null, the node still starts, and Relais
+    /// calls the method again after a delay.
     ///
     /// @return A new sink.
     Sink open();
@@ -134,7 +135,8 @@ public interface Sink extends AutoCloseable {
 
   /// Signals that the destination has asked for a delay before the next attempt, for example with
   /// the HTTP header `Retry-After`. Apart from the delay, Relais handles it like any other
-  /// [IOException].
+  /// [IOException]. The delay applies to [Sink#write] and [Sink#offset], but not to
+  /// [Sink#maintain].
   final class TryLater extends IOException {
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
@@ -193,7 +195,8 @@ public interface Sink extends AutoCloseable {
   ///
   /// @param measurement The name of the data rule, as in [Batch#measurement].
   /// @param stream The ID of the rule's stream, as in [Batch#stream].
-  /// @return The offset after the last stored message, or 0 if the destination does not know it.
+  /// @return The offset after the last stored message, or 0 if the destination does not know it. An
+  ///   offset beyond the end of the stream skips only the messages that are already recorded.
   /// @throws IOException If the offset cannot be read. Relais retries as after a failed write.
   default long offset(String measurement, long stream) throws IOException {
     return 0;
@@ -202,8 +205,9 @@ public interface Sink extends AutoCloseable {
   /// Performs periodic work, such as closing an idle connection. Relais calls this method several
   /// times per second, even if there is nothing to write. The default implementation does nothing.
   ///
-  /// @throws IOException If the work fails. Relais raises the `sink-failing` alarm and calls this
-  ///   method again after a growing delay, but continues to write batches.
+  /// @throws IOException If the work fails. Relais calls this method again after a growing delay,
+  ///   and continues to write batches. Lasting failures raise the `sink-failing` alarm. After any
+  ///   other exception, or a timeout, Relais also replaces the sink with a new one.
   default void maintain() throws IOException {}
 
   /// Releases the sink's resources. Relais waits up to five seconds for this method, and does not

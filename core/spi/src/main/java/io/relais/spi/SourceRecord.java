@@ -8,9 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// rejects a record that has no value for one of the template's placeholders.
 ///
 /// @param key The value of the `{key}` placeholder in the topic, or null if the record has no key.
+///   Without a key, a header named `key` fills the placeholder.
 /// @param headers The headers of the record. A header named `site`, for example, fills the `{site}`
 ///   placeholder in the topic. Headers also become MQTT 5 user properties, except those that
-///   contain control characters or would exceed a total of 16,384 characters.
+///   contain control characters or would exceed a total of 16,384 characters. The headers
+///   `mqtt-response-topic` and `mqtt-correlation-data` (in Base64) set those MQTT 5 properties
+///   instead.
 /// @param payload The payload of the message. The array is not copied, so do not modify it
 ///   afterwards.
 public record SourceRecord(@Nullable String key, Map<String, String> headers, byte[] payload) {}
