@@ -193,7 +193,7 @@ public final class AdminServer implements AdminListener {
                 OtlpSettings.of(collector), metrics, broker.store().node(), version, node.clock());
   }
 
-  /// Registers the endpoints of the kernel, and then the endpoints of the features.
+  /// Registers the broker's core endpoints, and then the endpoints that plugins add.
   private Operations routes(
       RemoteWatches watches, TopicWatch topics, TrustedProxies proxies, boolean knownPassword) {
     AuditLog audit = node.api().audit();

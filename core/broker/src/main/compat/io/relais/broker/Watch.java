@@ -16,9 +16,9 @@ public record Watch(
     @Nullable String filter,
     int payloadBytesMax,
     Consumer<TimelineEntry> told) {
-  /// Adapts the old callback to the current entry type. This is a record instead of a lambda, so
-  /// that each call of [#successor] returns an equal watch. Otherwise, `unwatch` could not find the
-  /// watch to end it.
+  /// Adapts the deprecated callback to the current `TimelineEntry` type. This is a record instead
+  /// of a lambda, so that all results of [#successor] are equal. Otherwise, `unwatch` could not
+  /// find the registered `Watch` to remove it.
   private record Receiver(Consumer<TimelineEntry> told)
       implements Consumer<io.relais.broker.trace.TimelineEntry> {
     @Override

@@ -147,8 +147,8 @@ public final class AccessControl {
   }
 
   /// Disconnects the clients of removed users. Call this after users have been removed from an
-  /// authentication source, such as a password file. For users in the state, [NodeEffects] does
-  /// this.
+  /// authentication source, such as a password file. For users kept in the store, [NodeEffects]
+  /// does this automatically.
   public void onUsersChanged(Collection<String> usernames) {
     Set<String> changed = Set.copyOf(usernames);
     eachConnection(connection -> connection.admission().onUsersChanged(changed));
@@ -214,7 +214,7 @@ public final class AccessControl {
   }
 
   /// Disconnects the clients that no longer belong to the tenant that they connected with. This
-  /// includes a client whose membership in a tenant was stored by another node.
+  /// includes clients that were assigned to a different tenant through another node.
   public void recheckTenants() {
     eachConnection(connection -> connection.admission().onTenancy());
   }

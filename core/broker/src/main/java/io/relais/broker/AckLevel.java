@@ -20,8 +20,8 @@ public enum AckLevel {
   /// The message is synced to disk on a majority of the cluster.
   REPLICATED;
 
-  /// The user property with which a client requests a level, and in which the acknowledgement
-  /// reports the level.
+  /// The user property with which a client requests an acknowledgement level, and in which the
+  /// acknowledgement reports the level that was reached.
   static final String PROPERTY = "relais-ack";
 
   private static final byte[] PROPERTY_BYTES = PROPERTY.getBytes(US_ASCII);
@@ -34,7 +34,7 @@ public enum AckLevel {
           .map(level -> Properties.builder().addUser(PROPERTY, level.label()).build())
           .toList();
 
-  /// Returns the level that a message has reached once the store has responded.
+  /// Returns how safely a message is stored once this store has confirmed the write.
   public static AckLevel of(Store store) {
     if (store.isShared()) {
       return store.isReplicated() ? REPLICATED : RECEIVED;

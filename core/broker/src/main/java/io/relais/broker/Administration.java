@@ -59,7 +59,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
   private final Measurements measurements;
   private final DocumentChanges documents;
 
-  /// @param current supplies the services with the settings that new connections use
+  /// @param current supplies the components and settings that a new connection would use now
   Administration(
       Supplier<Services> current,
       List<LoopParts> loops,
@@ -117,12 +117,12 @@ public final class Administration implements FlatAdministration, AutoCloseable {
             services.remote());
   }
 
-  /// Submits a change to the state. The future completes when the change has been stored safely.
+  /// Submits a change to the store. The future completes when the change has been stored safely.
   public CompletableFuture<Outcome> submit(Command command) {
     return adminExecutor.submit(command);
   }
 
-  /// The state, for reading. Use [#submit] to change it.
+  /// The store, for reading only. Use [#submit] to change its data.
   public Store store() {
     return store;
   }
@@ -169,7 +169,8 @@ public final class Administration implements FlatAdministration, AutoCloseable {
     return measurements;
   }
 
-  /// Returns the notifier for changes to documents. In a cluster, other nodes change documents too.
+  /// Returns the notifier for changes to the JSON records in the store, such as accounts and API
+  /// keys. In a cluster, other nodes change these records too.
   public DocumentChanges documentChanges() {
     return documents;
   }

@@ -262,8 +262,8 @@ public final class Broker implements AutoCloseable {
 
   /// Opens a listener.
   ///
-  /// @param ackLevel the acknowledgement level for the listener's clients, unless a rule for the
-  ///   topic overrides it
+  /// @param ackLevel how safely the messages of the listener's clients are stored before they are
+  ///   acknowledged, unless an [AckRule] for the topic overrides it
   /// @throws IOException if the listener cannot be opened. The message names the address and the
   ///   problem
   public OpenListener listen(ListenerSettings settings, AckLevel ackLevel) throws IOException {
@@ -426,8 +426,8 @@ public final class Broker implements AutoCloseable {
 
   private long storeAndBufferBytes() {
     StateSizes sizes = store.sizes();
-    // If the store is not on disk, its tables are on the heap too. They add the stored messages,
-    // and triple the memory that sessions use.
+    // An in-memory store also keeps on the heap what would otherwise be on disk. That adds the
+    // stored messages, and triples the memory that sessions use.
     long storeBytes = store.isDurable() ? sizes.heapBytes() : 3 * sizes.heapBytes() + sizes.bytes();
     return storeBytes + parts.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum();
   }

@@ -54,11 +54,11 @@ public record BrokerSettings(
     /// The maximum number of subscriptions per session.
     int subscriptions();
 
-    /// A subscription to `$queue/...` creates a new named queue only while the number of named
-    /// queues is below this limit.
+    /// A subscription to `$queue/...` creates a new queue only while the number of such queues is
+    /// below this limit.
     int queues();
 
-    /// The maximum number of messages that can wait for a transient session.
+    /// The maximum number of messages that can wait in memory for a client with a clean session.
     int queueMessages();
 
     long queueBytes();

@@ -258,8 +258,8 @@ public final class Clients {
     Predicate<String> all =
         id ->
             store.hasSession(id)
-                // Skip transient sessions. A cluster stores them too, to record which node the
-                // client is connected to.
+                // Skip clean sessions. A cluster stores them too, to record which node the client
+                // is connected to.
                 && (!store.isShared() || store.isPersistent(id))
                 && idFilter.test(id)
                 && (connected == null || connected == (nodeOf(id) != null));

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// The facts that this node knows about client IDs, for operators. Open connections come from the
-/// sessions, and past activity comes from each loop's `DeviceMemory`.
+/// Lets operators query what this node knows about each client ID, such as its recent connections
+/// and messages. Open connections come from the sessions, and past activity comes from each loop's
+/// `DeviceMemory`.
 ///
 /// Owner: any thread.
 public final class Devices {
@@ -24,7 +25,8 @@ public final class Devices {
     return adminExecutor.queryLoops(loop -> loop.devices().all());
   }
 
-  /// Returns the facts about these client IDs. Unknown IDs are omitted.
+  /// Returns the current connection and past activity of each of these client IDs. Unknown IDs are
+  /// omitted.
   public CompletableFuture<List<DeviceFacts>> of(List<String> clientIds) {
     // Query the open sessions before the past activity. A client that disconnects between the two
     // queries is then found by the first, whereas the opposite order could miss it.

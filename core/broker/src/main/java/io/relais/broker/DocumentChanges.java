@@ -9,12 +9,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notifies listeners when stored documents have changed, so that they can update their copies. In
-/// a cluster, the change may come from any node. Listeners are also notified of their own changes;
-/// they compare, and do nothing if their copy is up to date.
+/// Notifies listeners when JSON records in the store, such as accounts or API keys, have changed,
+/// so that the listeners can update their copies. In a cluster, the change may come from any node.
+/// Listeners are also notified of their own changes; they compare, and do nothing if their copy is
+/// up to date.
 ///
-/// Owner: the applier records changes, and the `relais-documents` thread calls the listeners, which
-/// may block. Limits: several pending changes to one collection cause a single notification.
+/// Owner: the store's apply thread records changes, and the `relais-documents` thread calls the
+/// listeners, which may block. Limits: several pending changes to one collection of records cause a
+/// single notification.
 public final class DocumentChanges implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DocumentChanges.class);
 

@@ -13,8 +13,8 @@ import io.relais.storage.ClusterFormats;
 import io.relais.storage.StreamState;
 
 /// Rewrites and checks a filter that a client requests. These checks need no session, so they serve
-/// both a real SUBSCRIBE and the explanation of a SUBSCRIBE. The access rules are checked
-/// afterwards.
+/// both a real SUBSCRIBE and the API that explains what a SUBSCRIBE would do. The access rules are
+/// checked afterwards.
 ///
 /// Owner: any thread.
 public final class FilterCheck {
@@ -92,7 +92,8 @@ public final class FilterCheck {
     SubscriptionFilter configured = configuredQueues.withNameOf(filter);
     if (configured != null
         && !configured.equals(filter)
-        // allow rewritten filters: each tenant may have its own queue with this name
+        // a rewritten filter may differ from the configured one, because each tenant may have its
+        // own queue with this name
         && !isRewritten
         && !store.durable().hasQueue(filter)) {
       return invalid(

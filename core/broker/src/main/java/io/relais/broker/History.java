@@ -75,9 +75,9 @@ public final class History {
   }
 
   /// Starts to record the client packets or messages that the [Watch] selects, until [#unwatch] is
-  /// called. The watch also applies to clients that are already connected.
+  /// called. Clients that are already connected are recorded too.
   ///
-  /// @return a future that completes when the watch is active on all loops
+  /// @return a future that completes when all loops have started recording
   public CompletableFuture<Void> watch(Watch watch) {
     if (watch.filter() != null) {
       tree.add(watch.filter(), new WatchedTopics(watch));

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// before later messages from the same publisher, and nothing waits for the copy to be stored. The
 /// broker finds copiers with `ServiceLoader` and calls them on its loops, so they must not block.
 public interface MessageCopier {
-  /// Whether messages on this topic are copied. The result is cached with the topic's route, so
-  /// this is not called for each message. That cache is not cleared when the tenant settings
-  /// change, so the result must not depend on those settings.
+  /// Whether messages on this topic are copied. The broker caches the result along with the topic's
+  /// subscribers, so this is not called for each message. That cache is not cleared when the tenant
+  /// settings change, so the result must not depend on those settings.
   boolean wants(String topic);
 
   /// @param topic the topic of the original message, split into its tenant and the topic that the

@@ -215,9 +215,9 @@ public final class Messages {
     tree.add(filter, tap);
   }
 
-  /// Completes when the other nodes know about this node's taps (see [Tap]), and so forward
-  /// matching messages to them. Also waits until this node has stored the messages that were
-  /// retained earlier on those nodes.
+  /// Completes when the other nodes know the filters that were registered with [#tap], and so
+  /// forward matching messages to this node. Also waits until this node has stored the messages
+  /// that were retained earlier on those nodes.
   public CompletableFuture<Boolean> afterAllKnow() {
     var known = new CompletableFuture<Boolean>();
     Loop loop = distributors.getFirst().loop();
@@ -227,8 +227,8 @@ public final class Messages {
   }
 
   /// Completes when all messages that clients have already sent to this node have been delivered to
-  /// the taps (see [Tap]). It waits until each loop has read its sockets once more, the store has
-  /// responded to the loop's commands, and the messages have been delivered.
+  /// the receivers registered with [#tap]. It waits until each loop has read its sockets once more,
+  /// the store has responded to the loop's commands, and the messages have been delivered.
   public CompletableFuture<?> afterArrived() {
     return CompletableFuture.allOf(
             distributors.stream()
@@ -238,8 +238,8 @@ public final class Messages {
   }
 
   /// Completes when the messages that the store has already processed have been delivered to the
-  /// taps (see [Tap]). Those deliveries are tasks in the first loop's inbox, so this method queues
-  /// one more task behind them.
+  /// receivers registered with [#tap]. Those deliveries are queued as tasks on the first loop, so
+  /// this method queues one more task behind them.
   private CompletableFuture<Boolean> afterStoredAreDelivered() {
     var done = new CompletableFuture<Boolean>();
     Inbox inbox = distributors.getFirst().loop().inbox();

@@ -62,12 +62,12 @@ public final class NamedQueues {
     return adminExecutor.queryState(KeptState::namedQueues);
   }
 
-  /// Returns the depths of named queues and of the queues of shared groups.
+  /// Returns the sizes of the queues of `$queue` subscriptions and shared subscriptions.
   public CompletableFuture<List<KeptState.Depth>> depths(int limit) {
     return adminExecutor.queryState(state -> state.depths(limit));
   }
 
-  /// Returns the number of connected consumers on all nodes.
+  /// Returns the number of connected clients, on all nodes, that subscribe to this queue.
   public int consumers(SubscriptionFilter queue) {
     SharedGroup localGroup = tree.group(queue);
     return (localGroup == null ? 0 : localGroup.size())

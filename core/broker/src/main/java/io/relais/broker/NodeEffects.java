@@ -27,12 +27,12 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// Passes the applier's effects to the loops. Sessions are notified of new entries in their queues,
-/// with one task per loop and batch. Loops also receive wills, delayed messages, and messages from
-/// other nodes, and publish them.
+/// Tells the event loops what they must do after the store has applied commands. Sessions are
+/// notified of new messages in their queues, with one task per loop for each batch of commands.
+/// Loops also receive wills, delayed messages, and messages from other nodes, and publish them.
 ///
-/// Owner: the applier's thread. Limits: about [NodeBudgets#transitBytesMax] bytes can wait for a
-/// flush.
+/// Owner: the store's apply thread. Limits: about [NodeBudgets#transitBytesMax] bytes can wait to
+/// be passed to the loops.
 final class NodeEffects implements Effects {
   /// The new queue entries for the sessions of one loop.
   private static final class Wakes implements Runnable {
@@ -43,7 +43,7 @@ final class NodeEffects implements Effects {
     long[] epochs = new long[16];
     long bytes;
 
-    /// @return the memory that the entry uses, in bytes
+    /// @return the memory that the queue entry uses, in bytes
     long add(Session session, long epoch, QueueEntry entry) {
       if (sessions.size() == epochs.length) {
         epochs = Arrays.copyOf(epochs, epochs.length * 2);
@@ -81,10 +81,12 @@ final class NodeEffects implements Effects {
   private final AppliedMessages published;
   private String sender = ""; // the node that sent the current log entry
 
-  private long heldBytes; // memory used by the entries that wait for the next flush
+  // memory used by the queue entries that `flush` has yet to pass to the loops
+  private long heldBytes;
   private boolean isOwnEntry = true;
-  // The position of the last message that another node assigned to this node for a shared group.
-  // The next flush confirms it to the other nodes. 0 if there is nothing to confirm.
+  // The command number of the last shared subscription message that another node assigned to this
+  // node for delivery. The next `flush` confirms its receipt to the other nodes. 0 if there is
+  // nothing to confirm.
   private long chosenAt;
   private final DocumentChanges documents;
   private final Set<String> changedUsers = new HashSet<>();
@@ -155,7 +157,8 @@ final class NodeEffects implements Effects {
   @Override
   public void dropped(String clientId, Message message, DropReason reason) {
     if (!isOwnEntry) {
-      return; // the node that sent this log entry counts the drop, so that it is counted once
+      // every node applies this log entry, but only the node that submitted it counts the drop
+      return;
     }
     Counter counter = Counter.of(reason);
     counters.increment(counter);
@@ -174,8 +177,8 @@ final class NodeEffects implements Effects {
   public void published(Message message, List<SubscriptionFilter> groups) {
     boolean once = isOwnEntry;
     if (!once && message.qos() == 1 && !remote.isLinked(sender)) {
-      // The sending node does not know this node's subscriptions, so it cannot have considered the
-      // members of shared groups here. Let this node pick such members itself.
+      // The sending node does not know this node's subscriptions, so it cannot have chosen a client
+      // here for any shared subscription. Let this node choose among its own clients.
       published.add(
           message, to -> to.publishFromNode(message, List.of(), group -> !groups.contains(group)));
     } else {
@@ -213,8 +216,9 @@ final class NodeEffects implements Effects {
   public void taken(String clientId, long epoch) {
     Session session = sessionRegistry.get(clientId);
     if (session != null) {
-      // Compare epochs in a task on the session's loop. The session learns its epoch from the
-      // store's response to its own claim, and that response may still be waiting for the loop.
+      // The epoch identifies the connection that now owns the stored session. Compare it in a task
+      // on the session's loop, because the store's response that tells this session its own epoch
+      // may still be queued on that loop.
       session.loop().eventLoop().execute(() -> session.connection().life().onSessionTaken(epoch));
     }
   }

@@ -8,13 +8,13 @@ import java.util.List;
 ///
 /// @param name the name of the node
 /// @param loops the number of event loops, at least 1
-/// @param sharedPolicy how shared groups choose a member
+/// @param sharedPolicy how a shared subscription chooses the client that gets a message
 /// @param rates how fast clients may connect, publish and subscribe
 /// @param traces how many past events to remember
-/// @param ackRules acknowledgement levels by topic. The first matching rule overrides the level of
-///   the listener
-/// @param memoryBytes how much of the heap is available to the broker. Its budgets are shares of
-///   this amount
+/// @param ackRules how safely messages are stored before they are acknowledged, by topic. The first
+///   matching rule overrides the listener's setting
+/// @param memoryBytes how much of the heap is available to the broker. Its memory limits are shares
+///   of this amount
 /// @param usesEpoll whether to load the native epoll library, if this system supports epoll
 public record NodeSettings(
     String name,

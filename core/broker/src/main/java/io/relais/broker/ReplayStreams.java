@@ -18,21 +18,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Keeps the replay streams in sync with the configuration, and deletes their old messages. In a
-/// cluster, the leader deletes the messages.
+/// Manages the replay streams, which store messages so that clients can read them again with a
+/// `$replay` subscription. Keeps the streams in sync with the configuration, and deletes their old
+/// messages. In a cluster, the leader deletes the messages.
 ///
 /// Owner: the first loop. Any thread may call the public methods.
 public final class ReplayStreams {
-  /// The total size that the streams may have regardless of free disk space. This is also the limit
-  /// for an in-memory store.
+  /// The total size of the messages that may be stored for replay regardless of free disk space.
+  /// This is also the limit for an in-memory store.
   private static final long GUARANTEED_BYTES = 64 << 20;
 
   private static final long POLL_INTERVAL_MILLIS = 1_000;
 
-  /// An entry of `streams` in the configuration.
+  /// An item of the `streams` setting: a topic filter whose messages are stored for replay.
   public record Wanted(String name, String filter, Duration retention) {}
 
-  /// @param consumers the number of replays of this stream by clients connected to this node
+  /// @param consumers the number of `$replay` subscriptions on this node that read this stream
   public record Status(String name, StreamState state, int consumers) {}
 
   private final Store store;
@@ -49,7 +50,8 @@ public final class ReplayStreams {
     this.loop = loop;
   }
 
-  /// Sets the configured streams. Completes when the store has begun to record messages for them.
+  /// Sets the configured streams: the topic filters whose messages are stored for replay. Completes
+  /// when the store has begun to record those messages.
   ///
   /// @param bytesMax the maximum total size of all streams
   public CompletableFuture<Void> configure(List<Wanted> streams, long bytesMax) {
@@ -85,8 +87,8 @@ public final class ReplayStreams {
     return done;
   }
 
-  /// Returns the name that identifies this node when it tells the store which streams it needs.
-  /// Outside a cluster, the name is empty, because the node can be renamed.
+  /// Returns the name that identifies this node when it tells the store which topics to record for
+  /// replay. Outside a cluster, the name is empty, because the node can be renamed.
   private String self() {
     return store.isShared() ? store.node() : "";
   }
@@ -166,9 +168,10 @@ public final class ReplayStreams {
     return store.replayStreams().all().stream().mapToLong(StreamState::first).sum();
   }
 
-  /// Returns the limit on the total size of the streams. Above [#GUARANTEED_BYTES], they may use at
-  /// most half of the sum of their current size and the spare disk space. As the disk fills up, the
-  /// streams therefore shrink before the broker has to refuse publishers.
+  /// Returns the limit on the total size of the messages stored for replay. Above
+  /// [#GUARANTEED_BYTES], they may use at most half of the sum of their current size and the spare
+  /// disk space. As the disk fills up, old messages are therefore deleted before the broker has to
+  /// refuse publishers.
   private long bytesMax() {
     long used = store.replayStreams().all().stream().mapToLong(StreamState::bytes).sum();
     long room = store.isDurable() ? store.spareBytes() / 2 + used / 2 : 0;

@@ -3,12 +3,13 @@ package io.relais.broker;
 import io.relais.storage.Message;
 
 /// Receives each message that matches a filter, like a subscriber at QoS 0, but without a session.
-/// Live streams of the API and webhooks use it.
+/// Used by webhooks, and by the API endpoints that stream live messages.
 public interface Tap {
   /// Called on the publishing loop, so it must not block.
   void offer(Message message);
 
-  /// Whether each message must reach this tap on only one node of a cluster, the publisher's node.
+  /// Whether this receiver gets only the messages published on its own node, so that a cluster with
+  /// such a receiver on every node handles each message once.
   default boolean isOncePerCluster() {
     return false;
   }

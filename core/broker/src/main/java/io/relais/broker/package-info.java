@@ -1,5 +1,5 @@
-/// `Broker` wires the layers in the subpackages, which ARCHITECTURE.md lists. This package also
-/// contains the types that earlier releases have promised to keep compatible: the settings, and
+/// `Broker` connects the layers in the subpackages, which ARCHITECTURE.md lists. This package also
+/// contains the types that must stay compatible with earlier releases: the settings, and
 /// `Administration` with its parts.
 @NullMarked
 package io.relais.broker;

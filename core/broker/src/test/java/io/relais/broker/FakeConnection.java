@@ -52,7 +52,7 @@ public final class FakeConnection implements ConnectionControl {
   /// Returns the packets that were sent since the last call.
   List<Packet> takeSent() throws MalformedPacket {
     while (channel.runScheduledPendingTasks() >= 0 || channel.hasPendingTasks()) {
-      channel.runPendingTasks(); // a large payload is written over several turns
+      channel.runPendingTasks(); // a large payload is written over several event loop iterations
     }
     var all = new ByteArrayOutputStream();
     for (ByteBuf buffer; (buffer = channel.readOutbound()) != null; ) {

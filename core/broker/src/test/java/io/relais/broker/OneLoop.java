@@ -158,8 +158,8 @@ public final class OneLoop implements AutoCloseable {
     this(owner, memoryBytes, Options.DEFAULT, false);
   }
 
-  /// Creates a node that behaves as in a cluster: a dispatcher moves each shared queue entry to the
-  /// member's session through the store, even if that session is transient.
+  /// Creates a node that behaves as in a cluster: each queued message of a shared subscription is
+  /// moved to the chosen subscriber's session by a store command, even if that is a clean session.
   public static OneLoop withClusteredDispatchers() {
     return new OneLoop(null, 1 << 30, Options.DEFAULT, true);
   }
@@ -236,8 +236,8 @@ public final class OneLoop implements AutoCloseable {
       return inbound(new SingleNodePaths(parts.distributor(), applied, AckLevel.PERSISTED));
     }
 
-    /// Creates this client's `Inbound` with the publish paths of a cluster. The node holds no
-    /// leases from other nodes (see `Barrier`), so it does not know their subscribers.
+    /// Creates this client's `Inbound`, which handles its PUBLISH packets as in a cluster. The node
+    /// assumes that other nodes may have subscribers that it does not know yet (see `Barrier`).
     public Inbound inboundInCluster() {
       return inbound(new ClusterPaths(connection, parts.distributor(), store, remote, applied));
     }
@@ -276,14 +276,15 @@ public final class OneLoop implements AutoCloseable {
       return subscription;
     }
 
-    /// Ends the session of a shared group's member.
+    /// Ends this client's session, and removes the client from the given shared subscription.
     public void leave(Subscription member) {
       endSession();
       leaveGroup(member);
       release();
     }
 
-    /// The first step of [#leave]. A dispatcher on another loop can run between the steps.
+    /// Ends the session, which is the first step of [#leave]. In production, another loop can
+    /// distribute shared subscription messages between these steps.
     public void endSession() {
       session.end();
       var _ = outbound.end();
@@ -299,7 +300,8 @@ public final class OneLoop implements AutoCloseable {
       outbound.groupMember().onReleased();
     }
 
-    /// Ends the turn, and returns the packets that the client has received since the last call.
+    /// Runs the loop's pending tasks, and returns the packets that the client has received since
+    /// the last call.
     public List<Packet> received() throws MalformedPacket {
       runTasks();
       return connection.takeSent();
@@ -345,7 +347,7 @@ public final class OneLoop implements AutoCloseable {
     return new QueueEntry(sequence, message, message.qos(), false, QueueEntry.NO_IDS, false);
   }
 
-  /// Stores a named queue, so that routing finds it.
+  /// Stores the queue for a `$queue/` filter, so that routing finds it.
   public void storeQueue(String filter) throws MalformedPacket {
     state.apply(new Command.OpenQueue(SubscriptionFilter.parse(filter), 1), nowMillis);
   }
@@ -404,7 +406,8 @@ public final class OneLoop implements AutoCloseable {
     return new LocalClients(loop, new SessionRegistry(store), () -> isDrained);
   }
 
-  /// Ends a batch of the cluster's log, as the applier does.
+  /// Delivers the messages that were waiting to be stored first, as the store does after each batch
+  /// of commands.
   public void flushApplied() {
     applied.flush();
   }

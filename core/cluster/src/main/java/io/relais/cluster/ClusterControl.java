@@ -70,12 +70,13 @@ public final class ClusterControl {
   /// @param sendAway disconnects all clients, without blocking
   public record Service(Supplier<String> address, Runnable sendAway) {}
 
-  /// The status of this node. It stays available while the node's log is closed and reopened.
+  /// The status of this node. It stays available while the node's replicated log is closed and
+  /// reopened.
   interface Self {
     Presence presence();
 
-    /// Whether this node refuses clients because it has left the log due to a full disk, or is
-    /// still catching up afterwards. See `StepAside.refusesClients`.
+    /// Whether this node refuses clients because a full disk has made it pause log replication, or
+    /// because it is still catching up afterwards. See `StepAside.refusesClients`.
     boolean refusesClients();
 
     List<NodeProblem> problems();
@@ -212,8 +213,8 @@ public final class ClusterControl {
     store(roster.with(member, address, votes));
   }
 
-  /// Removes a member's vote. Runs on the leader. The log refuses the request until the previous
-  /// membership change is committed, even if the member has no vote to remove.
+  /// Makes a cluster node stop being a Raft voter. Runs on the leader. The request is refused until
+  /// the previous membership change is committed, even if the node is not a voter.
   private void revokeVote(String member) throws Refused {
     lockVoters();
     try {
@@ -234,7 +235,7 @@ public final class ClusterControl {
     }
   }
 
-  /// Allows a member with a full disk to stop taking part in the log, if the other nodes can
+  /// Allows a node with a full disk to pause log replication and voting, if the other nodes can
   /// continue without it. Runs on the leader.
   private void letStepAside(String member) throws Refused {
     lockVoters();
@@ -329,8 +330,9 @@ public final class ClusterControl {
   private void dismiss(String member) throws Refused {
     Set<String> joined = joined();
     if (!joined.contains(member) && joined.size() > 1) {
-      // The member has not joined the log, so the voters do not change. Do not take the lock,
-      // because a joining node that fails to copy the log acquires it again with each retry.
+      // The node does not receive the replicated log yet, so the voters do not change. Do not take
+      // the voter lock, because a joining node that fails to copy the log acquires that lock again
+      // with each retry.
       store(members.roster().without(member));
       return;
     }
@@ -401,8 +403,8 @@ public final class ClusterControl {
         && notUpgraded(members.roster(), peers.present()).isEmpty();
   }
 
-  /// Enables the newest cluster format that this version supports. Afterwards, earlier versions can
-  /// no longer run in the cluster.
+  /// Switches the cluster to the newest data format that this version supports. Afterwards, earlier
+  /// versions can no longer run in the cluster.
   public void finalizeUpgrade() throws Refused {
     leader();
     Roster roster = members.roster();

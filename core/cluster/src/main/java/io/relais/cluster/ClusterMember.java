@@ -53,9 +53,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One run of a cluster member, independent of real threads, files and sockets. It connects the
-/// state machines ([Startup], [HealthMonitor] and [StepAside]) to the [Machine] and to each other,
-/// and responds to requests from the other nodes.
+/// A cluster node from startup to shutdown, independent of real threads, files and sockets. It
+/// connects the state machines ([Startup], [HealthMonitor] and [StepAside]) to each other and to
+/// the node's disk, log and threads ([Machine]). It also responds to requests from the other nodes.
 ///
 /// Owner: the thread that starts the node. After startup, a single thread calls [#watch]. Requests
 /// from other nodes call [Duties] on any thread.
@@ -68,7 +68,8 @@ final class ClusterMember {
 
   private static final Duration START_WATCH_PERIOD = Duration.ofMillis(200);
 
-  /// The parts that exist while both the data and the log are open.
+  /// The objects that exist only while this node's stored data and the replicated log are both
+  /// open.
   record Open(NodeState state, Requests requests, ReplicatedOrder order, ClusterControl control) {}
 
   private final ClusterSettings settings;
@@ -89,8 +90,8 @@ final class ClusterMember {
   private final ClusterSearch search;
   private final Startup startup;
   private volatile boolean isRepairing;
-  // whether the other voters with free disk space form a majority, so that this node may leave the
-  // log if its disk is full
+  // whether the other voters with free disk space form a majority, so that this node may pause log
+  // replication if its disk is full
   private volatile boolean canStepAside;
   private volatile boolean hasStarted;
   private volatile @Nullable Long repairedNanos;
@@ -202,10 +203,10 @@ final class ClusterMember {
     return running != null && running.order.space().isFull();
   }
 
-  /// Whether this node's full disk requires all nodes to refuse messages. That is not the case once
-  /// the node has stepped aside, which means that it has stopped taking part in the log. Nor is it
-  /// the case for a starting node that can step aside as soon as its log is open, so a restart with
-  /// a full disk does not disturb the publishers again.
+  /// Whether this node's full disk requires all nodes to refuse messages. False once this node has
+  /// paused log replication ([StepAside]). Also false for a starting node that can pause
+  /// replication as soon as its log is open, so that a restart with a full disk does not disturb
+  /// the publishers again.
   private boolean needsRefusals() {
     return isDiskFull() && !stepAside.isAside() && (hasStarted || !canStepAside);
   }
@@ -264,8 +265,8 @@ final class ClusterMember {
     return verdict().needsCopy() || membership != null && membership.phase() == Phase.DIFFERING;
   }
 
-  /// Sends a change request to the leader. A node without a log does not know which node leads, so
-  /// the request is tried on all nodes.
+  /// Asks the leader for a cluster change, such as letting this node join. A node without a log
+  /// does not know which node leads, so the request is tried on all nodes.
   private CompletableFuture<Boolean> askLeader(Change change) {
     return machine.inBackground(
         () -> {
@@ -451,8 +452,8 @@ final class ClusterMember {
     }
   }
 
-  /// The replica of a node with damaged data. It applies no entries and creates no checkpoints, so
-  /// the log keeps all its entries.
+  /// Receives the log entries on a node whose data is damaged. It applies no entries and creates no
+  /// checkpoints, so the log keeps all its entries.
   private record Witness(Position newestCheckpoint) implements ReplicatedLog.Replica {
     @Override
     public void apply(Position at, byte[] entry) {}
@@ -491,9 +492,9 @@ final class ClusterMember {
           health(membership, data));
     }
 
-    /// Describes this node's health. With an external log, the description omits the applied
-    /// entries that nodes compare to detect diverged logs ([Milestone]). An external log can lose
-    /// entries, so the comparison would prove nothing.
+    /// Describes this node's health. Nodes normally report some of their applied log entries
+    /// ([Milestone]), to detect diverged logs. These are omitted if an external server stores the
+    /// log, because such a server can lose entries, so the comparison would prove nothing.
     private Health health(@Nullable Membership membership, @Nullable EntryApplier data) {
       ReplicatedLog openLog = log;
       Open running = open;

@@ -49,7 +49,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts a cluster node, and opens the shared store. Provides a [ClusterMember] with real files,
-/// connections and threads. With an external log, [ExternalStart] finds the data to start from.
+/// connections and threads. If an external server stores the replicated log, [ExternalStart] finds
+/// the data to start from.
 ///
 /// Owner: the thread that starts the node.
 public final class ClusterNode {
@@ -68,7 +69,7 @@ public final class ClusterNode {
   private final Verdict verdict;
   private final ClusterHints hints;
   private final StoreHealth health = new StoreHealth();
-  private @Nullable Connections connections; // null until the member is created
+  private @Nullable Connections connections; // null until the ClusterMember is created
 
   /// The objects through which this node communicates with the other nodes.
   ///
@@ -214,7 +215,8 @@ public final class ClusterNode {
 
   private final class RealMachine implements Machine {
     private final RandomGenerator random = new SecureRandom();
-    // whether a checkpoint was found whose last entry the external log still has
+    // whether a checkpoint was found to start from. The external log server must still have the
+    // last log entry that the checkpoint includes
     private boolean hasFoundCheckpoint;
 
     @Override

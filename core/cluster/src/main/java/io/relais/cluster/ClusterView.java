@@ -69,7 +69,7 @@ public record ClusterView(
     return leader != null;
   }
 
-  /// Whether this node is unable to get its commands into the log.
+  /// Whether this node is unable to append its commands to the cluster's replicated log.
   public boolean isCutOff() {
     return leader == null || obstacle != null;
   }

@@ -13,15 +13,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The connection of one loop to the [Store]. The store applies commands in the order in which the
-/// loop submits them. It returns the outcomes on the loop, in the same order, after the commands
-/// are safely stored. On a single node, QoS 0 messages and stream maintenance are exceptions: their
-/// outcomes do not wait for the sync. Nothing is sent to the store before [#flush], which the loop
-/// calls once per turn.
+/// The connection of one event loop to the [Store]. The store applies commands in the order in
+/// which the loop submits them. It returns the outcomes on the loop, in the same order, after the
+/// commands are safely stored. On a single node, outcomes do not wait for the disk sync if the
+/// command is a QoS 0 message or maintains the messages that are stored for sinks and replay.
+/// Nothing is sent to the store before [#flush], which the loop calls once per iteration.
 ///
-/// Reads of queues, replays and retained messages share one memory limit across all lanes, so a
-/// read may have to wait. Its page may then arrive after the outcomes of later commands, and
-/// include the changes of those commands.
+/// Reads of queues, replayed messages and retained messages share one memory limit across all
+/// loops, so a read may have to wait. Its result may then arrive after the outcomes of later
+/// commands, and include the changes of those commands.
 ///
 /// Owner: the loop.
 public interface Lane {
@@ -29,7 +29,7 @@ public interface Lane {
   /// messages. If the disk has no room for one message of the series, the store also refuses all
   /// later messages, which would otherwise overtake the refused message.
   ///
-  /// Owner: the applier.
+  /// Owner: the store's apply thread.
   final class Series {
     public boolean isRefused;
   }
@@ -38,10 +38,10 @@ public interface Lane {
 
   /// Like the two-argument `submit`, but for a caller that depends on the order of messages.
   ///
-  /// @param series the series that the message belongs to, or null. Once the disk has no room for
-  ///   one message of a series, the later messages are refused too
-  /// @param applied also receives the outcome, on the applier's thread, before the next command is
-  ///   applied. It is not called if the command is refused before it is applied
+  /// @param series groups the messages of one publisher, or null. Once the disk has no room for one
+  ///   of these messages, the later messages are refused too
+  /// @param applied also receives the outcome, on the store's apply thread, before the next command
+  ///   is applied. It is not called if the command is refused before it is applied
   void submit(
       Command command,
       @Nullable Series series,
@@ -52,26 +52,29 @@ public interface Lane {
   /// outcome arrives with the next sync, possibly after the outcomes of later commands.
   void submitLater(Command command, Consumer<Outcome> outcome);
 
-  /// Like [#submitLater], but for a message that must not slow down any client. The message does
-  /// not count toward [#isCongested].
+  /// Submits a message without triggering a disk sync, like [#submitLater]. The message must not
+  /// slow down any client, so it does not count toward [#isCongested].
   ///
   /// @return false if the message was not submitted, because too many such messages are waiting
   boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome);
 
-  /// Reads a page of a stream. The page contains only messages that would survive a power failure,
-  /// so readers never see two different messages at the same offset.
+  /// Reads a page of a stream, which is a numbered list of messages stored for sinks or replay. The
+  /// page contains only messages that would survive a power failure, so readers never see two
+  /// different messages at the same offset.
   void readStream(long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page);
 
-  /// Like [#readStream], but shares the memory limit for pages with the reads of queues, so it may
-  /// have to wait. The caller may use only the messages that the stream had before this call,
-  /// because later messages may not be synced yet.
+  /// Reads a page of the messages stored for sinks or replay, like [#readStream]. This read shares
+  /// a memory limit with the reads of queues, so it may have to wait. The caller may use only the
+  /// messages that were stored before this call, because later messages may not be synced to disk
+  /// yet.
   default void readStreamInTurn(
       long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
     readStream(stream, from, bytesMax, page);
   }
 
-  /// Reads a page of a stream without causing a sync. On a single node, the caller may use only the
-  /// messages below [io.relais.storage.Streams#syncedOffset].
+  /// Reads a page of the messages stored for sinks or replay, without causing a disk sync. On a
+  /// single node, the caller may use only the messages below
+  /// [io.relais.storage.Streams#syncedOffset].
   default void readSyncedStream(
       long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
     readStream(stream, from, bytesMax, page);
@@ -86,7 +89,8 @@ public interface Lane {
       long bytesMax,
       Consumer<List<QueueEntry>> page);
 
-  /// Reads a page of a shared queue. The page reflects all commands that were submitted earlier.
+  /// Reads a page of a shared subscription's queue. The page reflects all commands that were
+  /// submitted earlier.
   void readShared(
       SubscriptionFilter filter,
       long fromSequence,
@@ -95,7 +99,7 @@ public interface Lane {
       Consumer<List<QueueEntry>> page);
 
   /// Reads a page of the retained messages that match a filter. The page reflects all commands that
-  /// any lane has flushed earlier.
+  /// any loop has flushed to the store earlier.
   void readRetained(String filter, @Nullable String after, int limit, Consumer<RetainedPage> page);
 
   /// Reads pages of retained messages for several filters, see
@@ -110,12 +114,12 @@ public interface Lane {
   /// acknowledged. In a cluster, this costs a log entry, and so requires a majority.
   void catchUp();
 
-  /// Runs a query on the applier's thread. The query sees the effects of all commands that any lane
-  /// has flushed earlier. It must be fast, because it blocks the applier.
+  /// Runs a query on the store's apply thread. The query sees the changes of all commands that any
+  /// loop has flushed earlier. It must be fast, because no commands are applied while it runs.
   <T> void look(Function<KeptState, T> query, Consumer<T> onResult);
 
-  /// Like [#look], but in a cluster it does not wait for commands that are in flight, so it also
-  /// works without a majority.
+  /// Runs a query on the store's apply thread. Unlike [#look], it does not wait for commands that
+  /// are still being replicated, so it also works in a cluster without a majority.
   <T> void lookNow(Function<KeptState, T> query, Consumer<T> onResult);
 
   void flush();

@@ -25,7 +25,7 @@ interface Machine {
   /// Starts responding to the other nodes and monitoring them.
   PeerView connect(Peers.Duties duties, ClusterAddresses addresses) throws IOException;
 
-  /// Whether the disk contains the store's tables. May be called from any thread.
+  /// Whether the store's database exists on disk. May be called from any thread.
   boolean hasTables();
 
   /// Prepares the disk for a cluster that this node has found or is creating.
@@ -33,8 +33,8 @@ interface Machine {
   /// @param hasData whether the disk has the data of a standalone node
   void prepare(Membership found, boolean hasData) throws IOException, InterruptedException;
 
-  /// Moves this node's tables, checkpoints and log into a separate folder, so that the node can be
-  /// repaired with a copy of another node's data.
+  /// Moves this node's database, checkpoints and log into a separate folder, so that the node can
+  /// be repaired with a copy of another node's data.
   void setDataAside() throws IOException;
 
   boolean hasDataSetAside();
@@ -42,7 +42,7 @@ interface Machine {
   /// Deletes the data that was set aside for a repair, see `NodeFiles.deleteDataSetAside`.
   void deleteDataSetAside(UUID cluster) throws IOException;
 
-  /// Opens the state from this node's local data, which may be behind the other nodes.
+  /// Opens this node's local copy of the stored data, which may be behind the other nodes.
   EntryApplier openData(Membership membership) throws IOException, InterruptedException;
 
   /// If a checkpoint was downloaded from another node, empties this node's log, because the
@@ -66,7 +66,8 @@ interface Machine {
   /// Blocks the calling thread for the given time. May be called from any thread.
   void pause(long nanos);
 
-  /// How long `Startup.Node.catchUp` may block while it waits for an entry.
+  /// How long a starting node may block in `Startup.Node.catchUp` while it waits for the next log
+  /// entry.
   Duration entryWait();
 
   RandomGenerator random();

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Metrics about the cluster's log replication, as seen from this node.
 ///
-/// Owner: the applier. Any thread may read the metrics.
+/// Owner: the store's apply thread. Any thread may read the metrics.
 public final class Replication {
   private final TimeCounts times = new TimeCounts();
   private final AtomicLong entries = new AtomicLong();
@@ -28,18 +28,18 @@ public final class Replication {
     leader = newLeader;
   }
 
-  /// Returns the distribution of the times from sending an entry to applying it.
+  /// Returns the distribution of the times from sending a log entry to applying it.
   public TimeCounts times() {
     return times;
   }
 
-  /// The number of entries that this node has sent and applied.
+  /// The number of log entries that this node has sent and applied.
   public long entries() {
     return entries.get();
   }
 
-  /// Returns the total time that the entries counted in [#entries] took from sending to applying,
-  /// in nanoseconds.
+  /// Returns the total time that this node's log entries took from sending to applying, in
+  /// nanoseconds. See [#entries] for their number.
   public long nanos() {
     return nanos.get();
   }

@@ -34,7 +34,8 @@ final class SharedLimits {
   private final Lane lane;
   private final BooleanSupplier leads;
   private final LongConsumer pause;
-  private volatile boolean mayChange; // `begin` has finished, and no change is in flight
+  // true once `begin` has finished, except while a change of the limits is being stored
+  private volatile boolean mayChange;
   private volatile @Nullable StoreLimits desired;
 
   SharedLimits(

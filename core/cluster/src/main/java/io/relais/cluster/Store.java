@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The broker's interface to all data that survives a restart. The broker submits commands and
-/// queries. A single thread, the applier, changes the state. An [Order] decides in which order the
-/// applier applies the commands.
+/// queries. A single thread, called the applier, changes the data by applying the commands. An
+/// [Order] decides in which order they are applied.
 ///
 /// Owner: the caller that opened the store, which must also close it.
 public final class Store implements AutoCloseable {
@@ -122,13 +122,13 @@ public final class Store implements AutoCloseable {
                 });
   }
 
-  /// Opens the store of a single node. Restores the state, and releases the sessions that had a
-  /// connection when the node last stopped. Commands wait until [#start] is called.
+  /// Opens the store of a single node. Restores the stored data, and marks the sessions that had a
+  /// connection when the node last stopped as disconnected. Commands wait until [#start] is called.
   ///
-  /// @param tables the tables, which are closed with the store
+  /// @param tables the key-value database, which is closed with the store
   /// @param reserveBytes how much disk space must stay free. If less is free, messages are refused
-  /// @param failed called if the applier has failed. The node must then stop
-  /// @throws StoreException if the tables cannot be read or written
+  /// @param failed called if the thread that applies commands has failed. The node must then stop
+  /// @throws StoreException if the database cannot be read or written
   public static Store ofSingleNode(
       String node, Tables tables, long reserveBytes, Consumer<Throwable> failed) {
     var local = new NodeState(tables, Clock.SYSTEM);
@@ -145,13 +145,14 @@ public final class Store implements AutoCloseable {
         failed);
   }
 
-  /// Opens the store of an embedded node that supplies its own log, as tests do. Such a store has
-  /// neither checkpoints nor peers. To start a node of a real cluster, call [ClusterNode#open].
-  /// Returns when the node has caught up with the other nodes, which requires a majority.
+  /// Opens the store of an embedded node that supplies its own replicated log, as tests do. Such a
+  /// store has neither checkpoints nor peers. To start a node of a real cluster, call
+  /// [ClusterNode#open]. Returns when the node has caught up with the other nodes, which requires a
+  /// majority.
   ///
-  /// @param tables the tables, which are closed with the store
+  /// @param tables the key-value database, which is closed with the store
   /// @param log opens the log
-  /// @param failed called if the applier has failed. The node must then stop
+  /// @param failed called if the thread that applies commands has failed. The node must then stop
   public static Store ofCluster(
       String node, Tables tables, ReplicatedLog.Source log, Consumer<Throwable> failed)
       throws InterruptedException {
@@ -175,8 +176,8 @@ public final class Store implements AutoCloseable {
   /// Starts applying commands.
   ///
   /// @param limits the limits in the configuration
-  /// @param effects receives the effects of commands, first during this call, and later on the
-  ///   applier's thread
+  /// @param effects receives the actions that must follow a command, such as publishing a will. It
+  ///   is first called during this call, and later on the store's apply thread
   public void start(StoreLimits limits, Effects effects) {
     prepare(limits, effects);
     requests.setApplier(applier);
@@ -186,8 +187,8 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  /// Like [#start], but does not start the applier thread. For callers that run the steps of the
-  /// [Order] themselves.
+  /// Like [#start], but does not start the thread that applies commands. For callers that apply
+  /// them on their own thread, by calling the `step` method of the [Order].
   void prepare(StoreLimits limits, Effects effects) {
     local.effects.begin(effects);
     order.begin(control == null ? limits : control.limits().begin(limits));
@@ -207,7 +208,7 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  /// Creates the lane of a loop.
+  /// Creates the channel through which one event loop submits commands and reads to the store.
   ///
   /// @param loop the executor that runs the callbacks for outcomes and read results
   public Lane lane(Executor loop) {
@@ -224,8 +225,8 @@ public final class Store implements AutoCloseable {
     return local.state.isPersistent(clientId);
   }
 
-  /// Returns the node that has claimed a client's session, or null if no node has. May be called
-  /// from any thread.
+  /// Returns the node whose connection currently owns a client's session, or null if there is none.
+  /// May be called from any thread.
   public @Nullable String ownerOf(String clientId) {
     return local.state.ownerOf(clientId);
   }
@@ -235,8 +236,8 @@ public final class Store implements AutoCloseable {
     return local.state.durable();
   }
 
-  /// Whether data is synced to this node's disk before an outcome is returned. May be called from
-  /// any thread.
+  /// Whether data is synced to this node's disk before a command's result is returned. May be
+  /// called from any thread.
   public boolean isDurable() {
     return durable;
   }
@@ -252,8 +253,9 @@ public final class Store implements AutoCloseable {
     return order.isShared();
   }
 
-  /// Whether data is synced to the disks of several machines before an outcome is returned. In a
-  /// cluster with an external log, this depends on the log server. May be called from any thread.
+  /// Whether data is synced to the disks of several machines before a command's result is returned.
+  /// If an external server stores the cluster's log, this depends on that server. May be called
+  /// from any thread.
   public boolean isReplicated() {
     return order.isReplicated();
   }
@@ -354,8 +356,9 @@ public final class Store implements AutoCloseable {
     return Generation.of(documents());
   }
 
-  /// Whether the store has no documents other than the list of cluster members and the version of
-  /// the defaults ([Generation]). May be called from any thread.
+  /// Whether the store has no accounts, bans or other configuration objects. The list of cluster
+  /// members and the version of the defaults ([Generation]) do not count. May be called from any
+  /// thread.
   ///
   /// @deprecated use [#generation] to recognize a new installation
   @Deprecated
@@ -370,7 +373,7 @@ public final class Store implements AutoCloseable {
     return local.state.clientIds();
   }
 
-  /// Returns the streams that sinks read. May be called from any thread.
+  /// Returns the ordered lists of stored messages that sinks read. May be called from any thread.
   public Streams streams() {
     return local.state.streams();
   }
@@ -381,7 +384,8 @@ public final class Store implements AutoCloseable {
     return local.state.births();
   }
 
-  /// Returns the streams that clients can replay. May be called from any thread.
+  /// Returns the ordered lists of stored messages that clients can read with a `$replay`
+  /// subscription. May be called from any thread.
   public Streams replayStreams() {
     return local.state.replayStreams();
   }
@@ -396,8 +400,9 @@ public final class Store implements AutoCloseable {
     local.syncSchedule.setInterval(interval);
   }
 
-  /// Returns how long a message in a stream may have to wait for its sync, or zero if the wait is
-  /// too short to matter, as in a cluster. May be called from any thread.
+  /// Returns how long a message that is stored for sinks or replay may have to wait for its disk
+  /// sync, or zero if the wait is too short to matter, as in a cluster. May be called from any
+  /// thread.
   public Duration syncDelay() {
     Duration interval = local.syncSchedule.interval();
     return isShared() || interval.compareTo(SyncSchedule.SHORTEST) <= 0 ? Duration.ZERO : interval;
@@ -413,8 +418,8 @@ public final class Store implements AutoCloseable {
     return local.replication;
   }
 
-  /// Purges the old versions of documents, so that a later [#checkpoint] does not contain them. May
-  /// be called from any thread.
+  /// Purges the old versions of accounts, API keys and other objects that the API stores, so that a
+  /// later [#checkpoint] does not contain them. May be called from any thread.
   public void purgeDocuments() {
     Documents.purge(local.tables);
   }
@@ -440,7 +445,7 @@ public final class Store implements AutoCloseable {
     try {
       local.tables.verifyCheckpoint(copy);
     } catch (StoreException e) {
-      // Verify the original tables too. If they are damaged, this throws an error that names the
+      // Verify the original database too. If it is damaged, this throws an error that names the
       // original file rather than the copy, so that the operator can find it.
       local.tables.verify();
       throw e;
@@ -458,8 +463,8 @@ public final class Store implements AutoCloseable {
     return control == null ? List.of() : control.problems();
   }
 
-  /// Whether a lane has flushed a message that this node has not applied yet. May be called from
-  /// any thread.
+  /// Whether a loop has sent the store a message that this node has not applied yet. May be called
+  /// from any thread.
   public boolean hasWaitingMessages() {
     return requests.hasWaitingMessages();
   }
@@ -481,15 +486,15 @@ public final class Store implements AutoCloseable {
     return order.space().spareBytes();
   }
 
-  /// Returns the log time in milliseconds, which is the clock for all expiry times. It starts at
-  /// the system time, but does not jump when the system clock is set, so convert it with
+  /// Returns the time on the store's clock in milliseconds. All expiry times use this clock. It
+  /// starts at the system time, but does not jump when the system clock is set, so convert it with
   /// [#calendar] before showing it to users. May be called from any thread.
   public long logTimeMillis() {
     return local.logTimeMillis();
   }
 
-  /// Returns the converter between log time and the times that users see and enter. May be called
-  /// from any thread.
+  /// Returns the converter between the store's clock and the system clock, whose times users see
+  /// and enter. May be called from any thread.
   public CalendarTime calendar() {
     return calendar;
   }

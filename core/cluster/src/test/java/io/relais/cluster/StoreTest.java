@@ -41,8 +41,8 @@ class StoreTest {
     }
   }
 
-  /// Records the applier's effects. Fails like a broken disk when a message is published on the
-  /// topic `fail`.
+  /// Records the notifications that the store sends while it applies commands. Fails like a broken
+  /// disk when a message is published on the topic `fail`.
   private static final class RecordingEffects implements Effects {
     final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
 
@@ -247,7 +247,8 @@ class StoreTest {
         outcome -> outcomes.add(outcome.getClass().getSimpleName()));
     lane.flush();
     loop.runOne();
-    // the claim is the fourth command, after the three that the store applies at startup
+    // A connection's epoch is the number of the `Claim` command that gave it the session. That is
+    // the fourth command, after the three that the store applies at startup.
     long epoch = 4;
     var queue = new StoredSubscription(SubscriptionFilter.parse("q"), 1, false, false, 0, 0);
     effects.notes.clear();

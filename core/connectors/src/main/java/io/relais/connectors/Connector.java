@@ -4,8 +4,9 @@ import io.relais.server.config.BridgeConfiguration;
 import java.io.IOException;
 import java.util.Locale;
 
-/// The settings of a bridge or a source. Implementations are value objects: a running connector
-/// keeps running if its new settings equal the old ones.
+/// The settings of a bridge, or of a source that imports messages from a system such as Kafka.
+/// Implementations are value objects: a running connector keeps running if its new settings equal
+/// the old ones.
 public interface Connector {
   /// The settings of an entry in `bridges`.
   interface Settings extends BridgeConfiguration {

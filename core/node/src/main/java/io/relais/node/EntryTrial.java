@@ -30,7 +30,8 @@ public record EntryTrial(Node node) {
         return result;
       }
     }
-    // Queues and streams depend on nothing outside the node, so there is nothing to test.
+    // Entries in the `queues` and `streams` settings depend on nothing outside the node, so there
+    // is nothing to test.
     return entry instanceof ListenerConfiguration listener ? listener(listener) : VALID;
   }
 

@@ -254,8 +254,8 @@ public final class Node implements FeatureHost, AutoCloseable {
     backups = new Backups(administration, data(), secrets, features, clock);
     openControls(startup.loaded());
     // If the settings made through the API conflict with this node's configuration, the node has
-    // started without them. Skip this step then, because it would delete the queues and streams
-    // that those settings define.
+    // started without them. Do not apply the `queues` and `streams` settings then, because that
+    // would delete the queues and streams that were defined through the API.
     if (startup.conflict() == null) {
       QueuesAndStreams.follow(configuration, administration);
     }
@@ -365,7 +365,8 @@ public final class Node implements FeatureHost, AutoCloseable {
   }
 
   private void sendClientsAway() {
-    // close the `only-when-ready` ports first, or a load balancer would send the clients back here
+    // first close the listeners that have `only-when-ready` set, or a load balancer would send the
+    // clients back here
     var unused = listeners.followReadiness();
     broker.sendClientsAway();
   }
@@ -551,8 +552,8 @@ public final class Node implements FeatureHost, AutoCloseable {
     return listeners.handles();
   }
 
-  /// Disconnects the clients and stops the node. A cluster node drains first. This takes a few
-  /// seconds at most.
+  /// Disconnects the clients and stops the node. A cluster node first sends its clients to the
+  /// other nodes. This takes a few seconds at most.
   @Override
   public void close() {
     Optional.ofNullable(handle).ifPresent(NodeBroker::awaitPublished);

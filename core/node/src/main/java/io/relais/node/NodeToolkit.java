@@ -23,7 +23,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Implements [Toolkit], which exposes parts of the kernel to plugins.
+/// Implements [Toolkit], which exposes parts of the broker's core to plugins.
 public final class NodeToolkit implements Toolkit {
   @Override
   public HttpSender http(Endpoint endpoint) {

@@ -29,7 +29,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests how a node runs features that the kernel does not know.
+/// Tests how a node runs features that come from plugins instead of the core modules.
 class FeaturesTest {
   @Applies(Effect.NOW)
   public record Greeting(@Key("What to say.") String text) implements FeatureKeys {}

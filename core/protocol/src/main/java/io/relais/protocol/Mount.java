@@ -4,8 +4,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/// The mount point of a tenant. It translates between the topics and client IDs that the tenant's
-/// clients use and the broker's internal names.
+/// The mount point of a tenant, which is a topic prefix that the tenant's clients do not see. It
+/// translates between the topics and client IDs that these clients use and the broker's internal
+/// names.
 ///
 /// With the mount point `acme/`, the topic `a` becomes `acme/a`. The topic `$a` becomes
 /// `$tenant/acme/$a`, so that wildcards still do not match it. The client ID `a` becomes
@@ -16,7 +17,8 @@ public record Mount(String prefix) {
   public static final String RESERVED = "$tenant/";
   private static final int LENGTH_MAX = 128;
 
-  /// Returns why a string is not a valid mount point, or null if it is valid.
+  /// Returns why a string is not a valid mount point (a tenant's topic prefix), or null if it is
+  /// valid.
   public static @Nullable String problem(String prefix) {
     return prefix.length() <= LENGTH_MAX && prefix.matches("[^$+#%]*/") && Topics.isPortable(prefix)
         ? null
@@ -30,16 +32,17 @@ public record Mount(String prefix) {
     return topic.startsWith(RESERVED) ? topic.substring(topic.indexOf("/$") + 1) : topic;
   }
 
-  /// Converts a tenant's topic or filter to the broker's internal name, by adding the mount point.
+  /// Converts a tenant's topic or filter to the broker's internal name, by adding the tenant's
+  /// topic prefix.
   ///
-  /// @param tenantTopic a topic or filter as the tenant's clients use it, without a prefix such as
-  ///   `$share/GROUP/`
+  /// @param tenantTopic a topic or filter as the tenant's clients use it, without a subscription
+  ///   prefix such as `$share/GROUP/`
   public String mounted(String tenantTopic) {
     return tenantTopic.startsWith("$") ? RESERVED + prefix + tenantTopic : prefix + tenantTopic;
   }
 
-  /// Whether this topic or filter is under the mount point, which means that [#mounted] can produce
-  /// it.
+  /// Whether this internal topic or filter belongs to the tenant, which means that [#mounted] can
+  /// produce it by adding the tenant's topic prefix.
   public boolean contains(String topic) {
     boolean isReserved = topic.startsWith(RESERVED);
     int start = isReserved ? RESERVED.length() : 0;
@@ -49,7 +52,8 @@ public record Mount(String prefix) {
         && isReserved == (topic.charAt(end) == '$');
   }
 
-  /// Removes the mount point from a topic. A topic outside the mount point is returned unchanged.
+  /// Removes the tenant's topic prefix from a topic. A topic that does not belong to the tenant is
+  /// returned unchanged.
   public String unmounted(String topic) {
     return contains(topic)
         ? topic.substring(prefix.length() + (topic.startsWith(RESERVED) ? RESERVED.length() : 0))
@@ -64,10 +68,11 @@ public record Mount(String prefix) {
     return clientId.substring(RESERVED.length() + prefix.length());
   }
 
-  /// Returns the value in `byPrefix` for the mount point that `name` is under, or null if there is
+  /// Returns the value in `byPrefix` for the tenant that `name` belongs to, or null if there is
   /// none.
   ///
-  /// @param byPrefix the values by mount point. No key may be a prefix of another key
+  /// @param byPrefix the values, keyed by the tenants' topic prefixes. No key may be a prefix of
+  ///   another key
   /// @param name a topic, filter or client ID in the broker's internal form, such as `acme/a`
   public static <T> @Nullable T find(NavigableMap<String, T> byPrefix, String name) {
     String rest = name.startsWith(RESERVED) ? name.substring(RESERVED.length()) : name;

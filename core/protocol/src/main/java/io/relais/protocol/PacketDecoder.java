@@ -129,7 +129,8 @@ public final class PacketDecoder {
   }
 
   /// Decodes the fields that precede the payload in a client's PUBLISH. The packet may be
-  /// incomplete, but its fixed header must be complete. The view ends at `end`.
+  /// incomplete, but its fixed header must be complete. `into` treats `end` as the end of the
+  /// packet.
   ///
   /// @return false if these fields are incomplete or malformed
   public static boolean publishStart(
@@ -165,7 +166,8 @@ public final class PacketDecoder {
     }
   }
 
-  /// Like [#publish], but without validation, for a packet that this process has already validated.
+  /// Decodes a PUBLISH like [#publish], but without validation. Use it for a packet that this
+  /// process has already validated.
   public static void publishTrusted(
       ProtocolVersion v, byte[] a, int at, int end, PublishView into) {
     int body = afterVariable(a, at + 1);
@@ -402,8 +404,9 @@ public final class PacketDecoder {
     return new Packet.Will(topic, in.binary("The Will Payload"), qos, retain, properties);
   }
 
-  /// Validates untrusted properties, which must have the form that [PublishView#copyForwardable]
-  /// writes.
+  /// Validates encoded PUBLISH properties from an untrusted source. They must have the form that
+  /// [PublishView#copyForwardable] writes: no topic alias, message expiry interval or subscription
+  /// identifier.
   public static void checkForwardable(byte[] encoded) throws MalformedPacket {
     long seen =
         Fields.checkProperties(

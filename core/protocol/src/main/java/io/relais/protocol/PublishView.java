@@ -185,7 +185,8 @@ public final class PublishView {
     return topicAlias == 0 && !subscriptionIdentified;
   }
 
-  /// The number of bytes that [#copyForwardable] writes.
+  /// The size in bytes of the properties that are forwarded to all subscribers, as
+  /// [#copyForwardable] writes them.
   public int forwardableLength() {
     return forwardableLength;
   }
@@ -223,7 +224,8 @@ public final class PublishView {
     Fields.checkTopic(version, array, topicStart, topicEnd, topicAlias);
   }
 
-  /// Whether all strings in the properties are [portable][Topics#isPortable(String)].
+  /// Whether all strings in the properties are free of control characters and Unicode
+  /// noncharacters. See [Topics#isPortable(String)].
   public boolean hasPortableProperties() {
     for (int at = propertiesStart; at < propertiesEnd; at = Fields.trustedPropertyEnd(array, at)) {
       boolean isPortable =

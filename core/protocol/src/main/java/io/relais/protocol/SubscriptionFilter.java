@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// A filter that a client subscribes to: a plain topic filter, `$share/<group>/<filter>`,
 /// `$exclusive/<filter>`, `$queue/<name>/<filter>` or `$replay/<from>/<filter>`.
 ///
-/// @param group the name of the shared group or queue, or the starting point of the replay; null
-///   for the other kinds
+/// @param group the `<group>`, `<name>` or `<from>` part; null for the other kinds. `<from>` is the
+///   point from which past messages are replayed
 /// @param filter the part that is matched against topics
 public record SubscriptionFilter(Kind kind, @Nullable String group, String filter) {
   static final String SHARE_PREFIX = "$share/";
@@ -18,13 +18,14 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
 
   public enum Kind {
     PLAIN,
-    /// Each message goes to one member of the group.
+    /// A shared subscription: each message goes to only one of the subscribers.
     SHARED,
     /// Only one client at a time can have this subscription.
     EXCLUSIVE,
-    /// A shared group whose queue remains after the last member has left.
+    /// A `$queue` subscription. It works like a shared subscription, but its queue remains after
+    /// the last subscriber has left.
     QUEUE,
-    /// A `$replay` subscription, which reads stored messages from a stream.
+    /// A `$replay` subscription, which receives recorded past messages, followed by new messages.
     REPLAY
   }
 

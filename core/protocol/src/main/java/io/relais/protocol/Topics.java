@@ -124,7 +124,8 @@ public final class Topics {
     return true;
   }
 
-  /// Like [#isPortable(String)], but checks all strings in the properties.
+  /// Whether all strings in the properties are free of control characters and Unicode
+  /// noncharacters.
   public static boolean isPortable(Properties properties) {
     for (Properties.Entry entry : properties.entries()) {
       boolean isPortable =

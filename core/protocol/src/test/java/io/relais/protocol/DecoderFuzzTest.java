@@ -2,7 +2,7 @@ package io.relais.protocol;
 
 import java.util.List;
 
-/// Runs [DecoderFuzz], with the rows of [PacketVectors] as seeds.
+/// Runs the fuzz target [DecoderFuzz], with the sample packets of [PacketVectors] as seeds.
 class DecoderFuzzTest implements FuzzTarget {
   @Override
   public List<byte[]> seeds() {

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles all requests below `/api/v1`, and all requests for a [ForeignEndpoint]. It checks the
-/// caller, finds the operation, reads the body and sends the response. It also turns errors into
-/// responses.
+/// Handles all requests below `/api/v1`, and all requests for a [ForeignEndpoint], which emulates
+/// the API of another product such as InfluxDB. The router checks the caller, finds the operation,
+/// reads the body and sends the response. It also turns errors into responses.
 ///
 /// Owner: each request runs on its own virtual thread. Limits: [#BODY_BYTES_MAX] for request
 /// bodies, and [#OPEN_BODY_BYTES_MAX] for endpoints that need no token. Bodies larger than
-/// [#SMALL_BYTES_MAX] share a budget of [#LARGE_BYTES_MAX]. For the limits on responses, see
+/// [#SMALL_BYTES_MAX] share a memory budget of [#LARGE_BYTES_MAX]. For the limits on responses, see
 /// [JsonResponses].
 public final class ApiRouter implements WebServer.Handler {
   static final int BODY_BYTES_MAX = 1 << 20;
@@ -43,7 +43,7 @@ public final class ApiRouter implements WebServer.Handler {
   /// The maximum body size for endpoints that need no authentication.
   private static final int OPEN_BODY_BYTES_MAX = 8 << 10;
 
-  /// Bodies larger than this share the budget of [#LARGE_BYTES_MAX].
+  /// Request bodies larger than this share a memory budget of [#LARGE_BYTES_MAX].
   private static final int SMALL_BYTES_MAX = 64 << 10;
 
   static final int LARGE_BYTES_MAX = 32 << 20;
@@ -186,9 +186,9 @@ public final class ApiRouter implements WebServer.Handler {
         exchange,
         operation.status(),
         caller == null ? "" : caller.name(),
-        // Only a few list pages may be created at a time. The list of nodes is exempt, because it
-        // is short, and its handler could hold up other lists while it waits for an unresponsive
-        // node.
+        // Only a few pages of paginated lists may be built at the same time. The list of cluster
+        // nodes is exempt, because it is short, and its handler could hold up other lists while it
+        // waits for an unresponsive node.
         operation.result() instanceof Operation.Result.Many(Class<?> type) && type != Node.class,
         () -> nodes.handle(operation, call));
   }
@@ -324,7 +324,8 @@ public final class ApiRouter implements WebServer.Handler {
       authorize(operation, authenticator.authenticate(exchange, operation.acceptsBasic()));
       return true;
     } catch (ApiException e) {
-      // the message is worded as a response to a new request, so it is not passed on
+      // discard the exception, because its message is written for a new request, not for a response
+      // in progress
       return false;
     }
   }

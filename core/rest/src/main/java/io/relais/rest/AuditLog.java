@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
 /// Records all changes made through the API: who changed something, from where, and the values
 /// before and after.
 ///
-/// Owner: any thread. The entries are stored in the state. Limits: the newest [#KEPT_MAX] entries,
-/// or fewer if they are large. Values have at most [#VALUE_CHARS_MAX] characters.
+/// Owner: any thread. The audit entries are kept in the store. Limits: the newest [#KEPT_MAX]
+/// entries, or fewer if they are large. Values have at most [#VALUE_CHARS_MAX] characters.
 public final class AuditLog {
   static final int KEPT_MAX = 10_000;
   static final int VALUE_CHARS_MAX = 8_192;

@@ -276,8 +276,8 @@ public final class Call {
     return origin.address;
   }
 
-  /// Records the names of the entries, such as users, that this request has changed. The response
-  /// then tells the caller which of them are managed by `relais ctl apply`. See
+  /// Records the names of the objects, such as users, that this request has changed. The response
+  /// then tells the caller which of them are managed from files by `relais ctl apply`. See
   /// [Operations.Draft#editsEntries].
   public void noteEdited(List<String> entries) {
     edited = List.copyOf(entries);

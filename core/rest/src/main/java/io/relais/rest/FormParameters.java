@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the parameters of a [ForeignEndpoint] request from a form in the body and from the URL. If
-/// a name appears twice, the first value is used.
+/// Reads request parameters from a form in the body and from the URL, for an endpoint that emulates
+/// another product's API ([ForeignEndpoint]). If a name appears twice, the first value is used.
 ///
 /// Limits: [#PARAMETERS_MAX] parameters in the form, and the same number in the URL.
 final class FormParameters {

@@ -56,8 +56,8 @@ final class JsonResponses {
     }
   }
 
-  /// Sends the response that a [ForeignEndpoint] writes. The response is charged to the same memory
-  /// budget as all other responses.
+  /// Sends the response of an endpoint that emulates another product's API, such as InfluxDB's. The
+  /// response is charged to the same memory budget as all other responses.
   void send(
       Exchange exchange, String caller, ForeignEndpoint endpoint, ForeignEndpoint.Request request)
       throws IOException, InterruptedException {

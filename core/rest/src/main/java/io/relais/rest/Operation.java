@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param body the type of the request body, or null if there is none
 /// @param result the type of the response
 /// @param place the nodes that handle the request, or null if any node can
-/// @param edits what the endpoint changes among the entries that `relais ctl apply` can manage,
-///   such as users, or null if it changes no such entries
+/// @param edits the objects, such as users, that the endpoint changes and that `relais ctl apply`
+///   can also manage from files. Null if the endpoint changes no such objects
 /// @param status the status code of a successful response
 public record Operation(
     String method,
@@ -46,16 +46,17 @@ public record Operation(
     NONE,
     /// The request needs a quorum. When it returns, the other nodes have applied the change.
     SHARED,
-    /// Like [#SHARED], but the handler decides what happens without a quorum.
+    /// The response waits until the other nodes have applied the change, as with [#SHARED]. But the
+    /// request is not rejected without a quorum; the handler decides what happens then.
     SHARED_IF_POSSIBLE
   }
 
-  /// Describes which entries a request changes, among those that `relais ctl apply` can manage from
-  /// files. The response names the changed entries that are managed this way, because the next
-  /// `apply` would undo the change.
+  /// Describes the objects, such as users, that a request changes and that `relais ctl apply` can
+  /// also manage from files. The response names the changed objects that are managed this way,
+  /// because the next `apply` would undo the change.
   ///
   /// @param section the section of those files, such as `users`
-  /// @param entries returns the names of the changed entries after a request has succeeded
+  /// @param entries returns the names of the changed objects after a request has succeeded
   public record Edits(String section, Function<Call, List<String>> entries) {}
 
   /// The type of a request body.

@@ -159,25 +159,25 @@ public final class Operations {
       return this;
     }
 
-    /// Declares that the endpoint changes one entry that `relais ctl apply` can also manage, such
-    /// as a user in the section `users`. The path parameter `pathParameter` contains the name of
-    /// the entry.
+    /// Declares that the endpoint changes one object that `relais ctl apply` can also manage from
+    /// files, such as a user in the section `users`. The path parameter `pathParameter` contains
+    /// the name of the object.
     public Draft editsEntry(String section, String pathParameter) {
       edits = new Operation.Edits(section, call -> List.of(call.path(pathParameter)));
       return this;
     }
 
-    /// Declares that the endpoint changes a list that `relais ctl apply` manages as a whole instead
-    /// of entry by entry, such as `access-rules`.
+    /// Declares that the endpoint changes a list, such as `access-rules`, that `relais ctl apply`
+    /// can also manage from files, but only as a whole.
     public Draft editsList(String section) {
       edits = new Operation.Edits(section, call -> List.of(""));
       return this;
     }
 
-    /// Declares that the endpoint can change any number of entries in a section that `relais ctl
-    /// apply` can also manage. The handler must report the changed entries with [Call#noteEdited].
-    /// This is not needed for settings and API keys, whose changes the server finds by comparing
-    /// them before and after the request.
+    /// Declares that the endpoint can change any number of objects, such as users, that `relais ctl
+    /// apply` can also manage from files. The handler must report the changed objects with
+    /// [Call#noteEdited]. This is not needed for settings and API keys, because the server finds
+    /// their changes by comparing them before and after the request.
     public Draft editsEntries(String section) {
       edits = new Operation.Edits(section, Call::edited);
       return this;
@@ -261,7 +261,8 @@ public final class Operations {
         .orElse(null);
   }
 
-  /// Wraps the handler of every endpoint that can change entries that `relais ctl apply` manages.
+  /// Wraps the handler of every endpoint that changes objects, such as users, that `relais ctl
+  /// apply` can also manage from files.
   public void wrapEditors(BiFunction<Operation.Edits, Handler, Handler> wrapper) {
     all.replaceAll(
         operation -> {
@@ -276,12 +277,14 @@ public final class Operations {
     foreign.put(path, endpoint);
   }
 
-  /// Returns the permissions that the registered [ForeignEndpoint]s can require of a caller.
+  /// Returns the permissions that a caller may need for the endpoints that emulate the APIs of
+  /// other products, such as InfluxDB.
   public List<ForeignEndpoint.Permission> foreignPermissions() {
     return foreign.values().stream().flatMap(endpoint -> endpoint.permissions().stream()).toList();
   }
 
-  /// Returns the registered [ForeignEndpoint]s by path.
+  /// Returns the endpoints that emulate the APIs of other products, such as InfluxDB, keyed by
+  /// path.
   Map<String, ForeignEndpoint> foreign() {
     return Map.copyOf(foreign);
   }

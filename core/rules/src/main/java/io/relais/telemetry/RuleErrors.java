@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The errors of one data rule since the node started. Each sink of the rule has its own follower,
-/// so the same message is read several times, but its error is counted only once.
+/// The errors of one data rule since the node started. The rule's messages are read separately for
+/// each of its sinks, but the error of a message is counted only once.
 ///
 /// Owner: any thread; the state is guarded by this object's lock. Limits: the last [#KEPT]
 /// messages, each truncated to [#BYTES_MAX].
@@ -34,8 +34,9 @@ public final class RuleErrors {
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final ArrayDeque<Unread> unread = new ArrayDeque<>();
-  // For each error reason, the first stream offset that has not been counted yet. This avoids
-  // counting a message once per sink.
+  // For each error reason, the offset (sequence number) of the first message that has not been
+  // counted yet. Each sink reads the same messages, so this avoids counting a message once per
+  // sink.
   private final Map<String, Long> countedBelow = new HashMap<>();
   private @Nullable LastError last;
 
@@ -60,9 +61,9 @@ public final class RuleErrors {
     countedBelow.put(error.reason(), entry.offset() + 1);
     counts.merge(error.reason(), 1L, Long::sum);
     if (unread.size() == KEPT) {
-      // Remove the oldest example whose reason is still represented afterwards, so that a frequent
-      // error never displaces the only example of a rare error. If there is no such example, remove
-      // the oldest of all.
+      // Make room in the list of failed messages. Remove the oldest message whose reason would
+      // still appear in the list, so that a frequent error never displaces the only example of a
+      // rare error. If there is no such message, remove the oldest of all.
       unread.remove(
           unread.reversed().stream()
               .filter(

@@ -29,8 +29,8 @@ import java.util.zip.ZipOutputStream;
 ///
 /// - `relais-backup`: the format version
 /// - `secrets`: what a restore must know about the stored secrets
-/// - `history/`: the files of the history
-/// - `state/`: the files of the tables
+/// - `history/`: the files of the built-in time series database
+/// - `state/`: the files of the key-value store (sessions, messages, users and so on)
 /// - `end`: a marker that shows that the backup is complete
 public final class Backup {
   public static final String INCOMPLETE = "The backup is incomplete: its end is missing";
@@ -67,8 +67,8 @@ public final class Backup {
   ///
   /// @param folder a temporary folder in the data directory. It must not exist yet, and is deleted
   ///   afterwards
-  /// @param checkpoint creates the folder that is passed to it, with a copy of the files of the
-  ///   tables
+  /// @param checkpoint creates the folder that is passed to it, with a copy of the key-value
+  ///   store's files
   public static void write(
       Path folder,
       Consumer<Path> checkpoint,
@@ -84,8 +84,9 @@ public final class Backup {
       zip.setLevel(Deflater.BEST_SPEED);
       history.lend(
           files -> {
-            // Copy the tables while the history's files cannot change, so that the copied streams
-            // contain every message that the copied history lacks.
+            // Copy the key-value store while the files of the time series database cannot change.
+            // Then every message that is missing from the copied time series is still waiting in
+            // the copied store.
             checkpoint.accept(copy);
             zip.putNextEntry(new ZipEntry(HEAD));
             zip.write(HEAD_TEXT.getBytes(US_ASCII));
@@ -137,7 +138,7 @@ public final class Backup {
     }
   }
 
-  /// @return the store format of the tables
+  /// @return the version number of the backup's store format
   private static int extract(InputStream from, Path folder, SecretsReader secrets)
       throws IOException {
     PrivateFiles.createFolder(folder);

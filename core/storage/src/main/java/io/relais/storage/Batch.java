@@ -7,11 +7,11 @@ import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import org.jspecify.annotations.Nullable;
 
-/// The tables, together with the changes of the current batch. Reads do not see these changes until
-/// [#makeChangesVisible] is called. A batch is written in the middle of a command only if
-/// [#isOverlong] is true.
+/// Collects the changes that a batch of commands makes to the key-value store, so that they are
+/// written together. Reads do not see these changes until [#makeChangesVisible] is called. A batch
+/// is written in the middle of a command only if [#isOverlong] is true.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class Batch {
   private static final int LONG_BYTES = 8 << 20;
   private static final int KEPT_VALUE_BYTES_MAX = 4 << 20;
@@ -75,10 +75,10 @@ final class Batch {
     return writes.length() >= 2 * LONG_BYTES;
   }
 
-  /// Writes the batch to the tables.
+  /// Writes the batch to the key-value store.
   ///
-  /// @param head the values of the [Meta] record, such as the position, with which every write
-  ///   begins
+  /// @param head the values of the [Meta] record, such as the number of applied commands. Every
+  ///   write begins with this record
   void write(boolean sync, long... head) {
     writes.head(head);
     // Shrink the value buffer first, to free memory for the write.

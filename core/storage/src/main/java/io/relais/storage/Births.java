@@ -10,15 +10,16 @@ import java.util.stream.Collectors;
 
 /// The metric definitions from the birth messages of Sparkplug devices. A data message can be
 /// interpreted only with the birth that preceded it. So if a new birth differs, the earlier birth
-/// is kept for the messages that are still waiting in streams.
+/// is kept for the stored messages that data rules have not processed yet.
 ///
-/// Births are stored in [Documents]. The ID of the current birth is its topic. The ID of an earlier
-/// birth is the topic, a line break and a number. The content of an earlier birth begins with a
-/// line that lists each stream's offset at the time when the birth was replaced.
+/// Births are stored as strings in [Documents]. The ID of the current birth is its topic. The ID of
+/// an earlier birth is the topic, a line break and a number. The content of an earlier birth begins
+/// with a line that says where each stream (a data rule's message log) ended when the birth was
+/// replaced.
 ///
-/// Owner: the applier. Any thread may call the public methods. Limits: [#SHARES] times the usual
-/// memory limit of a document collection, and [#EARLIER_MAX] earlier births per topic. Beyond these
-/// limits, a birth becomes unknown; a wrong birth is never returned.
+/// Owner: the store's apply thread. Any thread may call the public methods. Limits: [#SHARES] times
+/// the usual memory limit of a document collection, and [#EARLIER_MAX] earlier births per topic.
+/// Beyond these limits, a birth becomes unknown; a wrong birth is never returned.
 public final class Births {
   private static final String COLLECTION = "sparkplug-births";
   private static final int EARLIER_MAX = 16;
@@ -35,15 +36,17 @@ public final class Births {
     this.progress = progress;
   }
 
-  /// @return the metrics of the topic's current birth, or an empty string if the birth is unknown
+  /// @return the metric definitions from the latest Sparkplug birth message on the topic, or an
+  ///   empty string if they are unknown
   public String current(String topic) {
     return requireNonNullElse(documents.get(COLLECTION, topic), "");
   }
 
-  /// Returns the birth that preceded the message at an offset of a stream.
+  /// Returns the metric definitions from the Sparkplug birth message that was current when a stored
+  /// message arrived. `stream` and `offset` locate that message in a data rule's message log.
   public String at(String topic, long stream, long offset) {
-    // Read the current birth before the earlier ones. The applier writes them in the opposite
-    // order, so a birth that is being replaced is not missed.
+    // Read the current Sparkplug birth before the earlier ones. The store's apply thread writes
+    // them in the opposite order, so a birth that is being replaced is not missed.
     String current = current(topic);
     for (String earlierBirth : earlier(topic).values()) {
       if (offset < end(earlierBirth, stream)) {
@@ -53,7 +56,8 @@ public final class Births {
     return current;
   }
 
-  /// The number of births that could not be stored for lack of space since the node started.
+  /// The number of Sparkplug birth messages whose metric definitions could not be stored for lack
+  /// of space since the node started.
   public long forgotten() {
     return forgotten.get();
   }
@@ -95,8 +99,8 @@ public final class Births {
     return documents.all(COLLECTION).subMap(topic + "\n0", topic + "\ng");
   }
 
-  /// @return the offset in the stream at which the earlier birth was replaced, or 0 if no message
-  ///   was waiting in that stream
+  /// @return the offset that a data rule's message log (`stream`) had reached when this Sparkplug
+  ///   birth was replaced, or 0 if that log had no unprocessed messages
   private static long end(String earlier, long stream) {
     String name = " " + stream + "=";
     int at = earlier.lastIndexOf(name, earlier.indexOf('\n'));

@@ -15,7 +15,8 @@ public record ClusterFormats(int written, int oldest, int newest) {
   /// The formats of this build, in a cluster that has enabled the newest format.
   public static final ClusterFormats OWN = new ClusterFormats(6, 1, 6);
 
-  /// The format that introduced named queues, replay, SCRAM, non-voting members and store format 6.
+  /// The cluster format that introduced `$queue` and `$replay` subscriptions, SCRAM, non-voting
+  /// nodes and store format 6.
   public static final int SECOND = 2;
 
   /// The cluster format that introduced:
@@ -27,8 +28,8 @@ public record ClusterFormats(int written, int oldest, int newest) {
   /// - store format 7
   public static final int FOURTH = 4;
 
-  /// The cluster format that introduced stream entries that correct the history, the current layout
-  /// of the history's summaries, [Command.Evict] and store format 8.
+  /// The cluster format that introduced corrections of recorded time series values, the current
+  /// layout of their precomputed aggregates, [Command.Evict] and store format 8.
   public static final int FIFTH = 5;
 
   /// The cluster format that introduced store format 9, and data rules to which InfluxDB clients

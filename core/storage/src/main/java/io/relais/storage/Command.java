@@ -4,36 +4,39 @@ import io.relais.protocol.SubscriptionFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A change to the state. The state changes only through commands. A command contains everything
+/// A change to the store's data, which changes only through commands. A command contains everything
 /// that it needs, and uses no clock and no random numbers, so it has the same result on every node.
-/// A client's commands carry the epoch of its claim, and are refused if another connection has
-/// claimed the session since. The epoch is 0 if no session was claimed.
+///
+/// A client's commands carry an `epoch`, the number that its connection got when it took ownership
+/// of the session with [Claim]. They are refused if another connection has taken over the session
+/// since. The epoch is 0 if the connection owns no stored session.
 public sealed interface Command {
 
-  /// Starts each batch that a cluster node sends. A node may send a batch again if it does not see
-  /// the batch in the log in time. The outcome says whether the batch was already applied, in which
-  /// case the rest of the batch must be ignored.
+  /// Starts each batch of commands that a cluster node sends. A node may send a batch again if it
+  /// does not see the batch in the replicated log in time. The outcome says whether the batch was
+  /// already applied, in which case the rest of the batch must be ignored.
   ///
-  /// @param sequence the number of the batch within this incarnation, starting at 1
+  /// @param sequence the number of the batch since the node was last started, beginning at 1
   record BeginBatch(String node, long incarnation, long sequence) implements Command {}
 
-  /// The first command of a node after its start. [Disown] commands then release the sessions of
-  /// its earlier incarnations.
+  /// The first command of a node after its start. [Disown] commands then release the sessions that
+  /// the node still owns from its earlier runs.
   record NodeUp(String node, long incarnation) implements Command {}
 
   /// Removes a node that will not return under this name. [Disown] commands must release its
   /// sessions first.
   record NodeGone(String node) implements Command {}
 
-  /// Releases up to [#DISOWNED_MAX] sessions that earlier incarnations of a node have claimed.
-  /// Their will delays and session expiry intervals start now.
+  /// Releases up to [#DISOWNED_MAX] sessions that a node still owns from an earlier run, for
+  /// example after a crash. Their will delays and session expiry intervals start now.
   record Disown(String node, long incarnation, List<String> clientIds) implements Command {}
 
   int DISOWNED_MAX = 1_000;
 
   record SetLimits(StoreLimits limits) implements Command {}
 
-  /// Claims a session for a connection. The position of this command becomes the session's epoch.
+  /// Makes a connection the owner of a session. The sequence number of this command becomes the
+  /// session's `epoch`, with which the connection's later commands prove their ownership.
   ///
   /// @param persistent whether the session is persistent. If not, the store keeps only the will
   /// @param expirySeconds how long the session lasts after the connection ends; [#NEVER] if it does
@@ -52,7 +55,8 @@ public sealed interface Command {
       @Nullable StoredWill will,
       boolean separateCopies)
       implements Command {
-    /// Creates a claim for a session that gets only one copy of each message.
+    /// Creates the command with `separateCopies` set to false, so that the session gets only one
+    /// copy of each message.
     public Claim(
         String clientId,
         String node,
@@ -108,11 +112,12 @@ public sealed interface Command {
   /// Removes subscriptions from a disconnected session.
   record Withdraw(String clientId, List<SubscriptionFilter> filters) implements Command {}
 
-  /// Makes a transient session the exclusive subscriber of a filter, if the filter is available.
+  /// Makes a non-persistent session the only subscriber of an `$exclusive/` filter, unless another
+  /// client holds the filter.
   record TakeExclusive(String clientId, String node, long incarnation, String filter)
       implements Command {}
 
-  /// Releases the `$exclusive/` filters of a transient session, unless the client has since
+  /// Releases the `$exclusive/` filters of a non-persistent session, unless the client has since
   /// subscribed to them on another node.
   record DropExclusive(String clientId, String node, List<String> filters) implements Command {}
 
@@ -126,15 +131,15 @@ public sealed interface Command {
 
   int RETAINED_PAGE = 1_000;
 
-  /// Stores a message in the queues of all matching durable subscriptions. If the message is
-  /// retained, it also becomes the retained message of its topic.
+  /// Stores a message in the queues of all persistent sessions and shared subscriptions that match
+  /// it. If the message is retained, it also becomes the retained message of its topic.
   ///
   /// @param clientId the publisher, or null for the broker itself
   /// @param receivedId the packet ID of a QoS 2 message from a persistent session, otherwise 0
-  /// @param served the shared groups that the publisher's node knows. Each group gets the message
+  /// @param served the shared subscriptions that the publisher's node knows. Each gets the message
   ///   either through its queue or through a chosen node
-  /// @param arrivalMillis the arrival time that streams record, by the system clock, or 0 to use
-  ///   the time of the batch
+  /// @param arrivalMillis the arrival time by the system clock, which is recorded for data rules
+  ///   and `$replay` subscriptions, or 0 to use the time of the command batch
   record Append(
       Message message,
       @Nullable String clientId,
@@ -153,12 +158,13 @@ public sealed interface Command {
     }
   }
 
-  /// How a shared group gets a message.
+  /// How a shared subscription gets a message: through its stored queue, or directly through one
+  /// node.
   ///
-  /// @param node the node of the chosen group member, or [#BY_QUEUE]
+  /// @param node the node of the subscriber that was chosen to get the message, or [#BY_QUEUE]
   record Served(SubscriptionFilter group, String node) {
-    /// Means that the group gets the message through its queue. If the queue no longer exists, the
-    /// publisher's node chooses a member afterwards.
+    /// Means that the shared subscription gets the message through its stored queue. If the queue
+    /// no longer exists, the publisher's node chooses one of the subscribers afterwards.
     public static final String BY_QUEUE = "";
 
     boolean isChosenFor(SubscriptionFilter filter) {
@@ -166,39 +172,42 @@ public sealed interface Command {
     }
   }
 
-  /// Moves entries of a shared queue into the queues of connected members. If several nodes request
-  /// the same entry, the first node gets it.
+  /// Moves messages from the queue of a shared subscription into the session queues of its
+  /// connected subscribers. If several nodes request the same message, the first node gets it.
   ///
-  /// @param filter the filter of the shared group
-  /// @param queue the ID of the queue. If the group has a different queue by now, nothing happens
+  /// @param filter the filter of the shared subscription
+  /// @param queue the ID of the queue. If the shared subscription has a different queue by now,
+  ///   nothing happens
   record AssignShared(SubscriptionFilter filter, long queue, List<Assignment> entries)
       implements Command {}
 
-  /// Assigns one entry of a shared queue to a member of the group.
+  /// Assigns one message in the queue of a shared subscription to one of the subscribers.
   ///
-  /// @param sequence the sequence number of the entry in the shared queue
-  /// @param epoch the epoch of a transient session, or 0 for a persistent session. The state does
-  ///   not store the subscriptions of a transient session, so it checks the epoch instead of the
-  ///   membership
+  /// @param sequence the sequence number of the message in that queue
+  /// @param epoch identifies the connection that owns a non-persistent session, or 0 for a
+  ///   persistent session. The store does not keep the subscriptions of a non-persistent session,
+  ///   so it checks this number instead of checking that the client is subscribed
   record Assignment(long sequence, String clientId, long epoch) {}
 
-  /// Deletes entries of a shared queue, because transient members have acknowledged them or will
-  /// receive them without an acknowledgement. The outcome says which entries were still in the
-  /// queue.
+  /// Deletes entries from the queue of a shared subscription, because subscribers with
+  /// non-persistent sessions have acknowledged them or will receive them without an
+  /// acknowledgement. The outcome says which entries were still in the queue.
   ///
-  /// @param queue the ID of the queue. If the group has a different queue by now, nothing happens
+  /// @param queue the ID of the queue. If the shared subscription has a different queue by now,
+  ///   nothing happens
   record RemoveShared(SubscriptionFilter filter, long queue, long[] sequences) implements Command {}
 
-  /// Gives QoS 1 and 2 messages that were not sent to a member back to the group. They go to the
-  /// front of the group's queue, if the group has one.
+  /// Returns QoS 1 and 2 messages to a shared subscription, because they were not sent to the
+  /// chosen subscriber. They go to the front of the shared subscription's queue, if it has one.
   record PutBack(SubscriptionFilter filter, List<Message> messages) implements Command {}
 
-  /// Ends a shared queue that has no persistent member left, after the members that were connected
-  /// when the last persistent member left have also gone. The messages that were waiting for those
-  /// members are dropped. Nothing happens if the group has a persistent member again.
+  /// Deletes the queue of a shared subscription that has no subscriber with a persistent session
+  /// left. When the last such subscriber leaves, the other connected subscribers still get the
+  /// waiting messages. This command follows when they have left too, and drops the messages that
+  /// remain. Nothing happens if a persistent session has subscribed again.
   ///
   /// @param below the sequence number after the last message to drop. If there are later messages,
-  ///   they are for newer members, so they and the queue are kept
+  ///   they are for newer subscribers, so they and the queue are kept
   record EndShared(SubscriptionFilter filter, long queue, long below) implements Command {}
 
   /// Creates the queue of a `$queue` filter, unless it exists. The queue remains until a
@@ -224,7 +233,8 @@ public sealed interface Command {
   /// The client has sent PUBREL. If it uses this packet ID again, the ID refers to a new message.
   record PubrelReceived(String clientId, long epoch, int receivedId) implements Command {}
 
-  /// The client has sent PUBREC. From now on, only PUBREL is sent to it for this entry.
+  /// The client has sent PUBREC for a queued message. From now on, PUBREL is resent to the client
+  /// instead of the message.
   record PubrecReceived(String clientId, long epoch, long sequence) implements Command {}
 
   /// Assigns a different packet ID to a queue entry that was never sent. An entry's packet ID is
@@ -237,7 +247,7 @@ public sealed interface Command {
 
   /// Creates or replaces a user.
   ///
-  /// @param passwordHash the hash, in the format that the password check uses. The state treats it
+  /// @param passwordHash the hash, in the format that the password check uses. The store treats it
   ///   as opaque
   /// @param isNew if true, nothing happens if the user already exists
   record PutUser(String username, String passwordHash, List<String> groups, boolean isNew)
@@ -286,7 +296,7 @@ public sealed interface Command {
   /// key.
   ///
   /// @param isNew if true, nothing happens if the document already exists
-  /// @param content the text of the document, which the state treats as opaque
+  /// @param content the text of the document, which the store treats as opaque
   record PutDocument(String collection, String id, boolean isNew, String content)
       implements Command {
     @Override
@@ -296,14 +306,15 @@ public sealed interface Command {
     }
   }
 
-  /// Changes a document only if it still has the expected content. The outcome says whether the
-  /// content matched.
+  /// Changes a document (a stored object such as an account or an API key) only if it still has the
+  /// expected content. The outcome says whether the content matched.
   record ReplaceDocument(String collection, String id, String expected, String content)
       implements Command {}
 
-  /// Changes users and documents atomically: either all changes are applied, or none. The command
-  /// is refused if there is not enough space. Its outcome is `Found(false)` if a document that must
-  /// be new already exists, or if a document does not have the expected content.
+  /// Changes users and documents (stored objects such as API keys) atomically: either all changes
+  /// are applied, or none. The command is refused if there is not enough space. Its outcome is
+  /// `Found(false)` if a document that must be new already exists, or if a document does not have
+  /// the expected content.
   ///
   /// @param changes [PutUser], [DropUser], [PutDocument], [ReplaceDocument] and [DropDocument]
   ///   commands, at most one for each user or document
@@ -311,63 +322,72 @@ public sealed interface Command {
 
   record DropDocument(String collection, String id) implements Command {}
 
-  /// Replaces the list of streams that a node wants. A stream, and each of its followers, exists as
-  /// long as any node wants it, so a node with an older configuration cannot delete a backlog.
+  /// Replaces the list of streams (stored message logs) that a node needs for its data rules. A
+  /// stream and the offset of each of its readers are kept as long as any node needs them, so a
+  /// node with an older configuration cannot delete messages that are still waiting for a sink.
   record WantStreams(String node, List<WantedStream> streams) implements Command {}
 
+  /// A node's request for a stream, a stored log of the messages that match `filter`.
+  ///
   /// @param id the ID that the stream gets if it is new, a positive random number
+  /// @param followers the names of the stream's readers, such as sinks
   record WantedStream(String name, long id, String filter, List<String> followers) {}
 
-  /// Adds a message to the matching streams only. [Append] also adds its message to the matching
-  /// streams.
+  /// Records a message in the matching streams (the message logs for data rules and `$replay`
+  /// subscriptions), without queueing or retaining it. [Append] records its message in the same
+  /// way.
   ///
   /// @param arrivalMillis the arrival time by the system clock
   record RecordMessage(Message message, long arrivalMillis) implements Command {}
 
-  /// Records that a follower has finished with the messages of a stream below an offset. `unread`,
-  /// `written` and `rejected` are added to the counters of the same names in the follower's
-  /// [StreamState.Position].
+  /// Records that a reader (`follower`) of a data rule's message log has finished with the messages
+  /// below an offset. `unread`, `written` and `rejected` are added to the counters of the same
+  /// names in the reader's [StreamState.Position].
   record Followed(
       long stream, String follower, long offset, long unread, long written, long rejected)
       implements Command {}
 
-  /// Publishes the messages that a follower has derived from a stream message, and advances the
-  /// follower's offset. Nothing happens unless the follower is at offset `from`, so a second
-  /// attempt publishes nothing.
+  /// Publishes the messages that a data rule has derived from a stored message, and advances the
+  /// rule's read offset in its message log. Nothing happens unless that offset is still `from`, so
+  /// a second attempt publishes nothing.
   record Republish(long from, Followed followed, List<Message> messages) implements Command {}
 
-  /// Adds a message to one stream, regardless of the stream's filter.
+  /// Appends a message to one stream (a data rule's message log), even if the message does not
+  /// match the stream's topic filter.
   record AddToStream(long stream, Message message) implements Command {}
 
   /// Publishes the retained copy of a Sparkplug birth message, and stores its metrics in [Births].
   ///
   /// @param topic the topic of the birth message
-  /// @param metrics a summary of the metrics, or an empty string if there are none. The state only
-  ///   compares this string with the previous summary, and does not parse it
+  /// @param metrics the metric definitions, or an empty string if there are none. The store only
+  ///   compares this string with the previous one, and does not parse it
   /// @param certificate the retained copy to publish
   record KeepBirth(String topic, String metrics, Message certificate) implements Command {}
 
-  /// Deletes stream messages that all followers have processed, and messages that exceed the
-  /// limits. If there are many such messages, one command deletes only some of them.
+  /// Deletes messages from the streams (the message logs of data rules) if all readers have
+  /// processed them, or if they exceed the limits. If there are many such messages, one command
+  /// deletes only some of them.
   ///
   /// @param bytesMax the size limit for all streams together. It also applies to messages that are
   ///   added later
-  /// @param oldestMillis the cutoff in log time. Older messages are deleted
+  /// @param oldestMillis the cutoff time on the store's clock. Older messages are deleted
   record TrimStreams(long bytesMax, long oldestMillis) implements Command {}
 
-  /// Like [WantStreams], for the streams that clients can replay.
+  /// Replaces the list of streams (stored message logs) that a node needs for `$replay`
+  /// subscriptions. A stream is kept as long as any node needs it.
   record WantReplayStreams(String node, List<WantedStream> streams) implements Command {}
 
-  /// Like [TrimStreams], for the streams that clients can replay. Each of these streams has its own
-  /// retention.
+  /// Deletes messages that exceed the size or age limits from the streams (stored message logs)
+  /// that `$replay` subscriptions read. Each of these streams has its own retention.
   record TrimReplayStreams(long bytesMax, List<Cutoff> cutoffs) implements Command {}
 
-  /// @param oldestMillis the cutoff in log time. Older messages of the stream are deleted
+  /// @param oldestMillis the cutoff time on the store's clock. Older messages are deleted from the
+  ///   message log with the ID `stream`
   record Cutoff(long stream, long oldestMillis) {}
 
-  /// Adds messages of a stream to the queue of a persistent session, and stores where the session's
-  /// replay continues. Nothing is dropped to make room: the replay stops at the first message that
-  /// does not fit.
+  /// Adds recorded messages that a `$replay` subscription has requested to the queue of a
+  /// persistent session, and stores where the replay continues. Nothing is dropped to make room:
+  /// the replay stops at the first message that does not fit.
   ///
   /// @param next the position at which the replay continues if all messages fit
   record AdvanceReplay(
@@ -394,12 +414,13 @@ public sealed interface Command {
   /// @param bytes the number of bytes to free
   record Evict(String mountPoint, long bytes) implements Command {}
 
-  /// Deletes up to [#SWEPT_MAX] leftover entries of queues that have ended.
+  /// Deletes up to [#SWEPT_MAX] leftover entries of deleted queues, such as the queue of an expired
+  /// session.
   record Sweep() implements Command {}
 
   int SWEPT_MAX = 1_000;
 
-  /// An action that is scheduled for a certain log time.
+  /// An action that is scheduled for a certain time on the store's clock.
   sealed interface Due {
     record WillDue(String clientId, long epoch) implements Due {}
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Converts commands to bytes and back, so that several nodes can apply them. Even the node that
 /// has sent a command applies the decoded copy.
 ///
-/// [Command.Fire] and [Command.Sweep] are never sent, because each node creates them from the log
-/// time.
+/// [Command.Fire] and [Command.Sweep] are never sent, because each node creates them itself, based
+/// on the store's clock.
 public final class CommandCodec {
   // The first byte of each command. Do not reuse the numbers of removed commands.
   private static final int NODE_UP = 1;
@@ -510,7 +510,7 @@ public final class CommandCodec {
     return filter;
   }
 
-  /// Reads the filter of a shared group.
+  /// Reads the filter of a shared subscription.
   private static SubscriptionFilter group(ByteReader from) {
     SubscriptionFilter filter = filter(from);
     if (!filter.isShared()) {

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The data directory of a node. While it is open, no other process can use it. It contains the
-/// `lock` and `format` files, and the tables in `state`. Only the user who owns the directory can
-/// read it, or a group that this user has chosen.
+/// `lock` and `format` files, and the key-value store in the `state` folder. Only the user who owns
+/// the directory can read it, or a group that this user has chosen.
 ///
-/// Owner: the caller that opened it, which must close it after closing the tables.
+/// Owner: the caller that opened it, which must close it after closing the key-value store.
 public final class DataDirectory implements AutoCloseable {
   /// The version of the data on disk, see docs/store.md.
   public static final int FORMAT = 9;
@@ -44,7 +44,7 @@ public final class DataDirectory implements AutoCloseable {
   /// conflicts with this one.
   private static final long LOCKED_FROM = 64;
 
-  /// The folder of the tables during an import.
+  /// The folder in which an import builds the key-value store.
   private static final String IMPORTING = "state.importing";
 
   /// A folder that a newly created file system already contains.
@@ -53,7 +53,7 @@ public final class DataDirectory implements AutoCloseable {
   /// The folder in which a backup is created.
   public static final String BACKUP = "backup";
 
-  /// The folder of the telemetry history.
+  /// The folder of the built-in time series database.
   public static final String HISTORY = "history";
 
   /// The file with the certificate from an ACME CA, and its private key.
@@ -228,13 +228,13 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// The folder in which an import builds the tables. It can also contain an imported `history`
-  /// folder, which [#complete] moves to its usual place.
+  /// The folder in which an import builds the key-value store. It can also contain the imported
+  /// time series database in a `history` folder, which [#complete] moves to its usual place.
   public Path importing() {
     return path.resolve(IMPORTING);
   }
 
-  /// Finishes an import. Its tables must be closed.
+  /// Finishes an import. The imported key-value store must be closed first.
   public void complete(int format) throws IOException {
     Path history = importing().resolve(HISTORY);
     if (Files.exists(history)) {
@@ -358,7 +358,8 @@ public final class DataDirectory implements AutoCloseable {
     return format(path);
   }
 
-  /// Whether the tables have a format that a node cannot use before [#migrate].
+  /// Whether the stored data has an old format, so that a node must call [#migrate] before using
+  /// it.
   public boolean needsMigration() throws IOException {
     return format() == StoreFormat.FIRST;
   }
@@ -400,7 +401,7 @@ public final class DataDirectory implements AutoCloseable {
     return notice;
   }
 
-  /// The folder of the tables.
+  /// The folder of the key-value store, which holds sessions, messages, users and so on.
   public Path state() {
     return path.resolve("state");
   }

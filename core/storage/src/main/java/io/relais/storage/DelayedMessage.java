@@ -2,5 +2,5 @@ package io.relais.storage;
 
 /// A message that is waiting to be published at a later time.
 ///
-/// @param dueAtMillis the log time at which the message is published
+/// @param dueAtMillis when the message is published, on the store's clock
 public record DelayedMessage(long id, long dueAtMillis, Message message) {}

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Messages that are published later (`$delayed/...`). They stay in the tables until then.
+/// Messages that are published later (`$delayed/...`). They stay in the key-value store until then.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class DelayedMessages {
   private final Batch batch;
   private final Progress progress;
@@ -113,8 +113,8 @@ final class DelayedMessages {
     return stored != null;
   }
 
-  /// Reads a stored message, including changes in the current batch, because the result must not
-  /// depend on where a batch ends.
+  /// Reads a stored message, including changes that are not written yet, because a command's result
+  /// must not depend on how the commands are grouped into batches.
   private byte @Nullable [] get(long id) {
     if (changed.contains(id)) {
       batch.makeChangesVisible();

@@ -15,12 +15,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /// The objects that the REST API stores, called documents: accounts, API keys, rules, the audit log
-/// and so on. Each document is a string in a named collection. The state does not parse these
+/// and so on. Each document is a string in a named collection. The store does not parse these
 /// strings.
 ///
-/// Owner: the applier. Any thread may read documents. Limits: each collection has its own memory
-/// limit, so a full collection, such as the audit log, does not keep administrators from signing
-/// in.
+/// Owner: the store's apply thread. Any thread may read documents. Limits: each collection has its
+/// own memory limit, so a full collection, such as the audit log, does not keep administrators from
+/// signing in.
 public final class Documents {
   private static final int OVERHEAD_BYTES = 150;
 
@@ -41,7 +41,8 @@ public final class Documents {
     read(tables, this::keep);
   }
 
-  /// Reads a collection directly from tables that have not been opened as a `State`.
+  /// Reads a collection of documents directly from the key-value store, without loading the rest of
+  /// the data into a `State`.
   public static NavigableMap<String, String> kept(Tables tables, String collection) {
     NavigableMap<String, String> found = new TreeMap<>();
     read(

@@ -17,13 +17,13 @@ import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The subscriptions of all persistent sessions, and the filters of streams, in a topic tree with
-/// one leaf per filter. For each message, the applier finds the sessions and shared groups that
-/// need the message in their queues. Loops only check whether any such subscriber exists
-/// ([#qosMax], [#hasQueue]).
+/// A topic tree, with one leaf per filter, that contains the subscriptions of all persistent
+/// sessions and the filters of the streams (stored message logs). For each message, the store's
+/// apply thread finds the sessions and shared subscriptions that need the message in their queues.
+/// Loops only check whether any such subscriber exists ([#qosMax], [#hasQueue]).
 ///
-/// Owner: the applier. Any thread may read the tree, and the `qosMax`, `queues` and `streams`
-/// fields of a leaf.
+/// Owner: the store's apply thread. Any thread may read the tree, and the `qosMax`, `queues` and
+/// `streams` fields of a leaf.
 public final class DurableSubscriptions {
   private static final int CACHED_TOPICS_MAX = 10_000;
   // The matches of a topic are cached only if the topic's length plus the number of matching
@@ -34,7 +34,7 @@ public final class DurableSubscriptions {
     final Subscribers byClient = new Subscribers();
     @Nullable String exclusiveClient;
     @Nullable StoredSubscription exclusive;
-    // the queues of the shared groups with this filter, by group name
+    // the queues of the shared subscriptions with this filter, by share name
     volatile Map<String, SharedQueue> queues = Collections.emptyMap();
     volatile int qosMax = -1;
     volatile List<StoredStream> streams = List.of();
@@ -141,7 +141,7 @@ public final class DurableSubscriptions {
         (group, queue) -> visitor.accept(queue.filter.text(), queue.members.size()));
   }
 
-  /// Whether a shared group has a queue. May be called from any thread.
+  /// Whether a shared subscription has a stored queue. May be called from any thread.
   public boolean hasQueue(SubscriptionFilter shared) {
     return queue(shared) != null;
   }
@@ -151,8 +151,8 @@ public final class DurableSubscriptions {
     return leaf == null ? null : leaf.queues.get(key(shared));
   }
 
-  /// Returns the key in a leaf's `queues`. A named queue and a shared group can have the same name,
-  /// so named queues get a leading slash, which no name contains.
+  /// Returns the key in a leaf's `queues`. A `$queue` subscription and a `$share` subscription can
+  /// have the same name, so `$queue` names get a leading slash, which no name contains.
   private static String key(SubscriptionFilter shared) {
     String name = requireNonNull(shared.group());
     return shared.kind() == SubscriptionFilter.Kind.QUEUE ? "/" + name : name;
@@ -188,12 +188,14 @@ public final class DurableSubscriptions {
     }
   }
 
-  /// Whether a stream matches a topic. May be called from any thread.
+  /// Whether messages on this topic are recorded in any stream, that is, for a data rule or for
+  /// `$replay` subscriptions. May be called from any thread.
   public boolean hasStream(String topic) {
     return countStreams(topic) > 0;
   }
 
-  /// Returns the number of streams that match a topic. May be called from any thread.
+  /// Returns the number of streams (message logs for data rules and `$replay` subscriptions) that
+  /// record this topic. May be called from any thread.
   public int countStreams(String topic) {
     if (streamCount.get() == 0) {
       return 0;
@@ -239,7 +241,7 @@ public final class DurableSubscriptions {
     }
   }
 
-  /// The queues of shared groups without persistent members.
+  /// The queues of shared subscriptions that have no subscriber with a persistent session.
   List<SharedQueue> orphaned() {
     List<SharedQueue> found = new ArrayList<>();
     tree.forEach(
@@ -248,7 +250,7 @@ public final class DurableSubscriptions {
     return found;
   }
 
-  /// The queues of shared groups that match a topic, in no particular order.
+  /// The queues of the shared subscriptions that match a topic, in no particular order.
   List<SharedQueue> queues(String topic) {
     List<SharedQueue> found = null;
     for (Leaf leaf : leaves(topic)) {
@@ -330,8 +332,8 @@ public final class DurableSubscriptions {
   }
 
   /// Returns the sessions that get a message. Each session appears once [MQTT-3.3.4-2], or once for
-  /// each subscription identifier if it wants separate copies [MQTT-3.3.4-5]. Members of shared
-  /// groups are not included.
+  /// each subscription identifier if it wants separate copies [MQTT-3.3.4-5]. Shared subscriptions
+  /// are not considered.
   List<Match> match(Message message, Sessions sessions) {
     List<Leaf> leaves = leaves(message.topic());
     if (leaves.isEmpty()) {

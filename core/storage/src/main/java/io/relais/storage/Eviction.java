@@ -4,10 +4,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Applies one [Command.Evict], which drops queued messages of a tenant's offline sessions. It
-/// never touches retained or delayed messages, the queues of shared groups, or named queues.
+/// never touches retained or delayed messages, or the queues of `$share` and `$queue`
+/// subscriptions.
 ///
-/// Owner: the applier. Limits: [#MESSAGES_MAX] messages per command, so that other commands do not
-/// wait long.
+/// Owner: the store's apply thread. Limits: [#MESSAGES_MAX] messages per command, so that other
+/// commands do not wait long.
 final class Eviction {
   private static final int MESSAGES_MAX = 10_000;
 
@@ -45,11 +46,12 @@ final class Eviction {
   }
 
   /// Drops the oldest unsent messages of an offline session. Sent messages are kept, because the
-  /// client may have received them. So no message from a named queue is dropped: the unsent ones
-  /// were returned to the named queue when the client disconnected.
+  /// client may have received them. Messages from a `$queue` subscription are therefore never
+  /// dropped: the unsent ones went back to that subscription's queue when the client disconnected.
   private void dropFrom(StoredSession session, Command.Evict c) {
-    // Forget where the last drop stopped. A drop from a full queue skips all entries that fit into
-    // the session's window, whereas eviction skips only those that were sent.
+    // Reset the cached position of the next message to drop. That position is for a full queue,
+    // which keeps all messages that fit into the client's in-flight window, whereas eviction keeps
+    // only those that were sent.
     session.queue.dropsFrom = Queue.UNKNOWN;
     while (needsMore(c)) {
       QueueEntry oldest = queues.dropOldest(session.queue, 0, session.sentBelow);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The filters of `$exclusive/` subscriptions, each with the one client that holds it.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class ExclusiveFilters {
   private final Batch batch;
   private final Usage usage;
@@ -61,7 +61,7 @@ final class ExclusiveFilters {
 
   /// Releases a filter if the given client and session hold it.
   ///
-  /// @param node the node of a transient session, or null if the session is persistent
+  /// @param node the node to which the client is connected, or null if its session is persistent
   void free(String clientId, @Nullable String node, String filter) {
     ExclusiveHolder holder = holders.get(filter);
     if (holder != null
@@ -71,7 +71,7 @@ final class ExclusiveFilters {
     }
   }
 
-  /// Releases the filters that are held by transient sessions from earlier incarnations of a node.
+  /// Releases the filters that non-persistent sessions still hold from earlier runs of a node.
   void freeBefore(String node, long incarnation) {
     List<String> lost = new ArrayList<>();
     holders.forEach(
@@ -90,7 +90,7 @@ final class ExclusiveFilters {
     batch.delete();
   }
 
-  /// Adds the names of all nodes whose transient sessions hold a filter.
+  /// Adds the names of all nodes on which a non-persistent session holds an `$exclusive/` filter.
   void addNodes(Set<String> nodes) {
     for (ExclusiveHolder holder : holders.values()) {
       if (holder.node() != null) {

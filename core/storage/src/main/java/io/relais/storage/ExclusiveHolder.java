@@ -4,11 +4,12 @@ import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
-/// The client that holds an exclusive filter.
+/// The client that holds an `$exclusive/` filter.
 ///
-/// @param node the node to which a transient session is connected. Null if the session is
-///   persistent, in which case the filter is one of its subscriptions
-/// @param incarnation the incarnation of that node, or 0 if `node` is null
+/// @param node the node to which the client is connected. Null if the session is persistent, in
+///   which case the filter is one of its stored subscriptions
+/// @param incarnation identifies the run of that node, and increases with each restart. 0 if `node`
+///   is null
 public record ExclusiveHolder(String clientId, @Nullable String node, long incarnation) {
 
   public void write(ByteWriter to) {

@@ -65,11 +65,14 @@ final class FormatOne {
   private void moveWill(byte[] at, byte[] session) {
     var from = new ByteReader(session);
     int flags = from.u1();
-    from.skip(2 * Long.BYTES); // skip the queue ID and the epoch
+    // skip the queue ID and the number that identifies the session's connection
+    from.skip(2 * Long.BYTES);
     if ((flags & SESSION_CONNECTED) != 0) {
       from.sized(); // skip the name of the client's node
     }
-    for (int i = 0; i < 4; i++) { // skip the incarnation, expiry, window and `sentBelow`
+    // skip four fields: the node's run number, the session expiry, the in-flight limit and
+    // `sentBelow`
+    for (int i = 0; i < 4; i++) {
       from.variable();
     }
     from.skip(4 * Long.BYTES); // skip the scheduled events for the will and for the session's end

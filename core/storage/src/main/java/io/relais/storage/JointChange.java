@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Applies one [Command.Together], which changes several users and documents atomically. The memory
-/// limits are checked first. That check ignores the memory that the changes free, so no change can
-/// fail after the check, whatever their order.
+/// Applies one [Command.Together], which atomically changes several users and documents (stored
+/// objects such as API keys). The memory limits are checked first. That check ignores the memory
+/// that the changes free, so no change can fail after the check, whatever their order.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class JointChange {
   private final Users users;
   private final Documents documents;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// @param owner the node to which the client is connected, or null if the client is offline
 /// @param expirySeconds the session expiry interval, which starts when the connection ends, or
 ///   [Command#NEVER]
-/// @param endsAtMillis the log time at which the session ends unless the client reconnects, or 0
-///   for never
+/// @param endsAtMillis when the session ends unless the client reconnects, on the store's clock, or
+///   0 for never
 /// @param queuedMessages the number of queued messages, including messages in flight
 public record KeptSession(
     String clientId,

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Queries on the state. They run on the applier thread, so they must be fast.
+/// Queries on the store's sessions, queues and messages. They run on the thread that applies all
+/// changes to the store, so they must be fast.
 public interface KeptState {
   /// @return null if the client is unknown
   @Nullable KeptSession keptSession(String clientId);
@@ -26,7 +27,7 @@ public interface KeptState {
   /// The queues of `$queue` filters, sorted by filter.
   List<KeptQueue> namedQueues();
 
-  /// The depth of the queue of a shared group, or of a named queue.
+  /// The depth of the queue of a `$share` or `$queue` subscription.
   ///
   /// @param head a lower bound for the sequence numbers of the entries
   /// @param next the sequence number of the next entry to be added
@@ -43,11 +44,11 @@ public interface KeptState {
     throw new UnsupportedOperationException("This state is from before 1.1.0");
   }
 
-  /// Finds the persistent sessions and shared groups that match a topic.
+  /// Finds the persistent sessions and shared subscriptions that match a topic.
   Matching matching(String topic);
 
   /// @param sessions the matching subscriptions by client ID
-  /// @param groups the matching shared groups that have a queue
+  /// @param groups the matching shared subscriptions that have a stored queue
   record Matching(
       Map<String, List<StoredSubscription>> sessions, List<SubscriptionFilter> groups) {}
 }

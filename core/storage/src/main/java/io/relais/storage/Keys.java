@@ -5,13 +5,13 @@ import io.relais.storage.table.Writes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The keys of the state's records. The first letter of a key identifies its table. Changing the
-/// keys changes the format on disk, see docs/internals/store-format.md.
+/// The keys of the records in the key-value store. The first letter of a key identifies its table.
+/// Changing the keys changes the format on disk, see docs/internals/store-format.md.
 public final class Keys {
-  // a single record with the state's position, times and counts
+  // a single record with the number of applied commands, the store's clock, and total counts
   public static final char META = (char) Writes.HEAD_KEY;
   public static final char LIMITS = 'l'; // one record: the limits as they were last set
-  public static final char NODE = 'n'; // node -> incarnation
+  public static final char NODE = 'n'; // node -> number of its latest run
   public static final char USER = 'u'; // user name -> password hash, groups
   public static final char DOCUMENT = 'a'; // collection, id -> content
   public static final char SESSION = 's'; // client id -> session
@@ -19,7 +19,7 @@ public final class Keys {
   public static final char WILL = 'w'; // client id -> will
   // topic of a will -> when a client last published to it
   public static final char WILL_TOPIC = 'j';
-  public static final char EXCLUSIVE = 'e'; // filter -> holder
+  public static final char EXCLUSIVE = 'e'; // `$exclusive/` filter -> the client that holds it
   // queue ID -> first sequence, next sequence, entry count, bytes
   public static final char QUEUE = 'h';
   public static final char ENTRY = 'q'; // queue, sequence -> entry
@@ -29,20 +29,22 @@ public final class Keys {
   public static final char PACKET_ID = 'f';
   public static final char GROUP = 'g'; // shared filter -> its queue
   public static final char ORIGIN =
-      'o'; // queue, sequence -> shared filter that the entry came from
+      'o'; // queue ID, sequence -> the shared subscription that the queue entry came from
   // ID of a session's queue, packet ID -> no value; marks an inbound QoS 2 message that awaits
   // PUBREL
   public static final char RECEIVED = 'i';
-  // queue ID -> no value; marks a queue that has ended but still has entries to delete
+  // queue ID -> no value; marks a deleted queue whose entries still have to be removed
   public static final char GARBAGE = 'k';
   public static final char POOLED = 'p'; // message id -> message that several records refer to
   public static final char REFERENCES = 'c'; // message id -> reference count, message size
   public static final char RETAINED = 'r'; // topic -> message
   public static final char DELAYED = 'y'; // message ID -> due time, message
   public static final char DUE = 'd'; // due time, unique number -> scheduled event
-  public static final char STREAM = 't'; // stream -> name, filter, offsets, followers
+  // stream (message log) ID -> name, filter, offsets, readers
+  public static final char STREAM = 't';
   public static final char BLOCK =
-      'v'; // stream ID, offset after the block, log time, size -> a block of consecutive messages
+      // stream (message log) ID, end offset, time stored, size -> block of consecutive messages
+      'v';
 
   private Keys() {}
 

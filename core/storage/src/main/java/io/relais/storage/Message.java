@@ -34,7 +34,7 @@ public final class Message {
   ///   subscription identifiers
   /// @param qos the QoS with which the message was published
   /// @param retain the retain flag with which the message was published
-  /// @param expiresAtMillis the log time at which the message expires, or 0 for never
+  /// @param expiresAtMillis when the message expires, on the store's clock, or 0 for never
   /// @param publisher the client ID of the publisher, for the No Local option, or null for the
   ///   broker itself
   public Message(
@@ -141,9 +141,9 @@ public final class Message {
     return (int) HOLDERS.getAndAdd(this, 1) == 0;
   }
 
-  /// Unregisters a holder.
+  /// Unregisters a session that kept this object in memory.
   ///
-  /// @return whether it was the last holder
+  /// @return whether it was the last such session
   public boolean removeHolder() {
     return (int) HOLDERS.getAndAdd(this, -1) == 1;
   }

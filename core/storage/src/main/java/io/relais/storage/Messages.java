@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Stores messages in the queues of all matching sessions and shared groups, in streams, and as
-/// retained messages. If a limit is reached, it drops older messages. Also removes messages after
-/// clients have acknowledged them.
+/// Stores messages in the queues of all matching sessions and shared subscriptions, in the message
+/// logs for data rules and `$replay` subscriptions, and as retained messages. If a limit is
+/// reached, it drops older messages. Also removes messages after clients have acknowledged them.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class Messages {
   private final Usage usage;
   private final MessagePool pool;
@@ -57,9 +57,9 @@ final class Messages {
   Outcome append(Command.Append c) {
     StoredSession publisher = sessions.owned(c.clientId(), c.epoch());
     if (publisher == null && c.epoch() != 0) {
-      // Another connection has claimed the session, so refuse the message; the client will resend
-      // it there. Storing it now could overwrite a newer retained message that the client has
-      // published on the new connection.
+      // Another connection has taken over the session, so refuse the message; the client will
+      // resend it there. Storing it now could overwrite a newer retained message that the client
+      // has published on the new connection.
       return Sessions.moved(c.clientId());
     }
     if (publisher == null || c.receivedId() == 0) {
@@ -101,8 +101,8 @@ final class Messages {
     return new Outcome.Found(true);
   }
 
-  /// Like [#publish], but does not add to [#publishedBytes]. Use this for a message that a command
-  /// contains, because its size already counts towards the size of the batch.
+  /// Publishes a message without adding its size to [#publishedBytes]. Use this for a message that
+  /// a command contains, because its size already counts towards the size of the command batch.
   void publishGiven(Message message) {
     if (keepAndSend(message) && message.retain()) {
       willTopics.onRetained(message, null);
@@ -135,8 +135,8 @@ final class Messages {
 
   // ---- storing a single message
 
-  /// @param served how each shared group gets the message. A group for which a member has already
-  ///   been chosen does not get the message in its queue
+  /// @param served how each shared subscription gets the message. If one of its subscribers has
+  ///   already been chosen, the message is not added to the shared subscription's queue
   private Outcome keep(Message message, List<Command.Served> served, long arrivalMillis) {
     List<Match> matches = subscriptions.match(message, sessions);
     List<SharedQueue> groups =
@@ -164,8 +164,8 @@ final class Messages {
               + usage.limits().retainedMessages()
               + " retained messages, or the byte limit, is reached");
     }
-    // First make room in all queues, because the message is pooled only if more than one record
-    // will use it.
+    // First make room in all queues, to learn how many will take the message. The message goes into
+    // the shared message pool only if more than one record will use it.
     int queued = makeRoom(matches, message);
     List<SharedQueue> groupsWithRoom = withRoom(groups, message);
     queued += groupsWithRoom.size();
@@ -192,7 +192,8 @@ final class Messages {
     return new Outcome.Appended(queued, false, filters(groups));
   }
 
-  /// Adds a message to the matching streams.
+  /// Adds a message to the matching streams, the message logs for data rules and `$replay`
+  /// subscriptions.
   void record(Message message, long arrivalMillis) {
     streams.add(message, arrivalMillis);
     replayStreams.add(message, arrivalMillis);
@@ -298,7 +299,8 @@ final class Messages {
     return new Outcome.Found(wasReceived);
   }
 
-  /// The client has sent PUBREC, so from now on it is only sent PUBREL for this entry.
+  /// The client has sent PUBREC for a queued message, so from now on PUBREL is resent instead of
+  /// the message.
   Outcome onPubrec(Command.PubrecReceived c) {
     StoredSession session = sessions.owned(c.clientId(), c.epoch());
     return session == null
@@ -392,12 +394,13 @@ final class Messages {
   /// Drops the oldest entries that are not in flight, until there is room for a message.
   ///
   /// @param owner the owner of the queue, for reports about dropped messages
-  /// @param session the session of the queue, or null if the queue belongs to a shared group
+  /// @param session the session of the queue, or null if the queue belongs to a shared subscription
   /// @return false if there is no room, and nothing more can be dropped
   private boolean makeRoom(
       String owner, Queue queue, int window, Message message, @Nullable StoredSession session) {
-    // Entries below this sequence have been sent, so they must not be dropped. They can extend
-    // beyond the current window, because an earlier connection may have had a larger one.
+    // Queue entries below this sequence number have been sent, so they must not be dropped. There
+    // can be more of them than the client's in-flight limit (`window`), because an earlier
+    // connection may have had a higher limit.
     long sentBelow = session == null ? 0 : session.sentBelow;
     while (true) {
       boolean isFull = isFull(queue, message);

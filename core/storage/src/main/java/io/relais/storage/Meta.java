@@ -2,15 +2,15 @@ package io.relais.storage;
 
 import io.relais.storage.table.ByteReader;
 
-/// The [Keys#META] record, which every batch rewrites. It contains the position, the time, and the
-/// size of the state.
+/// The [Keys#META] record, which is rewritten with every batch of commands. It contains the number
+/// of applied commands (`position`), the time, and the size of the stored data.
 ///
-/// @param syncedPosition the last position that is known to be synced
-/// @param logTimeMillis the log time of the last command
+/// @param syncedPosition the number of commands that are known to be synced to disk
+/// @param logTimeMillis the time on the store's clock after the last command
 /// @param wallMillis the system time of the last commit, or 0 if there has been none
 /// @param lastNumber the last unique number that was assigned to a queue, a message or a scheduled
 ///   event
-/// @param queuedMessages the number of entries in all queues, excluding queues that have ended
+/// @param queuedMessages the number of entries in all queues, excluding deleted queues
 /// @param bytes the size of all messages and wills. A message counts once, even if several queues
 ///   contain it
 public record Meta(

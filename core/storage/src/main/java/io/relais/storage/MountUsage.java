@@ -5,12 +5,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The resources that one tenant uses in the state. Each node computes the usage locally: it is not
+/// The resources that one tenant uses in the store. Each node computes the usage locally: it is not
 /// stored, and no command depends on it.
 ///
-/// Owner: the applier. Any thread may call the public methods.
+/// Owner: the store's apply thread. Any thread may call the public methods.
 public final class MountUsage {
-  final Set<String> namedQueues = ConcurrentHashMap.newKeySet(); // the filters of the named queues
+  // the filters of the tenant's `$queue` queues
+  final Set<String> namedQueues = ConcurrentHashMap.newKeySet();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong offlineBytes = new AtomicLong();
   private final Set<String> persistent = ConcurrentHashMap.newKeySet();

@@ -4,9 +4,10 @@ import io.relais.protocol.Mount;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// Forwards changes of the state to the [MountUsage] of the affected tenant.
+/// Updates the usage counters ([MountUsage]) of the affected tenant when sessions, queues or
+/// messages in the store change.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class MountUsages {
   final NavigableMap<String, MountUsage> byPrefix = new TreeMap<>();
 

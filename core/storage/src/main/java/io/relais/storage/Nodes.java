@@ -5,20 +5,22 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// The nodes that the state knows: the latest incarnation of each node, and the last batch that it
-/// sent.
+/// The nodes that the store knows. For each node, it records the number of the node's latest run
+/// (`incarnation`) and the last batch of commands that the node sent.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 public final class Nodes {
   /// The latest information about a node.
   ///
-  /// @param aliveMillis the log time of the last batch of this incarnation, or 0 if unknown
-  /// @param endedMillis the log time of the last batch of the previous incarnation, or 0 if unknown
+  /// @param aliveMillis when the node's latest run last sent commands, on the store's clock, or 0
+  ///   if unknown
+  /// @param endedMillis the same time for the run before the node's last restart, or 0 if unknown
   public record Last(long incarnation, long sequence, long aliveMillis, long endedMillis) {
     static final Last NONE = new Last(0, 0, 0, 0);
 
-    /// Decodes a node's record. Only cluster nodes send [Command.BeginBatch], from which the other
-    /// fields come, so the record of a standalone node contains only the incarnation.
+    /// Decodes a node's record. The record of a standalone node contains only the number of its
+    /// latest run (`incarnation`). The other fields come from [Command.BeginBatch], which only
+    /// cluster nodes send.
     public static Last read(ByteReader record) {
       return new Last(record.variable(), optional(record), optional(record), optional(record));
     }
@@ -52,9 +54,10 @@ public final class Nodes {
     return byName.keySet();
   }
 
-  /// Records a new incarnation of a node, unless its number is not higher than the recorded one.
-  /// That can happen if the other nodes declared the node dead, which raises its recorded
-  /// incarnation, and the node restarted before it saw their decision in the log.
+  /// Records that a node has started a new run with the number `incarnation`. A number that is not
+  /// higher than the recorded one is ignored. That can happen if the other nodes declared the node
+  /// dead, which raises its recorded number, and the node restarted before it saw their decision in
+  /// the log.
   void put(String node, long incarnation) {
     Last last = last(node);
     if (incarnation > last.incarnation) {
@@ -62,7 +65,8 @@ public final class Nodes {
     }
   }
 
-  /// @return false if this batch was already applied, or comes from an earlier incarnation
+  /// @return false if this batch of commands was already applied, or was sent by an earlier run of
+  ///   the node
   boolean begin(Command.BeginBatch c) {
     Last last = last(c.node());
     boolean isNext =

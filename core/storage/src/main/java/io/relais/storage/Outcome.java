@@ -19,15 +19,15 @@ public sealed interface Outcome {
   /// @param cause why the message was dropped, for the counters
   record Refused(ReasonCode reason, DropReason cause, String why) implements Outcome {}
 
-  /// The state of a session that a connection has claimed.
+  /// The state of a session, returned to the connection that has just become its owner.
   ///
-  /// @param headSequence the sequence of the oldest entry in the queue, or `nextSequence` if the
-  ///   queue is empty
-  /// @param nextSequence the sequence of the next new entry
-  /// @param sentBelow entries below this sequence were sent to an earlier connection
-  /// @param owed where unfinished subscriptions continue. For a subscription that still needs
-  ///   retained messages, the value is the last topic that was checked, or an empty string if none
-  ///   was. For a replay, the value is its [ReplayPosition]
+  /// @param headSequence the sequence number of the oldest entry in the session's queue, or
+  ///   `nextSequence` if the queue is empty
+  /// @param nextSequence the sequence number of the next new entry
+  /// @param sentBelow entries below this sequence number were sent to an earlier connection
+  /// @param owed where to resume sending earlier messages to each subscription. For a subscription
+  ///   that still needs retained messages, the value is the last topic that was checked, or an
+  ///   empty string if none was. For a `$replay` subscription, the value is its [ReplayPosition]
   /// @param receivedIds packet IDs of QoS 2 messages for which the client has not sent PUBREL yet
   /// @param droppedWill whether an earlier will was pending, and was dropped because the client
   ///   reconnected
@@ -74,25 +74,27 @@ public sealed interface Outcome {
   /// @param matched the number of sessions that have the message in their queues
   /// @param duplicate whether the message was already stored, because the client resent it with QoS
   ///   2
-  /// @param groups the shared groups that have the message in their queues. For other groups, the
-  ///   publisher's loop chooses a member
+  /// @param groups the shared subscriptions that have the message in their queues. For other shared
+  ///   subscriptions, the publisher's loop chooses a subscriber
   record Appended(int matched, boolean duplicate, List<SubscriptionFilter> groups)
       implements Outcome {
     static final Appended DUPLICATE = new Appended(0, true, List.of());
   }
 
-  /// @param sequences for each entry, its new sequence in the member's queue, or [#NO_MEMBER] or
-  ///   [#NO_ENTRY]
+  /// @param sequences for each message that was assigned from a shared subscription's queue, its
+  ///   new sequence number in the subscriber's queue, or [#NO_MEMBER] or [#NO_ENTRY]
   record SharedAssigned(List<Long> sequences) implements Outcome {}
 
-  /// An entry of a shared queue was not assigned, because the chosen member has disconnected or
-  /// unsubscribed.
+  /// A message in the queue of a shared subscription was not assigned, because the chosen
+  /// subscriber has disconnected or unsubscribed.
   long NO_MEMBER = -1;
 
-  /// The entry is no longer in the shared queue. In a cluster, another node may have been faster.
+  /// The message is no longer in the shared subscription's queue. In a cluster, another node may
+  /// have taken it first.
   long NO_ENTRY = -2;
 
-  /// @param existed for each entry, whether it was still in the queue
+  /// @param existed for each message to be removed from a shared subscription's queue, whether it
+  ///   was still there
   record SharedRemoved(List<Boolean> existed) implements Outcome {}
 
   /// The result of queueing one page of retained messages for a new subscription.
@@ -130,7 +132,7 @@ public sealed interface Outcome {
   /// @param messages the number of messages that were waiting in the queue
   record QueueDropped(int messages) implements Outcome {}
 
-  /// @param next where the replay continues
+  /// @param next where the `$replay` subscription continues reading recorded messages
   record ReplayAdvanced(ReplayPosition next) implements Outcome {}
 
   /// @param repeated whether this log entry is a duplicate of an earlier one. If so, its commands

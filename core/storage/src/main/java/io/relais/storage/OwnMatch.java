@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ids the identifiers of the matching subscriptions
 public record OwnMatch(int qos, int[] ids) {
-  /// @return null if no subscription matches. Shared subscriptions and replays are ignored
+  /// @return null if no subscription matches. Shared and `$replay` subscriptions are ignored
   public static @Nullable OwnMatch of(Collection<StoredSubscription> all, Message message) {
     List<StoredSubscription> found =
         all.stream()

@@ -1,10 +1,10 @@
 package io.relais.storage;
 
-/// The number of applied commands, the current log time, and a counter that gives unique numbers to
+/// The number of applied commands, the store's clock, and a counter that gives unique numbers to
 /// queues, messages and scheduled events. Commands get the time and these numbers only from here,
 /// so they have the same result on every node.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class Progress {
   private long position;
   private long nowMillis;
@@ -21,9 +21,10 @@ final class Progress {
     format = clusterFormat;
   }
 
-  /// Whether a deferred will is dropped if it would replace a retained message that was published
-  /// after the will was due. This depends on the cluster format, because older nodes publish every
-  /// will, and all nodes must behave the same.
+  /// Whether a will that the server has postponed is dropped if it would replace a retained message
+  /// that was published after the will was originally due. This depends on the cluster's protocol
+  /// version (`format`), because older nodes publish every will, and all nodes must behave the
+  /// same.
   boolean dropsLateWills() {
     return format >= ClusterFormats.FOURTH;
   }
@@ -41,7 +42,8 @@ final class Progress {
     return position;
   }
 
-  /// The log time of the current command.
+  /// The current time on the store's clock: the highest timestamp of all commands so far, including
+  /// the current one.
   long nowMillis() {
     return nowMillis;
   }

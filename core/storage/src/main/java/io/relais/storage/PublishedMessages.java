@@ -18,7 +18,8 @@ public final class PublishedMessages {
 
   private PublishedMessages() {}
 
-  /// @param nowMillis the current log time
+  /// @param nowMillis the current time on the store's clock, for computing the remaining expiry
+  ///   interval
   public static io.relais.spi.Message toSpi(Message message, long nowMillis) {
     Properties properties = PacketDecoder.trustedProperties(message.properties());
     return io.relais.spi.Message.of(message.topic(), message.payload())

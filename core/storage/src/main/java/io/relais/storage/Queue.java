@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The in-memory part of a queue: where it begins and ends, and how much it contains. The entries
-/// are in the tables. While a client reads the queue, this object also caches details of the first
-/// entries, because they will soon be acknowledged and deleted.
+/// The in-memory part of a message queue: where it begins and ends, and how much it contains. The
+/// entries are in the key-value store. While a client reads the queue, this object also caches
+/// details of the first entries, because they will soon be acknowledged and deleted.
 ///
-/// Owner: the applier. Limits: [#NEAR_MAX] cached entries near the head.
+/// Owner: the store's apply thread. Limits: [#NEAR_MAX] cached entries near the head.
 public final class Queue {
   static final long UNKNOWN = -1;
 
@@ -35,22 +35,22 @@ public final class Queue {
 
   boolean changed; // whether the queue changed in the current batch
 
-  // Entries from `writtenHead` to `writtenNext` are in the tables. The others are still in the
-  // batch.
+  // Queue entries from `writtenHead` to `writtenNext` have been written to the key-value store. The
+  // others are still in the pending write batch.
   long writtenHead;
   long writtenNext;
 
-  // Cache for the entries from `nearFrom` to `nearTo`: their sizes (0 if unknown or deleted), and
-  // the IDs of their pooled messages.
+  // Cache for the queue entries from `nearFrom` to `nearTo`: their sizes (0 if unknown or deleted),
+  // and the IDs of their messages in the `MessagePool`.
   private int[] nearBytes = NO_BYTES;
   private long[] nearPooled = NO_IDS;
   private long nearFrom;
   private long nearTo;
   private boolean isRead;
 
-  /// The sequence at which to look for the next entry to drop when the queue is full. It is reset
-  /// to [#UNKNOWN], and then recomputed, if an entry is removed for another reason or the client's
-  /// window changes.
+  /// The sequence number at which to look for the next entry to drop when the queue is full. It is
+  /// reset to [#UNKNOWN], and then recomputed, if an entry is removed for another reason or the
+  /// client's in-flight limit changes.
   long dropsFrom = UNKNOWN;
 
   boolean gone;
@@ -129,7 +129,7 @@ public final class Queue {
     dropsFrom = UNKNOWN;
   }
 
-  /// Advances the head, once it is known that the tables have no entries below `sequence`.
+  /// Advances the head of the queue, once it is known that no entries below `sequence` are stored.
   void startsAt(long sequence) {
     head = Math.max(head, sequence);
   }
@@ -246,8 +246,8 @@ public final class Queue {
     return sequence >= nearFrom && sequence < nearTo ? nearBytes[slot(sequence)] : 0;
   }
 
-  /// Returns the cached ID of an entry's pooled message. Valid only if [#nearBytes] is known for
-  /// the entry.
+  /// Returns the cached ID of a queue entry's message in the [MessagePool], or 0 if the message is
+  /// stored in the entry. Valid only if the entry is cached, that is, if [#nearBytes] is not 0.
   long nearPooled(long sequence) {
     return nearPooled[slot(sequence)];
   }

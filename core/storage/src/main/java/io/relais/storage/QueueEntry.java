@@ -2,7 +2,8 @@ package io.relais.storage;
 
 import java.util.Arrays;
 
-/// A message in the queue of a session or a shared group. Immutable: do not change its arrays.
+/// A message in the queue of a session or a shared subscription. Immutable: do not change its
+/// arrays.
 ///
 /// @param sequence the entry's position in the queue
 /// @param qos the lower of the published and the granted QoS; 0 only with [#NOT_QUEUED]

@@ -10,21 +10,22 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of all queues, for sessions and shared groups. The time to add, read or delete an
-/// entry does not depend on the length of the queue.
+/// The entries of all message queues, for sessions and shared subscriptions. The time to add, read
+/// or delete an entry does not depend on the length of the queue.
 ///
-/// After a queue has ended, [#sweep] deletes its entries a few at a time. Until then, they are
-/// called garbage.
+/// After a queue has been deleted, [#sweep] removes its entries a few at a time. Until then, they
+/// are called garbage.
 ///
-/// Owner: the applier. Limits: none are enforced here, so the caller must check the queue limits.
+/// Owner: the store's apply thread. Limits: none are enforced here, so the caller must check the
+/// queue limits.
 public final class Queues {
   private final Batch batch;
   private final MessagePool pool;
   private final List<Queue> changed = new ArrayList<>();
-  // IDs of ended queues that still have entries
+  // IDs of deleted queues whose entries still have to be removed
   private final TreeSet<Long> garbage = new TreeSet<>();
   private long count;
-  private long sweptQueue; // the queue that was swept last
+  private long sweptQueue; // the deleted queue whose leftover entries were removed most recently
   private long sweptBelow; // `sweptQueue` has no entries below this sequence
 
   Queues(Batch batch, MessagePool pool) {
@@ -298,7 +299,8 @@ public final class Queues {
         }
       }
     }
-    // Continue with the entries of the current batch, which are not in the tables yet.
+    // Continue with the queue entries that the current batch has added, which are not in the
+    // key-value store yet.
     long sequence = queue.firstFrom(queue.writtenNext);
     while (sequence < queue.next() && ++ahead <= window) {
       sequence = queue.firstFrom(sequence + 1);
@@ -306,8 +308,8 @@ public final class Queues {
     return sequence;
   }
 
-  /// Returns the sequence below which entries may have been sent. While the client is connected,
-  /// this covers all entries that fit into its window.
+  /// Returns the sequence number below which the session's queue entries may have been sent. While
+  /// the client is connected, this covers as many entries as the client may have in flight.
   long sentBelow(StoredSession session) {
     return session.owner == null
         ? session.sentBelow
@@ -411,7 +413,7 @@ public final class Queues {
     return !garbage.isEmpty();
   }
 
-  /// Deletes entries of ended queues, up to [Command#SWEPT_MAX].
+  /// Removes up to [Command#SWEPT_MAX] leftover entries of deleted queues.
   void sweep() {
     if (garbage.isEmpty()) {
       return;

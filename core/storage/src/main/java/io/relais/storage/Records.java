@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes and decodes the values of the state's records. Any change to the encoding changes the
-/// on-disk format; see docs/internals/store-format.md.
+/// Encodes and decodes the values of the records in the key-value store. Any change to the encoding
+/// changes the on-disk format; see docs/internals/store-format.md.
 public final class Records {
   private static final int OWED = 64;
 
@@ -100,7 +100,7 @@ public final class Records {
   // flag: the message is stored in the queue entry, not in the message pool
   private static final int IN_PLACE = 16;
 
-  /// The part of an entry that precedes its message.
+  /// The part of a stored queue entry that precedes its message.
   ///
   /// @param messageBytes see [Message#bytes]
   /// @param pooledId the ID in the [MessagePool], or 0 if the message follows inline
@@ -203,8 +203,8 @@ public final class Records {
 
   /// Encodes a subscription.
   ///
-  /// @param owed where the subscription's retained messages or its replay continue, or null if
-  ///   nothing is pending; see [StoredSession#owed]
+  /// @param owed where to resume sending retained or `$replay` messages to the subscription, or
+  ///   null if none are pending; see [StoredSession#owed]
   public static void writeSubscription(
       ByteWriter to, StoredSubscription subscription, @Nullable String owed) {
     to.u1(
@@ -219,10 +219,10 @@ public final class Records {
     }
   }
 
-  /// Reads the last field of a subscription's record, which says where its retained messages or its
-  /// replay continue; see [StoredSession#owed].
+  /// Reads the last field of a subscription's record, which says where to resume sending retained
+  /// or `$replay` messages to the subscription; see [StoredSession#owed].
   ///
-  /// @return null if nothing is pending
+  /// @return null if none are pending
   public static @Nullable String readOwed(byte[] subscription) {
     var record = new ByteReader(subscription);
     boolean isOwed = (record.u1() & OWED) != 0;

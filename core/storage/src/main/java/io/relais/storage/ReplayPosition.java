@@ -2,10 +2,10 @@ package io.relais.storage;
 
 import io.relais.storage.table.StoreException;
 
-/// Where a `$replay` subscription continues.
+/// Where a `$replay` subscription continues reading recorded messages.
 ///
-/// @param stream the ID of the stream
-/// @param offset the offset of the next message
+/// @param stream the ID of the message log that the subscription reads
+/// @param offset the offset of the next message in that log
 /// @param sinceMillis 0 if `offset` is exact. Otherwise, the replay must first search for the first
 ///   message that arrived at this time or later. It begins at that message or at `offset`,
 ///   whichever comes first

@@ -7,7 +7,9 @@ import io.relais.storage.table.Tables;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Reads the tables when a state is opened. Each part of the state takes its own records from here.
+/// Reads the records of the key-value store at startup, so that the [State] can rebuild its
+/// in-memory data. Each of its components, such as the sessions or the users, reads its own records
+/// through this class.
 ///
 /// Owner: the thread that opens the state.
 final class Restoration {

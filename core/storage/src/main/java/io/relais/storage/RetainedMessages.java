@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The retained messages, one for each topic. They are stored in the tables, sorted by topic, so
-/// neither startup time nor memory use depends on their number. A search with wildcards skips
-/// topics that cannot match.
+/// The retained messages, one for each topic. They are kept in the key-value store, sorted by
+/// topic, so neither startup time nor memory use depends on their number. A search with wildcards
+/// skips topics that cannot match.
 ///
-/// Owner: the applier. Limits: [#CACHE_BYTES_MAX] for the cached details of recent topics. A page
-/// of search results ends after [#STEPS_MAX] topics or [#PAGE_BYTES_MAX].
+/// Owner: the store's apply thread. Limits: [#CACHE_BYTES_MAX] for the cached details of recent
+/// topics. A page of search results ends after [#STEPS_MAX] topics or [#PAGE_BYTES_MAX].
 public final class RetainedMessages {
   private static final long CACHE_BYTES_MAX = 8 << 20;
   private static final int CACHE_OVERHEAD_BYTES = 100; // per cache entry, excluding the topic
@@ -299,8 +299,9 @@ public final class RetainedMessages {
     return withoutDetails(match(filter, after, limit));
   }
 
-  /// Reads the retained messages of several filters, with one page per query, until the limits of a
-  /// single page are reached.
+  /// Reads the retained messages of several filters, and returns one page per query. The pages
+  /// share one limit on their size and number of messages, and the remaining queries are skipped
+  /// when it is reached.
   List<State.RetainedPage> read(List<RetainedQuery> queries, int limit) {
     // Return early, because opening a cursor for each filter would cost more than the subscription
     // itself.

@@ -6,10 +6,11 @@ import io.relais.storage.table.Cursor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The events that are due at a certain log time, sorted by time. The events are stored in the
-/// tables, and only the time of the next event is kept in memory.
+/// The events that are due at a certain time on the store's clock, such as the expiry of a session.
+/// The events are kept in the key-value store, sorted by time, and only the time of the next event
+/// is kept in memory.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class Schedule {
   private final Batch batch;
   private long firstMillis = Long.MAX_VALUE; // no event is due before this time
@@ -30,7 +31,7 @@ final class Schedule {
     }
   }
 
-  /// The log time before which nothing is due.
+  /// The time on the store's clock before which no event is due.
   long nextMillis() {
     return firstMillis;
   }

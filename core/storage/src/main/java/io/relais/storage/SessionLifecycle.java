@@ -7,10 +7,10 @@ import io.relais.storage.Command.Parting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Starts and ends sessions. Connections claim and release sessions, and released sessions end when
-/// they expire. This class also publishes or deletes the clients' wills.
+/// Starts and ends sessions. A connection owns its session until it closes, and a session without a
+/// connection ends when it expires. This class also publishes or deletes the clients' wills.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class SessionLifecycle {
   private final Progress progress;
   private final Usage usage;
@@ -84,7 +84,8 @@ final class SessionLifecycle {
     wills.put(session, c.will());
     session.deferred = false;
     session.queue.setBeingRead(true);
-    // Forget where the last drop stopped, because the new connection may have a different window.
+    // Reset the cached position of the next message to drop from a full queue, because the new
+    // connection may have a different in-flight limit.
     session.queue.dropsFrom = Queue.UNKNOWN;
     sessions.write(session);
     return new Outcome.Claimed(
@@ -99,8 +100,8 @@ final class SessionLifecycle {
         dropsWill);
   }
 
-  /// Checks the limits for a claim. An existing session needs no additional room, but a new session
-  /// or a will does.
+  /// Checks whether the store's limits allow a connecting client to get its session. An existing
+  /// session needs no additional room, but a new session or a will does.
   ///
   /// @return a description of the limit that is reached, or null if there is enough room
   private @Nullable String firstFull(Command.Claim c, @Nullable StoredSession before) {
@@ -164,7 +165,8 @@ final class SessionLifecycle {
   private void leave(StoredSession session, Parting parting, long endedMillis) {
     session.owner = null;
     session.queue.setBeingRead(false);
-    // Forget where the last drop stopped, because more entries may have been sent since then.
+    // Reset the cached position of the next message to drop from a full queue, because more
+    // messages may have been sent since it was computed.
     session.queue.dropsFrom = Queue.UNKNOWN;
     sharedQueues.takeBack(session, false);
     if (parting == Parting.GOODBYE) {
@@ -216,7 +218,7 @@ final class SessionLifecycle {
 
   /// Ends an expired session.
   ///
-  /// @return false if a connection has claimed the session again, or the session no longer exists
+  /// @return false if the client has reconnected in the meantime, or the session no longer exists
   boolean expire(Due.SessionExpired due) {
     StoredSession session = sessions.get(due.clientId());
     if (session == null || session.epoch != due.epoch() || !session.endAt.isSet()) {
@@ -260,7 +262,7 @@ final class SessionLifecycle {
 
   /// Publishes a will after its delay.
   ///
-  /// @return false if a connection has claimed the session again, or it no longer exists
+  /// @return false if the client has reconnected in the meantime, or the session no longer exists
   boolean publishWill(Due.WillDue due) {
     StoredSession session = sessions.get(due.clientId());
     if (session == null || session.epoch != due.epoch() || !session.willAt.isSet()) {

@@ -16,10 +16,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// All sessions by client ID, in memory and in the tables. [SessionLifecycle] decides when they
-/// begin and end.
+/// All sessions by client ID, in memory and in the key-value store. [SessionLifecycle] decides when
+/// they begin and end.
 ///
-/// Owner: the applier. Any thread may call [#isKept], [#isPersistent], [#ownerOf] and [#clientIds].
+/// Owner: the store's apply thread. Any thread may call [#isKept], [#isPersistent], [#ownerOf] and
+/// [#clientIds].
 final class Sessions {
   private final Batch batch;
   private final Usage usage;
@@ -104,11 +105,11 @@ final class Sessions {
     return byClient.get(clientId);
   }
 
-  /// Returns the session that a connection has claimed.
+  /// Returns a client's session if the given connection still owns it.
   ///
-  /// @param epoch identifies the claim
-  /// @return null if the session no longer belongs to this connection. The caller then returns
-  ///   [#moved]
+  /// @param epoch the number that the connection got when it became the session's owner
+  /// @return null if the session no longer belongs to this connection. The caller then refuses the
+  ///   command with [#moved]
   @Nullable StoredSession owned(@Nullable String clientId, long epoch) {
     StoredSession session = clientId == null ? null : byClient.get(clientId);
     return session != null && session.epoch == epoch && session.owner != null ? session : null;
@@ -127,7 +128,8 @@ final class Sessions {
         "The session of client '" + clientId + "' has been taken over or has ended");
   }
 
-  /// Returns the IDs of the clients whose sessions are owned by an earlier incarnation of a node.
+  /// Returns the IDs of the clients whose sessions a node still owns from an earlier run, that is,
+  /// from a run whose number is below `incarnation`.
   List<String> ownedBefore(String node, long incarnation) {
     List<String> found = new ArrayList<>();
     for (StoredSession session : byClient.values()) {
@@ -203,7 +205,8 @@ final class Sessions {
 
   // ---- entries from shared groups
 
-  /// Records that an entry came from a shared group and may be returned to it.
+  /// Records that an entry in a session's queue came from a shared subscription, and may be
+  /// returned to that subscription's queue.
   void setOrigin(StoredSession session, long sequence, SubscriptionFilter group) {
     session.handOut(sequence, group);
     Keys.pair(batch.key, Keys.ORIGIN, session.queue.id, sequence);
@@ -211,7 +214,8 @@ final class Sessions {
     batch.put();
   }
 
-  /// Forgets which shared group an entry came from, so that the entry will not be returned to it.
+  /// Forgets which shared subscription an entry in a session's queue came from, so that the entry
+  /// will not be returned to that subscription's queue.
   void forgetOrigin(StoredSession session, long sequence) {
     if (session.keep(sequence)) {
       Keys.pair(batch.key, Keys.ORIGIN, session.queue.id, sequence);
@@ -219,8 +223,8 @@ final class Sessions {
     }
   }
 
-  /// Forgets the origin of all entries that came from this group, so that none is returned to it.
-  /// Scans all sessions.
+  /// Forgets the origin of all session queue entries that came from this shared subscription, so
+  /// that none is returned to it. Scans all sessions.
   void forgetOrigins(SubscriptionFilter group) {
     for (StoredSession session : byClient.values()) {
       for (long sequence : List.copyOf(session.handedOut().keySet())) {

@@ -2,18 +2,19 @@ package io.relais.storage;
 
 import io.relais.protocol.SubscriptionFilter;
 
-/// The queue of a shared group with persistent members. Its entries are assigned to members one by
-/// one, and are returned to the queue if the member leaves. If the last persistent member leaves
-/// while messages are waiting, the queue is *orphaned*: it ends as soon as it is empty. The queue
-/// of a `$queue` filter is *named*: it is never orphaned.
+/// The queue of a shared subscription that has subscribers with persistent sessions. Its entries
+/// are assigned to the subscribers one by one, and are returned to the queue if the subscriber
+/// leaves. If the last persistent session leaves while messages are waiting, the queue is
+/// *orphaned*: it is deleted as soon as it is empty. The queue of a `$queue` filter is *named*: it
+/// is never orphaned.
 ///
-/// A returned message gets a new sequence at the front of the queue, so a late command for the old
-/// sequence has no effect.
+/// A returned message gets a new sequence number at the front of the queue, so a late command for
+/// the old number has no effect.
 ///
-/// Owner: the applier. Any thread may read the final fields and `qosMax`.
+/// Owner: the store's apply thread. Any thread may read the final fields and `qosMax`.
 public final class SharedQueue {
-  /// The first sequence of a new queue. It leaves room for returned messages, which are added at
-  /// the front.
+  /// The first sequence number of a new queue. It leaves room below for messages that come back
+  /// from a subscriber, which are added at the front.
   public static final long FIRST_SEQUENCE = 1L << 62;
 
   final SubscriptionFilter filter;
@@ -46,8 +47,8 @@ public final class SharedQueue {
   }
 
   private void refresh() {
-    // A queue without persistent members still accepts all QoS 1 and 2 messages, so that new
-    // messages do not overtake the waiting ones.
+    // Even if no persistent session is subscribed any more, the queue accepts all QoS 1 and 2
+    // messages, so that new messages do not overtake the waiting ones.
     qosMax = members.isEmpty() ? 2 : members.qosMax();
   }
 }

@@ -11,11 +11,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The queues of shared groups. A group gets a queue when its first persistent member joins.
-/// Entries move from the group's queue into the members' queues, and move back if a member leaves
-/// before acknowledging them. Named queues are created and deleted by dedicated commands.
+/// The queues of shared subscriptions. A shared subscription gets a queue when the first persistent
+/// session subscribes. Entries move from that queue into the subscribers' queues, and move back if
+/// a subscriber leaves before acknowledging them. The queues of `$queue` filters are created and
+/// deleted by dedicated commands.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class SharedQueues {
   private static final long LEFT_READ_BYTES = 64 << 20;
 
@@ -30,8 +31,8 @@ final class SharedQueues {
   private final Map<String, SharedQueue> named = new TreeMap<>(); // keyed by filter
   private final Map<Long, SharedQueue> all = new TreeMap<>(); // keyed by queue ID
 
-  /// @param memoryRelief runs after each entry that is returned from a member's queue to its group,
-  ///   to limit the memory that one command uses
+  /// @param memoryRelief runs after each entry that is returned from a subscriber's queue to the
+  ///   queue of its shared subscription, to limit the memory that one command uses
   SharedQueues(
       Batch batch,
       Progress progress,
@@ -51,7 +52,8 @@ final class SharedQueues {
     this.memoryRelief = memoryRelief;
   }
 
-  /// Restores the queues. Members join when their subscriptions are restored.
+  /// Restores the queues of shared subscriptions. Their subscribers are added later, when the
+  /// sessions' subscriptions are restored.
   ///
   /// @param found the restored queues by ID. A queue that has never had an entry is not included
   void restore(Restoration tables, Map<Long, Queue> found) {
@@ -73,14 +75,15 @@ final class SharedQueues {
         });
   }
 
-  /// Called after all members have been restored.
+  /// Reports the queues that have no persistent session as a subscriber. Called at startup, after
+  /// all subscriptions have been restored.
   void onRestored() {
     for (SharedQueue group : subscriptions.orphaned()) {
       effects.sharedQueueOrphaned(group.filter, group.queue.next());
     }
   }
 
-  /// Reads a page of a shared group's queue, starting at a sequence number.
+  /// Reads a page of a shared subscription's queue, starting at a sequence number.
   List<QueueEntry> read(SubscriptionFilter filter, long from, int entriesMax, long bytesMax) {
     SharedQueue group = subscriptions.queue(filter);
     return group == null ? List.of() : queues.read(group.queue, from, entriesMax, bytesMax);
@@ -112,7 +115,7 @@ final class SharedQueues {
     usage.addSubscription(group.filter);
   }
 
-  /// Deletes a named queue that has no members left.
+  /// Deletes the queue of a `$queue` filter that has no subscribers left.
   Outcome drop(SharedQueue group) {
     named.remove(group.filter.text());
     usage.mounts.onQueueDeleted(group);
@@ -132,8 +135,8 @@ final class SharedQueues {
 
   // ---- members
 
-  /// Adds a persistent member, or changes its subscription. Subscriptions with QoS 0 do not count,
-  /// because nothing is stored for them.
+  /// Adds a persistent session to a shared subscription, or changes its subscription options.
+  /// Subscriptions with QoS 0 do not count, because nothing is stored for them.
   void join(String clientId, StoredSubscription subscription) {
     SubscriptionFilter filter = subscription.filter();
     if (subscription.qos() == 0) {
@@ -148,7 +151,8 @@ final class SharedQueues {
     subscriptions.put(group);
   }
 
-  /// Adds a member that is already in the tables.
+  /// Adds a persistent session to a shared subscription at startup, when its stored subscription is
+  /// restored.
   void rejoin(String clientId, StoredSubscription subscription) {
     if (subscription.qos() > 0 && subscriptions.queue(subscription.filter()) == null) {
       throw new StoreException(
@@ -177,8 +181,8 @@ final class SharedQueues {
     all.values().forEach(mounts::onQueue);
   }
 
-  /// Returns the depths of up to `limit` queues: named queues first, then the other groups, oldest
-  /// first.
+  /// Returns the depths of up to `limit` queues: first those of `$queue` filters, then those of
+  /// `$share` subscriptions, oldest first.
   List<KeptState.Depth> depths(int limit) {
     return Stream.concat(
             named.values().stream(), all.values().stream().filter(group -> !group.isNamed()))
@@ -195,8 +199,8 @@ final class SharedQueues {
         .toList();
   }
 
-  /// Removes a client from a group, if it is a member. When the last persistent member leaves, an
-  /// empty queue ends.
+  /// Removes a client from a shared subscription, if it is subscribed. When the last persistent
+  /// session leaves, the subscription's queue is deleted if it is empty.
   void leave(String clientId, SubscriptionFilter filter) {
     SharedQueue group = subscriptions.queue(filter);
     if (group == null || group.members.get(clientId) == null) {
@@ -227,7 +231,7 @@ final class SharedQueues {
 
   // ---- entries
 
-  /// @return null if the group has no queue with this ID
+  /// @return null if the shared subscription has no queue with this ID
   private @Nullable SharedQueue group(SubscriptionFilter filter, long queue) {
     SharedQueue group = subscriptions.queue(filter);
     return group != null && group.queue.id == queue ? group : null;
@@ -271,25 +275,27 @@ final class SharedQueues {
             false);
     queues.put(session.queue, entry, taken);
     sessions.setOrigin(session, entry.sequence(), group.filter);
-    // A transient member needs no effect, because its node sends the entry when it gets the
-    // command's outcome.
+    // A subscriber with a non-persistent session needs no notification, because its node sends the
+    // message when it gets the result of this command.
     if (!isTransient) {
       effects.queued(session.clientId, session.epoch, entry);
     }
     return entry.sequence();
   }
 
-  /// Returns a stand-in subscription for a transient member. It has QoS 1, so that unacknowledged
-  /// entries always return to the group. The member's node knows the real subscription options.
+  /// Returns a stand-in subscription for a subscriber with a non-persistent session, whose real
+  /// options only its node knows. The stand-in has QoS 1, so that unacknowledged messages always
+  /// return to the shared subscription's queue.
   private static StoredSubscription transientMember(SharedQueue group) {
     return new StoredSubscription(group.filter, 1, false, true, 0, 0);
   }
 
-  /// Moves the entries that a session got from shared groups and did not acknowledge back to those
-  /// groups. QoS 2 messages that may have been sent stay with the session. [MQTT-4.8.2-4]
-  /// [MQTT-4.8.2-5]
+  /// Moves the unacknowledged messages that a session got from shared subscriptions back into the
+  /// queues of those subscriptions. QoS 2 messages that may have been sent stay with the session.
+  /// [MQTT-4.8.2-4] [MQTT-4.8.2-5]
   ///
-  /// @param ends whether the session is ending. Named queues then get their QoS 2 messages back too
+  /// @param ends whether the session is ending. `$queue` subscriptions then get their QoS 2
+  ///   messages back too
   void takeBack(StoredSession session, boolean ends) {
     if (session.handedOut().isEmpty()) {
       return;
@@ -299,7 +305,7 @@ final class SharedQueues {
     for (var handedOut : List.copyOf(session.handedOut().descendingMap().entrySet())) {
       SharedQueue group = subscriptions.queue(handedOut.getValue());
       if (group == null) {
-        continue; // the group has no queue to return the entry to
+        continue; // the shared subscription has no queue to return the entry to
       }
       long sequence = handedOut.getKey();
       if (ends && group.isNamed()
@@ -312,8 +318,8 @@ final class SharedQueues {
           effects.offered(group.filter, entry);
         }
       } else if (group.isNamed()) {
-        // Remember which named queue the entry came from, so that it is returned if the session
-        // ends.
+        // Remember which `$queue` subscription this QoS 2 message came from, so that the message is
+        // returned there if the session ends.
         continue;
       }
       sessions.forgetOrigin(session, sequence);
@@ -321,7 +327,8 @@ final class SharedQueues {
     }
   }
 
-  /// Creates an entry whose sequence is lower than all others in the group's queue.
+  /// Creates an entry for the front of a shared subscription's queue. Its sequence number is lower
+  /// than all others in that queue.
   private QueueEntry inFront(SharedQueue group, Message message) {
     long unused = SharedQueue.FIRST_SEQUENCE - progress.newNumber();
     return new QueueEntry(

@@ -11,13 +11,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that survives a restart. Only commands change the state, one after the other. The
-/// result depends only on the commands and their log times, so it is the same on every node.
+/// All data that survives a restart. Only commands change this state, one after the other. The
+/// result depends only on the commands and their timestamps, so it is the same on every node.
 ///
 /// A batch is any number of [#apply] calls and one [#commit]. After the commit, the changes are as
-/// durable as the [Tables] implementation allows.
+/// durable as the underlying key-value store ([Tables]) allows.
 ///
-/// Owner: the applier's thread. Any thread may call [#hasSession], [#clientIds], [#durable],
+/// Owner: the store's apply thread. Any thread may call [#hasSession], [#clientIds], [#durable],
 /// [#users], [#documents], [#births], [#streams], [#replayStreams] and [#sizes]. Limits:
 /// [StoreLimits], set by a command.
 public final class State implements KeptState, AutoCloseable {
@@ -47,7 +47,7 @@ public final class State implements KeptState, AutoCloseable {
   private final Documents documents;
   private final Births births;
   private final StateSizes sizes = new StateSizes();
-  private long syncedPosition; // the position at the last completed sync
+  private long syncedPosition; // the number of applied commands at the last completed sync to disk
   private long wallMillis;
 
   private State(Tables tables, Effects effects) {
@@ -115,12 +115,14 @@ public final class State implements KeptState, AutoCloseable {
     return state;
   }
 
-  /// Reads the [#position] from the tables, without restoring the state.
+  /// Reads the number of applied commands from the key-value store, without restoring the rest of
+  /// the state.
   public static long positionIn(Tables tables) {
     return metaIn(tables).position();
   }
 
-  /// Reads the [#logTimeMillis] from the tables, without restoring the state.
+  /// Reads the time on the store's clock ([#logTimeMillis]) from `tables`, without restoring the
+  /// rest of the state.
   public static long logTimeIn(Tables tables) {
     return metaIn(tables).logTimeMillis();
   }
@@ -155,14 +157,15 @@ public final class State implements KeptState, AutoCloseable {
 
   // ---- commands
 
-  /// Sets the arrival time that streams record for the wills and delayed messages that the
-  /// following commands publish.
+  /// Sets the arrival time for the wills and delayed messages that the following commands publish.
+  /// It is recorded with these messages for data rules and `$replay` subscriptions.
   public void beginBatch(long wallClockMillis) {
     streams.beginBatch(wallClockMillis);
     replayStreams.beginBatch(wallClockMillis);
   }
 
-  /// Makes the following commands behave as the given cluster format specifies.
+  /// Makes the following commands behave as they do in the given version of the cluster protocol
+  /// (see [ClusterFormats]), so that all nodes get the same results.
   public void useFormat(int clusterFormat) {
     progress.useFormat(clusterFormat);
   }
@@ -272,7 +275,7 @@ public final class State implements KeptState, AutoCloseable {
 
   private void relieveMemory(boolean isLong) {
     if (effects.isFull()) {
-      write(true); // sync before any client sees the effects
+      write(true); // sync to disk before any client sees the results of the commands
       effects.flush();
     } else if (isLong) {
       write(false);
@@ -365,7 +368,7 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   /// A hash of the state's counters. Replicas that have applied the same commands have the same
-  /// digest. The algorithm is part of the cluster format, so do not change it.
+  /// digest. The algorithm is part of the protocol between nodes, so do not change it.
   public long digest() {
     long digest = 0;
     for (long counter :
@@ -397,8 +400,8 @@ public final class State implements KeptState, AutoCloseable {
     return wallMillis;
   }
 
-  /// Returns the events that are due at a log time. Apply [Command.Fire] to process each of them.
-  /// Call this at the start of a batch.
+  /// Returns the scheduled events that are due at the given time on the store's clock. Apply
+  /// [Command.Fire] to process each of them. Call this at the start of a batch of commands.
   public List<Due> due(long logTimeMillis, int maxEvents) {
     return schedule.due(logTimeMillis, maxEvents);
   }
@@ -409,7 +412,7 @@ public final class State implements KeptState, AutoCloseable {
     schedule.postpone();
   }
 
-  /// The log time before which nothing is due.
+  /// The time on the store's clock before which no scheduled event is due.
   public long nextDueMillis() {
     return schedule.nextMillis();
   }
@@ -420,7 +423,7 @@ public final class State implements KeptState, AutoCloseable {
     return messages.publishedBytes();
   }
 
-  /// Whether a [Command.Sweep] has something to do.
+  /// Whether deleted queues have leftover entries for a [Command.Sweep] to remove.
   public boolean hasGarbage() {
     return queues.hasGarbage();
   }
@@ -435,21 +438,23 @@ public final class State implements KeptState, AutoCloseable {
     return usage.limits();
   }
 
-  /// The last known incarnation of a node, or 0 if there is none.
+  /// The number of a node's last known run, which increases with each restart, or 0 if there is
+  /// none.
   public long incarnation(String node) {
     return nodes.last(node).incarnation();
   }
 
-  /// Whether a node should send a batch, even an empty one, to prove that it is alive. If a node
-  /// dies, its clients' wills count as due at the time of its last batch. A will is dropped if a
-  /// retained message was published on its topic after that time. So after such a message, the node
-  /// needs a newer batch, or its clients' wills could be dropped wrongly.
+  /// Whether a node should send a batch of commands, even an empty one, to prove that it is alive.
+  /// If a node dies, its clients' wills count as due at the time of its last batch. A retained will
+  /// is dropped if another retained message was published on its topic after that time. So after
+  /// such a message, the node must send a new batch, or its clients' wills could be dropped
+  /// wrongly.
   public boolean awaitsBatchOf(String node) {
     return willTopics.lastPublishedMillis() > nodes.last(node).aliveMillis();
   }
 
-  /// The nodes that have been started, and so have a recorded incarnation. This is cheaper than
-  /// [#nodes], which scans all sessions.
+  /// The nodes whose start is recorded in the store. This is cheaper than [#nodes], which scans all
+  /// sessions.
   public Set<String> startedNodes() {
     return Set.copyOf(nodes.names());
   }
@@ -462,8 +467,9 @@ public final class State implements KeptState, AutoCloseable {
     return names;
   }
 
-  /// The clients whose sessions belong to an earlier incarnation of a node. One [Command.Disown]
-  /// can release up to [Command#DISOWNED_MAX] of them.
+  /// The clients whose sessions a node still owns from an earlier run, that is, from a run whose
+  /// number is below `incarnation`. One [Command.Disown] can release up to [Command#DISOWNED_MAX]
+  /// of them.
   public List<String> ownedBefore(String node, long incarnation) {
     return sessions.ownedBefore(node, incarnation);
   }
@@ -534,13 +540,14 @@ public final class State implements KeptState, AutoCloseable {
     return session == null ? List.of() : queues.read(session.queue, from, entriesMax, bytesMax);
   }
 
-  /// Reads a page of a stream, starting with the block that contains the offset `from`.
+  /// Reads a page of a stream (a stored message log), starting with the block of messages that
+  /// contains the offset `from`.
   public List<StreamBlock> readStream(long stream, long from, long bytesMax) {
     return (replayStreams.withId(stream) == null ? streams : replayStreams)
         .read(stream, from, bytesMax);
   }
 
-  /// Reads a page of a shared queue.
+  /// Reads a page of a shared subscription's queue.
   public List<QueueEntry> readShared(
       SubscriptionFilter filter, long from, int entriesMax, long bytesMax) {
     return sharedQueues.read(filter, from, entriesMax, bytesMax);
@@ -562,7 +569,7 @@ public final class State implements KeptState, AutoCloseable {
 
   /// A page of retained messages.
   ///
-  /// @param storedAtMillis when each message was stored, in log time
+  /// @param storedAtMillis when each message was stored, on the store's clock
   /// @param next the value of `after` for the next page, or null if this is the last page
   public record RetainedPage(List<Message> messages, long[] storedAtMillis, @Nullable String next) {
     public static final RetainedPage EMPTY = new RetainedPage(List.of(), new long[0], null);

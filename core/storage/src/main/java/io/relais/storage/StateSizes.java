@@ -1,6 +1,7 @@
 package io.relais.storage;
 
-/// The size of the state, for metrics. The applier writes it, any thread may read it.
+/// The size of the store's data, for metrics. The store's apply thread writes it, and any thread
+/// may read it.
 public final class StateSizes {
   volatile int sessions;
   volatile int subscriptions;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.IntToLongFunction;
 
-/// The limits of the state. They are stored in the state itself, so every node applies the same
-/// limits.
+/// The limits of the store. They are stored and replicated with the data, so every node applies the
+/// same limits.
 ///
 /// @param queueMessages the maximum number of entries in a session's queue
 /// @param queueBytes the maximum size of a session's queue
@@ -20,7 +20,8 @@ import java.util.function.IntToLongFunction;
 ///   queues contain it
 /// @param sessions the maximum number of persistent sessions
 /// @param heapBytes the maximum memory for sessions and subscriptions; see [Usage]. User accounts
-///   may take an additional quarter of this amount, and each collection of [Documents] a sixteenth
+///   may take an additional quarter of this amount, and each collection of [Documents], such as the
+///   API keys, a sixteenth
 public record StoreLimits(
     int queueMessages,
     long queueBytes,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A session in memory, with its subscriptions and the packet IDs of received messages.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 public final class StoredSession {
   private static final BitSet NONE = new BitSet(0);
   private static final int PERSISTENT = 1;
@@ -24,8 +24,8 @@ public final class StoredSession {
   private static final int SEPARATE_COPIES = 16;
   private static final int WILL_DUE = 32;
 
-  /// The time and number of a session's event in the schedule. Both are 0 if the event is not
-  /// scheduled.
+  /// Identifies a scheduled event of a session, either its expiry or its will, by due time and
+  /// unique number. Both are 0 if the event is not scheduled.
   public record At(long millis, long number) {
     public static final At NEVER = new At(0, 0);
 
@@ -84,7 +84,7 @@ public final class StoredSession {
     this.queue = queue;
   }
 
-  /// Returns a snapshot of the session for use outside the state.
+  /// Returns a snapshot of the session for use outside the store.
   KeptSession kept() {
     return new KeptSession(
         clientId,
@@ -115,8 +115,8 @@ public final class StoredSession {
   }
 
   /// Returns where the delivery of retained messages to a new subscription continues: the last
-  /// topic that was checked, or an empty string if none has been checked yet. For a replay, returns
-  /// the string form of its [ReplayPosition].
+  /// topic that was checked, or an empty string if none has been checked yet. For a `$replay`
+  /// subscription, returns the string form of its [ReplayPosition].
   ///
   /// @return null if the subscription needs no more retained messages
   @Nullable String owed(SubscriptionFilter filter) {
@@ -127,9 +127,10 @@ public final class StoredSession {
     return owed.isEmpty() ? Map.of() : Map.copyOf(owed);
   }
 
-  /// Records where a subscription's retained messages or its replay continue.
+  /// Records where to resume sending retained or `$replay` messages to a subscription.
   ///
-  /// @param after the value that [#owed] will return, or null if nothing is pending
+  /// @param after the last retained topic that was checked, or a [ReplayPosition] as a string; see
+  ///   [#owed]. Null if no messages are pending
   void owe(SubscriptionFilter filter, @Nullable String after) {
     if (after != null) {
       if (owed.isEmpty()) {
@@ -155,8 +156,8 @@ public final class StoredSession {
     return true;
   }
 
-  /// The queue entries that came from a shared group and may be returned to it. The key is the
-  /// entry's sequence, and the value is the group.
+  /// The queue entries that came from a shared subscription and may be returned to it. The key is
+  /// the entry's sequence number, and the value is the filter of the shared subscription.
   NavigableMap<Long, SubscriptionFilter> handedOut() {
     return handedOut;
   }
@@ -168,9 +169,9 @@ public final class StoredSession {
     handedOut.put(sequence, from);
   }
 
-  /// Marks an entry so that it is not returned to its shared group.
+  /// Marks a queue entry so that it is not returned to the shared subscription that it came from.
   ///
-  /// @return whether the entry came from a shared group
+  /// @return whether the entry came from a shared subscription
   boolean keep(long sequence) {
     return !handedOut.isEmpty() && handedOut.remove(sequence) != null;
   }

@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One stream. The messages of a batch are packed into a few records, called blocks, so storing a
-/// message costs little more than copying its bytes. See [StreamState] for the fields.
+/// One stream: a stored log of the messages that match a topic filter, for a data rule or for
+/// `$replay` subscriptions. The messages from one batch of commands are packed into a few records,
+/// called blocks, so storing a message costs little more than copying its bytes. See [StreamState]
+/// for the fields.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 public final class StoredStream {
   private static final int BLOCK_BYTES = 64 << 10;
 
@@ -42,7 +44,7 @@ public final class StoredStream {
   // The key under which the open block was last stored while it was still incomplete, or null if it
   // has not been stored.
   private StreamBlock.@Nullable Key openKey;
-  private long committed; // the value of `next` when the batch began
+  private long committed; // the offset of the next message when the current batch of commands began
 
   StoredStream(Batch batch, StreamState from) {
     this.batch = batch;
@@ -70,7 +72,8 @@ public final class StoredStream {
     return forReplay ? List.of(filter) : filter.lines().toList();
   }
 
-  /// Whether [#setFollowers] would change nothing.
+  /// Whether a node has already requested exactly these readers for this stream, so that
+  /// [#setFollowers] would change nothing.
   boolean hasFollowers(String node, List<String> names) {
     return followersByNode.getOrDefault(node, List.of()).equals(names);
   }
@@ -83,11 +86,11 @@ public final class StoredStream {
     return hasEnded() && first == next;
   }
 
-  /// Sets the followers that a node requests for this stream. An added follower starts at the end
-  /// of the stream. A follower that replaces another starts at the offset of the slowest follower,
-  /// so that a renamed sink keeps its backlog.
+  /// Sets the readers, such as sinks, that a node requests for this stream. An added reader starts
+  /// at the end of the stream. A reader that replaces another starts at the offset of the slowest
+  /// reader, so that a renamed sink keeps its backlog.
   ///
-  /// @param names the names of the followers, or an empty list if the node does not need the stream
+  /// @param names the names of the readers, or an empty list if the node does not need the stream
   void setFollowers(String node, List<String> names) {
     List<String> before = followersByNode.get(node);
     long start = before != null && names.containsAll(before) ? next : state().passed();
@@ -137,8 +140,9 @@ public final class StoredStream {
     }
   }
 
-  /// Deletes the oldest blocks, except those of the current batch. A block is deleted if all
-  /// followers have processed it, if it is too old, or if the stream is larger than `bytesMax`.
+  /// Deletes the oldest blocks of messages, except those that the current batch of commands has
+  /// added. A block is deleted if all readers of the stream have processed it, if it is too old, or
+  /// if the stream is larger than `bytesMax`.
   ///
   /// @return the number of deleted blocks
   int trim(long bytesMax, long beforeMillis, int blocksMax) {
@@ -208,9 +212,10 @@ public final class StoredStream {
         Keys.pair(batch.key, Keys.BLOCK, id, committed + 1).copy());
   }
 
-  /// Adds the stream's record and its newest block to the batch. Called before each write. A write
-  /// in the middle of a batch does not end the block, because such writes happen at different
-  /// points on different nodes, and blocks must be identical on all nodes.
+  /// Adds the stream's metadata and its newest block of messages to the pending changes. Called
+  /// before each write to the key-value store. If that write happens in the middle of a batch of
+  /// commands, the block stays open: such writes happen at different points on different nodes, and
+  /// blocks must be identical on all nodes.
   void flush() {
     storeOpenBlock();
     Keys.number(batch.key, Keys.STREAM, id);

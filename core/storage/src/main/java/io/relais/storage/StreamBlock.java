@@ -5,16 +5,18 @@ import io.relais.storage.table.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Consecutive messages of a stream, as they are stored. The reader decodes them on its own thread.
+/// Consecutive messages of a stream (a stored message log), still in their encoded form. The reader
+/// decodes them on its own thread.
 public record StreamBlock(byte[] bytes) {
   /// @param arrivalMillis the arrival time, by the system clock of the node that received the
   ///   message
   public record Entry(long offset, long arrivalMillis, Message message) {}
 
-  /// The key of a block. It contains everything that is needed to delete the block.
+  /// The key under which a block of messages is stored. It contains everything that is needed to
+  /// delete the block.
   ///
   /// @param below the offset after the block's last message
-  /// @param atMillis when the block was stored, in log time
+  /// @param atMillis when the block was stored, on the store's clock
   public record Key(long stream, long below, long atMillis, long bytes) {
     public void write(ByteWriter to) {
       Keys.pair(to, Keys.BLOCK, stream, below).u8(atMillis).u8(bytes);

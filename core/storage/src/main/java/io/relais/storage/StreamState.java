@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// A stream at the end of a batch: the messages that matched a filter, numbered from 0 without
-/// gaps.
+/// A snapshot of a stream at the end of a batch of commands. A stream is the stored messages that
+/// matched a topic filter, numbered from 0 without gaps.
 ///
 /// @param first the offset of the oldest message that is still stored
 /// @param next the offset that the next message will get
-/// @param oldestMillis when the oldest message was stored, in log time
-/// @param wanted the followers that each node has requested. If empty, the stream has ended and is
-///   being deleted
+/// @param oldestMillis when the oldest message was stored, by the store's clock
+/// @param wanted the names of the readers, such as sinks, that each node has requested. If empty,
+///   the stream has ended and is being deleted
 public record StreamState(
     long id,
     String name,
@@ -26,18 +26,18 @@ public record StreamState(
     long oldestMillis,
     Map<String, List<String>> wanted,
     Map<String, Position> followers) {
-  /// A follower's position in the stream, and its counters.
+  /// How far one reader, such as a sink, has read the stream, and that reader's counters.
   ///
-  /// @param start the offset at which the follower began
-  /// @param offset the offset of the first message that the follower has not finished
-  /// @param lost the number of messages that were deleted before the follower had finished them
-  /// @param unread the number of messages that the follower could not read
-  /// @param written the number of points that the follower has stored
-  /// @param rejected the number of points that the follower could not store
+  /// @param start the offset at which the reader began
+  /// @param offset the offset of the first message that the reader has not finished
+  /// @param lost the number of messages that were deleted before the reader had finished them
+  /// @param unread the number of messages that the reader could not read
+  /// @param written the number of data points that the reader has stored
+  /// @param rejected the number of data points that the reader could not store
   public record Position(
       long start, long offset, long lost, long unread, long written, long rejected) {}
 
-  /// The offset of the slowest follower.
+  /// The offset of the stream's slowest reader. All readers have finished the messages below it.
   public long passed() {
     return followers.values().stream().mapToLong(Position::offset).min().orElse(next);
   }

@@ -14,14 +14,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The streams: lists of messages that followers read at their own speed. A message stays until all
-/// followers have processed it.
+/// The streams: stored lists of messages that readers (called followers) process at their own
+/// speed. A message stays until all readers have processed it.
 ///
-/// The state has two sets of streams with separate limits: one for sinks, and one for clients that
-/// replay. A replay stream has only the placeholder follower [#REPLAY], whose offset never
-/// advances, so its messages stay until a size or age limit is reached.
+/// The store has two sets of streams with separate limits: one for sinks, and one for clients that
+/// request past messages with a `$replay` subscription. A replay stream has only the placeholder
+/// reader [#REPLAY], whose offset never advances, so its messages stay until a size or age limit is
+/// reached.
 ///
-/// Owner: the applier. Any thread may call the public methods. Limits: set by
+/// Owner: the store's apply thread. Any thread may call the public methods. Limits: set by
 /// [Command.TrimStreams]. If the total size of the streams exceeds the limit, the largest stream
 /// loses its oldest messages. Publishers are never refused because of this limit.
 public final class Streams {
@@ -30,11 +31,12 @@ public final class Streams {
   /// The reserved stream ID whose record holds the total size limit.
   public static final long LIMIT_ID = 0;
 
-  /// Like [#LIMIT_ID], but for the streams that clients can replay.
+  /// The reserved stream ID whose record holds the total size limit of the streams that clients can
+  /// replay.
   public static final long REPLAY_LIMIT_ID = -1;
 
-  /// The name prefix of the streams that clients can replay. It is also the name of the placeholder
-  /// follower that keeps the messages of these streams from being deleted.
+  /// The name prefix of the streams that clients can replay. It is also the name of a placeholder
+  /// reader that never advances, and so keeps the messages of these streams from being deleted.
   public static final String REPLAY = "$replay/";
 
   private final boolean forReplay;
@@ -92,8 +94,8 @@ public final class Streams {
     return bytesMax / Math.max(1, published.size());
   }
 
-  /// @param callback runs on the applier's thread after each batch that has changed a stream, so it
-  ///   must return quickly
+  /// @param callback runs on the store's apply thread after each batch of commands that has changed
+  ///   a stream, so it must return quickly
   public void whenChanged(Runnable callback) {
     listener = callback;
   }
@@ -199,7 +201,8 @@ public final class Streams {
     return new Outcome.Found(true);
   }
 
-  /// Unlike [#all], this includes the changes of the current batch.
+  /// The streams that are not being deleted. Unlike [#all], this includes the changes of the batch
+  /// of commands that is being applied.
   List<StreamState> current() {
     return byId.values().stream()
         .filter(stream -> !stream.hasEnded())
@@ -213,8 +216,8 @@ public final class Streams {
     return at != null && at.offset() == offset;
   }
 
-  /// Advances a follower's offset, like [#onFollowed]. The stream must exist, and messages that all
-  /// followers have processed are left for a later command to delete.
+  /// Advances the offset of one of a stream's readers. The stream must exist. Unlike [#onFollowed],
+  /// this leaves the messages that all readers have processed for a later command to delete.
   void move(Command.Followed c) {
     StoredStream stream = requireNonNull(byId.get(c.stream()));
     stream.onFollowed(c);
@@ -300,7 +303,7 @@ public final class Streams {
     }
   }
 
-  /// Called before each write.
+  /// Called before each write of the store's pending changes to the database.
   void flush() {
     changed.forEach(StoredStream::flush);
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// subscriptions into their queues. [DurableSubscriptions] finds the subscriptions that match a
 /// message.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class Subscriptions {
   private final Batch batch;
   private final Usage usage;
@@ -108,8 +108,8 @@ final class Subscriptions {
     return new Outcome.Subscribed(reasons, existed);
   }
 
-  /// Whether the subscription can be granted. As a side effect, claims an exclusive filter if it is
-  /// free.
+  /// Whether the subscription can be granted. As a side effect, reserves an `$exclusive` filter for
+  /// this client if no other client holds it.
   private boolean hasRoomFor(StoredSession session, SubscriptionFilter filter, boolean isNew) {
     if (isNew && !usage.hasHeapForSubscription(filter)) {
       return false;
@@ -128,8 +128,9 @@ final class Subscriptions {
       count++;
       usage.addSubscription(filter);
     }
-    // For a replay, `owe` stores the position in the stream, which a repeated SUBSCRIBE must not
-    // reset.
+    // For a `$replay` subscription, `owe` stores how far the client has read the stored messages,
+    // instead of which retained messages it still needs. A repeated SUBSCRIBE must not reset that
+    // position.
     if (filter.kind() != Kind.REPLAY) {
       session.owe(filter, isOwedRetained(subscription, isNew) ? "" : null);
     }

@@ -6,10 +6,11 @@ import io.relais.storage.table.ByteReader;
 import org.jspecify.annotations.Nullable;
 
 /// The limits of the store, and the total usage of all clients. Two sizes are tracked: the bytes of
-/// messages and wills, which are in the tables, and the heap that sessions and subscriptions need.
-/// The heap size is an estimate, based on measured overheads plus the length of the strings.
+/// messages and wills, which are in the key-value store, and the heap that sessions and
+/// subscriptions need. The heap size is an estimate, based on measured overheads plus the length of
+/// the strings.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 final class Usage {
   private static final int SESSION_BYTES = 320;
   private static final int SUBSCRIPTION_BYTES = 300;
@@ -156,8 +157,8 @@ final class Usage {
     return 2L * text.length();
   }
 
-  /// Returns the refusal that administrators get when there is no memory for more users, documents
-  /// or named queues.
+  /// Returns the refusal that administrators get when there is no memory to store more users,
+  /// `$queue` queues or REST API objects such as API keys.
   static Outcome noMemoryFor(String resourceName) {
     return new Outcome.Refused(
         ReasonCode.QUOTA_EXCEEDED,

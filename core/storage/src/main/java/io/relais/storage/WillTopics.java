@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// be taken from the retained message itself, which may have been empty, have expired, or have been
 /// replaced by another will.
 ///
-/// Owner: the applier. Limits: one entry for each topic with a will, with a key of at most
-/// [#NAME_CHARS_MAX] characters.
+/// Owner: the store's apply thread. Limits: one entry for each topic with a will, with a key of at
+/// most [#NAME_CHARS_MAX] characters.
 final class WillTopics {
   private static final int NAME_CHARS_MAX = 100;
 
@@ -23,8 +23,8 @@ final class WillTopics {
   static final class Topic {
     private final String name;
     private int wills;
-    // The log time of the last non-will retained message, or 0 if none was recorded since a will
-    // first used this topic.
+    // When the last non-will retained message was published, by the store's clock, or 0 if none was
+    // recorded since a will first used this topic.
     private long publishedMillis;
 
     private Topic(String name) {
@@ -107,7 +107,7 @@ final class WillTopics {
         && session.willTopic.publishedMillis > session.willDueMillis;
   }
 
-  /// The latest publish time recorded for any topic since this state was opened, or 0 if there is
+  /// The latest publish time recorded for any topic since the store was opened, or 0 if there is
   /// none.
   long lastPublishedMillis() {
     return lastPublishedMillis;

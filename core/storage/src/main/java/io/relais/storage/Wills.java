@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The wills of sessions. They are in the tables until they are published. A session only has the
-/// size and the delay of its will in memory.
+/// The wills of sessions. They are kept in the key-value store until they are published. A session
+/// only has the size and the delay of its will in memory.
 ///
-/// Owner: the applier. Limits: the wills of the current batch are in memory.
+/// Owner: the store's apply thread. Limits: the wills of the current batch are in memory.
 final class Wills {
   private final Batch batch;
   private final Usage usage;
@@ -69,8 +69,8 @@ final class Wills {
     drop(session);
   }
 
-  /// The size of the will that [#spend] is publishing. That will is still in the tables, but no
-  /// longer counts in the usage.
+  /// The size of the will that [#spend] is publishing. That will is still stored, but no longer
+  /// counts toward the store's size limit.
   int spentBytes() {
     return spentBytes;
   }
@@ -92,7 +92,8 @@ final class Wills {
     return Records.readWill(new ByteReader(stored));
   }
 
-  /// Called after a batch was written. Its wills can then be read from the tables.
+  /// Called after a batch of changes was written. The wills in that batch can then be read from the
+  /// key-value store.
   void onWritten() {
     unwritten.clear();
   }

@@ -76,8 +76,8 @@ class FanOutTest {
   private long peakHeldBytes;
   private boolean crashes; // if set, the next write completes and then throws
 
-  /// Simulates the memory use of the broker's effects, which keep each new entry of a shared queue
-  /// in memory until the next flush.
+  /// Simulates the memory use of the broker's [Effects] callbacks, which keep each new queue entry
+  /// of a shared subscription in memory until the next flush.
   private final Effects effects =
       (Effects)
           Proxy.newProxyInstance(
@@ -87,8 +87,8 @@ class FanOutTest {
                 switch (method.getName()) {
                   case "dropped" -> {
                     dropped++;
-                    // Make isFull() return true, so that the state writes the half-finished command
-                    // here.
+                    // Make isFull() return true, so that the store writes the changes of the
+                    // half-finished command here.
                     heldBytes += crashes ? 5 * MEBIBYTE : 0;
                   }
                   case "offered" -> heldBytes += ((QueueEntry) arguments[1]).bytes();

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that the total size of the data that clients leave in the state is limited, both on the
-/// heap and in the tables.
+/// Tests that the total size of the data that clients leave in the store is limited, both on the
+/// heap and in the key-value database.
 class HeldBytesTest {
   private static final long NOW = 1_000;
 

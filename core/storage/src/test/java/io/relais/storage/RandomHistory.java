@@ -54,8 +54,9 @@ final class RandomHistory {
     return batch;
   }
 
-  /// Like [#batch], but may add a command for replay streams. This is a separate method because the
-  /// stored records of a stream depend on how the commands are split into batches.
+  /// Like [#batch], but may add a command for the streams, which store messages for `$replay`
+  /// subscriptions. This is a separate method because the stored records of a stream depend on how
+  /// the commands are split into batches.
   static List<Command> batchWithStreams(Random random, State state, long now, boolean first)
       throws MalformedPacket {
     List<Command> batch = batch(random, state, now, first);
@@ -230,7 +231,8 @@ final class RandomHistory {
         .toArray();
   }
 
-  /// Returns the epoch of the client's session, or -1 if the client has no session.
+  /// Returns the number that identifies the latest connection to the client's session (its epoch),
+  /// or -1 if the client has no session.
   private static long currentEpoch(State state, String client) {
     StoredSession session = state.session(client);
     return session == null ? -1 : session.epoch;

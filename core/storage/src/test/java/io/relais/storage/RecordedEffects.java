@@ -4,7 +4,8 @@ import io.relais.protocol.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Records the effects that the applier produces.
+/// Records the actions that the store requests from the broker after applying commands, such as
+/// publishing a will.
 final class RecordedEffects implements Effects {
   final List<String> queued = new ArrayList<>();
   final List<String> offered = new ArrayList<>();
@@ -12,7 +13,8 @@ final class RecordedEffects implements Effects {
   final List<String> dropped = new ArrayList<>();
   final List<Message> published = new ArrayList<>();
   final List<String> ended = new ArrayList<>();
-  final List<Long> taken = new ArrayList<>(); // epochs of the connections that lost a session
+  // the IDs (epochs) of the connections that lost their session, as in a takeover
+  final List<Long> taken = new ArrayList<>();
 
   @Override
   public void queued(String clientId, long epoch, QueueEntry entry) {

@@ -17,10 +17,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Tests that commands are written atomically. Whenever the process exits, the tables must contain
-/// the complete changes of all commands up to some point, and no changes of later commands. To
-/// check this, the test compares the tables after every write with those of a second state, which
-/// writes each command separately.
+/// Tests that commands are written atomically. Whenever the process exits, the database must
+/// contain the complete changes of all commands up to some point, and no changes of later commands.
+/// To check this, the test compares the database after every write with that of a second store,
+/// which writes each command separately.
 class WholeCommandsTest {
 
   @Test
@@ -33,7 +33,8 @@ class WholeCommandsTest {
       State state = State.open(tables, new RecordedEffects(), restored -> {});
       var modelTables = new HeapTables();
       State model = State.open(modelTables, new RecordedEffects(), restored -> {});
-      Map<Long, Map<String, String>> expected = new HashMap<>(); // keyed by position
+      // keyed by the number of commands applied
+      Map<Long, Map<String, String>> expected = new HashMap<>();
       long now = 1_000_000;
       for (int i = 0; i < 40; i++) {
         now += random.nextInt(4_000);
@@ -114,8 +115,8 @@ class WholeCommandsTest {
     return new ByteReader(HexFormat.of().parseHex(records.get(META))).u8();
   }
 
-  /// Returns all records. In the metadata record, the synced position and the wall-clock time are
-  /// set to zero, so that the records of two states can be compared.
+  /// Returns all records. In the metadata record, the number of synced commands and the wall-clock
+  /// time are set to zero, so that the records of two stores can be compared.
   private static Map<String, String> records(Tables tables) {
     Map<String, String> records = new TreeMap<>();
     try (Cursor cursor = tables.cursor(new byte[0], new byte[] {(byte) 255})) {

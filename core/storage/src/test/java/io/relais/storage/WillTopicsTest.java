@@ -45,8 +45,8 @@ class WillTopicsTest {
             Message.of(topic, payload.getBytes(UTF_8), 1, retain), "new", 0, 0, List.of()));
   }
 
-  /// Restarts the state, lets a minute pass, and returns the payloads of all messages that the
-  /// store has published.
+  /// Reopens the store, lets a minute pass, and returns the payloads of all messages that the store
+  /// has published.
   private List<String> wills() {
     state = State.open(tables, effects, _ -> {});
     now += 60_000;

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class PayloadPrinter {
   private static final long BIRTH_CHARS_MAX = 32 << 20;
 
-  /// Matches the topic prefix of the retained copy of a Sparkplug birth. The capturing group is a
-  /// tenant's mount point.
+  /// Matches the topic prefix of the retained copy of a Sparkplug birth message. The capturing
+  /// group is the prefix that is added to a tenant's topics.
   private static final Pattern CERTIFICATE =
       Pattern.compile(
           "(?:"

@@ -184,8 +184,8 @@ public final class Relais implements AutoCloseable {
     return node.broker();
   }
 
-  /// Disconnects the clients and stops the node. A cluster node drains first. This takes a few
-  /// seconds at most.
+  /// Disconnects the clients and stops the node. A cluster node first sends its clients to the
+  /// other nodes. This takes a few seconds at most.
   @Override
   public void close() {
     memory.interrupt();

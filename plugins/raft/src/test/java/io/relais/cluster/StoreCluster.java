@@ -42,8 +42,10 @@ import org.awaitility.core.ConditionFactory;
 /// Owner: the test's thread.
 public final class StoreCluster implements AutoCloseable {
   public static final Engines ENGINES = new Engines(new RocksEngine(), 1 << 20, new Raft());
+
   @SuppressWarnings("MutablePublicArray") // passed to methods with variable arguments
   public static final String[] ALL = {"n1", "n2", "n3"};
+
   public static final String COLLECTION = "test";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -154,7 +156,7 @@ public final class StoreCluster implements AutoCloseable {
     return await().pollInterval(Duration.ofMillis(20)).atMost(TIMEOUT);
   }
 
-  /// Adds documents one by one, and waits for their acknowledgements.
+  /// Writes `documents` test records to the store one by one, and waits for their acknowledgements.
   public static void write(Store store, int documents) {
     for (int i = 0; i < documents; i++) {
       var put = new Command.PutDocument(COLLECTION, "" + count(store), true, "x".repeat(2_000));
@@ -162,8 +164,8 @@ public final class StoreCluster implements AutoCloseable {
     }
   }
 
-  /// Stores a retained message that is large enough to need a blob file. A node does not read this
-  /// message at startup.
+  /// Stores a retained message that is so large that RocksDB puts it into a separate blob file. A
+  /// node does not read this message at startup.
   public static void writeHugeMessage(Store store) {
     Message message = Message.of("image", new byte[2 << 20], 1, true);
     assertThat(submit(store, new Command.Append(message, "", 0, 0, List.of(), 0)))

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that a state that is reopened repeatedly behaves like a state that is never reopened. Both
-/// states get the same batches of random commands.
+/// Tests that the store behaves the same whether it is reopened repeatedly or never. Two instances
+/// of its `State`, one for each case, get the same batches of random commands.
 @Tag("modules")
 class RestartTest {
   @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each test runs with the state on the heap and on disk.
+/// Each test runs twice: with the store's data on the heap, and on disk.
 @ParameterizedClass
 @ValueSource(strings = {"heap", "disk"})
 class StateTest {
@@ -300,7 +300,8 @@ class StateTest {
   @Test
   void a_full_queue_drops_its_oldest_entry_that_is_not_in_flight() throws Exception {
     limit(new StoreLimits(3, 1 << 20, false, 10, 10, 1 << 30, 10, 1 << 20));
-    long epoch = claim("c", false, 60, null).epoch(); // `claim` allows 2 messages in flight
+    // this helper connects with a limit of 2 messages in flight
+    long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, "a", 1);
 
     for (int i = 0; i < 5; i++) {
@@ -317,7 +318,8 @@ class StateTest {
   void sent_messages_are_not_dropped_when_the_client_reconnects_with_a_smaller_window()
       throws Exception {
     limit(new StoreLimits(3, 1 << 20, false, 10, 10, 1 << 30, 10, 1 << 20));
-    long epoch = claim("c", false, 60, null).epoch(); // `claim` allows 2 messages in flight
+    // this helper connects with a limit of 2 messages in flight
+    long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, "a", 2);
     append("a", "0", 2, false);
     append("a", "1", 2, false);
@@ -335,7 +337,8 @@ class StateTest {
   @Test
   void a_queue_that_is_full_of_sent_messages_drops_every_new_one() throws Exception {
     limit(new StoreLimits(2, 1 << 20, false, 10, 10, 1 << 30, 10, 1 << 20));
-    long epoch = claim("c", false, 60, null).epoch(); // `claim` allows 2 messages in flight
+    // this helper connects with a limit of 2 messages in flight
+    long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, "a", 2);
     append("a", "0", 2, false);
     append("a", "1", 2, false);

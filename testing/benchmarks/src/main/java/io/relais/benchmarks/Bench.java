@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 /// Gives the benchmarks access to the repository: brokers by name, the load generator, and
 /// directories for the output of runs.
 record Bench(Path root, Children children) {
-  /// The timeout for a broker's version command. It is long because the first use of Relais builds
-  /// it.
+  /// The timeout for the command that prints a broker's version. It is long because the first such
+  /// command for Relais also builds Relais.
   private static final int VERSION_SECONDS = 900;
 
   static final String WITHOUT_CACHE = "relais-no-cache";

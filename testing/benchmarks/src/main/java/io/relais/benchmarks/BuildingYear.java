@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/// Generates a year of readings from the devices of one building, as line protocol. Each device
-/// reports at its own offset within the period, and the timestamps have jitter.
+/// Generates a year of sensor readings from the devices of one building, in InfluxDB line protocol.
+/// Each device reports at its own offset within its reporting period, and the timestamps have
+/// jitter.
 ///
 /// Owner: the main thread.
 final class BuildingYear {
@@ -48,9 +49,9 @@ final class BuildingYear {
     periodFactor = 1e7 / (double) points;
   }
 
-  /// Writes the readings day by day.
+  /// Writes the sensor readings day by day.
   ///
-  /// @return the number of points for each measurement
+  /// @return the number of points written, keyed by InfluxDB measurement name
   Map<String, Long> write(Destination destination) throws IOException, InterruptedException {
     Map<String, Long> counts = new LinkedHashMap<>();
     for (int day = 1; day <= DAYS; day++) {

@@ -150,7 +150,7 @@ record Cell(
     return phase.label().isEmpty() ? scenario.name() : scenario.name() + " " + phase.label();
   }
 
-  /// Returns the cell for a broker that skips a scenario because it lacks the given features.
+  /// Returns the result row for a broker that skips a scenario because it lacks the given features.
   static Cell leftOut(Scenario scenario, Phase phase, String broker, Set<Need> lacked) {
     String words = String.join(", ", lacked.stream().map(Need::words).toList());
     Optional<Spread> none = Optional.empty();
@@ -187,44 +187,44 @@ record Cell(
     return Spread.of(cpusMicros);
   }
 
-  /// Returns the cell of `broker` for the same scenario and phase as `cell`. Returns empty if there
-  /// is none, or if `cell` itself belongs to `broker`.
+  /// Returns the result of `broker` for the same scenario and phase as `cell`. Returns empty if
+  /// there is none, or if `cell` itself is a result of `broker`.
   static Optional<Cell> reference(List<Cell> cells, Cell cell, String broker) {
     return others(cells, cell).filter(other -> other.broker().equals(broker)).findFirst();
   }
 
-  /// Returns the cells of the other brokers for the same scenario and phase.
+  /// Returns the results of the other brokers for the same scenario and phase as `cell`.
   static Stream<Cell> others(List<Cell> cells, Cell cell) {
     return cells.stream()
         .filter(other -> other.row().equals(cell.row()))
         .filter(other -> !other.broker().equals(cell.broker()));
   }
 
-  /// Divides this cell's CPU time per message by that of `reference` for each round, and returns
-  /// the median and range of these ratios. Lower is better. Returns empty if either cell failed or
-  /// has no CPU figures.
+  /// Divides this broker's CPU time per message by that of `reference` for each benchmark round,
+  /// and returns the median and range of these ratios. Lower is better. Returns empty if either
+  /// result has a failed run or no CPU figures.
   Optional<Spread> cpuRatioTo(Cell reference) {
     return Spread.ofRatios(cpusMicros, reference.cpusMicros);
   }
 
-  /// Divides this cell's rate by that of `reference` for each round, and returns the median and
-  /// range of these ratios. Higher is better.
+  /// Divides this broker's rate by that of `reference` for each benchmark round, and returns the
+  /// median and range of these ratios. Higher is better.
   Optional<Spread> rateRatioTo(Cell reference) {
     return Spread.ofRatios(rates, reference.rates);
   }
 
-  /// Whether this cell's broker is a variant of Relais, or the running broker that `--against`
-  /// measures in its place.
+  /// Whether this result is for a variant of Relais, or for the already running broker that
+  /// `--against` measures instead of Relais.
   boolean isOurs() {
     return broker.startsWith("relais") || broker.equals("against");
   }
 
-  /// Compares this Relais cell with the competing brokers by CPU time per message, using the
+  /// Compares this result of Relais with the competing brokers by CPU time per message, using the
   /// medians of the per-round ratios. Returns the name of the best competitor if it beats Relais,
   /// and otherwise [#AHEAD].
   ///
-  /// Returns empty if there is nothing to compare, or if this cell belongs to a competitor. The
-  /// `floor` baseline is ignored, because it is not a broker.
+  /// Returns empty if there is nothing to compare, or if this is a competitor's result. The minimal
+  /// relay `floor` is ignored, because it is only a baseline, not a broker.
   Optional<String> ahead(List<Cell> cells) {
     if (!isOurs()) {
       return Optional.empty();

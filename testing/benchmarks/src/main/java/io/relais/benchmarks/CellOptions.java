@@ -2,8 +2,8 @@ package io.relais.benchmarks;
 
 import java.util.List;
 
-/// The command-line options of `testing/benchmarks/cells`. All values are assumptions, not
-/// measurements.
+/// The command-line options of `testing/benchmarks/cells`, which simulates an installation of
+/// several clusters. The values are assumptions about that installation, not measurements.
 record CellOptions(
     int clients,
     int cells,

@@ -30,8 +30,8 @@ final class CellTraffic {
     return traffic;
   }
 
-  /// Records one message from cell `from` to cell `to`, which has `subscribers` subscribers for the
-  /// message.
+  /// Records one message from cluster `from` to cluster `to`, which has `subscribers` subscribers
+  /// for the message.
   void send(int from, int to, int subscribers) {
     if (from != to) {
       entries[from] += weight;

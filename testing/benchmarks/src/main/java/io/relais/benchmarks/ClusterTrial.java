@@ -102,7 +102,7 @@ record ClusterTrial(
 
   /// Sends messages from each node to the next, so that the result does not depend on which node is
   /// the leader. Each pair of nodes has its own topic, because sessions left by earlier pairs would
-  /// otherwise receive its messages.
+  /// otherwise receive the messages of later pairs.
   private static List<LoadReport> aroundTheNodes(
       Nodes nodes, String topic, String options, double seconds)
       throws IOException, InterruptedException {

@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Runs the same trials against two brokers alternately, and reports a ratio and a [Verdict] for
-/// each figure.
+/// Runs the same benchmarks against two brokers alternately. For each measured figure, it reports
+/// the ratio between the brokers and a [Verdict], such as better or worse.
 ///
 /// Owner: the main thread.
 final class Comparison {

@@ -1,8 +1,9 @@
 package io.relais.benchmarks;
 
-/// The measurements that `testing/benchmarks/cells` uses. All come from machines with two
-/// processors, which the nodes shared with the load generator. A test checks that each figure
-/// appears in its source file.
+/// The benchmark results that are the input of the multi-cluster simulation
+/// `testing/benchmarks/cells`. All come from machines with two processors, which the nodes shared
+/// with the load generator. A test checks that each number appears in the file that it is quoted
+/// from.
 enum Cost {
   LOG_RATE("73,146", " messages/s", "stored by a cluster", "cluster.txt"),
   ACK_MICROS("18,743", " us", "until PUBACK at that rate", "cluster.txt"),
@@ -20,8 +21,8 @@ enum Cost {
   private final String meaning;
   private final String file;
 
-  /// @param figure the number, exactly as it is written in the source file
-  /// @param unit the text that follows the number in the source file
+  /// @param figure the number, exactly as it is written in `file`
+  /// @param unit the text that follows the number in `file`
   Cost(String figure, String unit, String meaning, String file) {
     this.figure = figure;
     this.unit = unit;

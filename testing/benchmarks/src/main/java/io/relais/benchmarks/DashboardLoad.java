@@ -63,7 +63,7 @@ final class DashboardLoad {
   private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
 
   private static final int SCROLLED = 2_000;
-  // the client list refreshes twice
+  // long enough for the dashboard's client list to refresh twice
   private static final Duration REFRESHES = Duration.ofSeconds(12);
 
   enum Part {
@@ -280,7 +280,8 @@ final class DashboardLoad {
         tab.await(FIGURES);
         overview.add(tab.largestPaint());
         overview.fetched().add(tab.fetched());
-        if (slowed == null && round == 1) { // once, as the byte counts never vary
+        // measure only in the first round, as the byte counts never vary
+        if (slowed == null && round == 1) {
           List<String> navigation = tab.navigation();
           for (String path : navigation) {
             tab.navigate(path);

@@ -37,8 +37,9 @@ final class DatabaseLoad {
   private static final int HOME_SERIES = 3_000;
   private static final int HOME_SECONDS = 180;
 
-  /// How long a server must be quiet to count as idle. Relais's history computes summaries in
-  /// periodic background passes, so this must be longer than the pause between two passes.
+  /// How long a server must be quiet to count as idle. Relais precomputes aggregates of the stored
+  /// values in periodic background passes, so this must be longer than the pause between two
+  /// passes.
   private static final Duration IDLE = Duration.ofSeconds(11);
 
   private interface Sender {
@@ -239,8 +240,8 @@ final class DatabaseLoad {
     }
   }
 
-  /// Returns one line per entity in the format that Home Assistant writes, with a value and three
-  /// attributes.
+  /// Returns one line of InfluxDB line protocol per sensor, as Home Assistant writes it, with a
+  /// value and three attributes.
   private static String states(IntStream entities) {
     return entities
         .mapToObj(

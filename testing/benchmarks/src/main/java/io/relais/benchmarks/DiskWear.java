@@ -31,8 +31,8 @@ record DiskWear(double megabytes, double syncs) {
 
   /// Measures the disk writes while 40 devices send five values every 30 seconds at QoS 0.
   ///
-  /// @param board called every three seconds, to simulate the refreshes of an open board in the
-  ///   dashboard
+  /// @param board called every three seconds, to simulate the refreshes of an open dashboard page
+  ///   that shows the values
   /// @param duration the measured time. It should be whole minutes, because the slowest periodic
   ///   activity repeats once per minute
   static DiskWear measure(

@@ -94,9 +94,9 @@ record DurableLoad(
         new Phase("drain", "drain_per_s", "drain_cpu_us", "drain_"));
   }
 
-  /// Returns a scenario that measures a broker's startup. Unlike other phases, a startup has no
-  /// rate or CPU cost per message. Its result is a number of seconds, and its CPU time is shown as
-  /// a remark.
+  /// Returns a scenario that measures a broker's startup. Unlike other scenarios, it has no rate or
+  /// CPU cost per message. Its result is a number of seconds, and the results table shows its CPU
+  /// time as a remark.
   private Scenario probe(String name) {
     return work(name, "probe" + stored(), new Phase("", "start_per_s", "start_cpu_us", "start_"));
   }

@@ -170,8 +170,8 @@ final class GrafanaLoad {
                     Forwarder.post(http, influxd.port(), "/write?db=relais", lines);
                   });
       awaitStored(new Operator(node), counts);
-      // Relais's history computes summaries in periodic background passes, so the idle period must
-      // be longer than the pause between two passes.
+      // Relais precomputes aggregates of the stored values in periodic background passes, so the
+      // idle period must be longer than the pause between two passes.
       awaitIdle(Duration.ofSeconds(15), List.of(node, influxd));
     }
   }

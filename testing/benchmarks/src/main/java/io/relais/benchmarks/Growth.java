@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/// One dimension in which a load can grow, such as the number of connections. It defines the sizes,
-/// the load at each size, and the figures to report.
+/// One dimension in which a benchmark load can grow, such as the number of connections. It defines
+/// the load sizes to measure, the load at each size, and the figures to report.
 ///
 /// `relaisSettings` and `mosquittoSettings` are the non-default settings that these sizes require.
 /// If `counts` is true, the sizes are numbers of items, and `--quick` reduces them to a tenth.
@@ -33,7 +33,7 @@ record Growth(
   record Column(
       String title, Function<LoadReport, OptionalDouble> figure, Optional<String> growth) {}
 
-  /// Describes how to report memory use. `each` names the item that the size counts, such as a
+  /// Describes how to report memory use. `each` names the item whose number grows, such as a
   /// subscription. `residentKiB` reads the broker's resident memory once all items exist. `million`
   /// says whether to extrapolate the result to 1,000,000 items.
   record Memory(String each, Function<LoadReport, OptionalDouble> residentKiB, boolean million) {}
@@ -53,9 +53,9 @@ record Growth(
           retained(),
           slow());
 
-  /// The number of messages that the publisher has in flight in a fan-out load. It is the same for
-  /// any number of subscribers, because it limits how many messages fit into one socket write,
-  /// which determines the cost per message.
+  /// The number of messages that the publisher has in flight in a fan-out load. This number limits
+  /// how many messages fit into one socket write, and so determines the cost per message. It is
+  /// therefore the same for any number of subscribers.
   private static final int FANOUT_WINDOW = 10;
 
   private static final int WINDOW = 100;

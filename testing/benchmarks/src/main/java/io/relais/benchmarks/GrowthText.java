@@ -10,10 +10,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/// The text that `testing/benchmarks/scale` prints for one [Growth]: its table, and the conclusions
-/// drawn from the table.
+/// The text that `testing/benchmarks/scale` prints for one [Growth], such as a growing number of
+/// connections: a table of results, and the conclusions drawn from the table.
 ///
-/// The points are in row order: by size, then load, then broker.
+/// `points` holds the table's rows, ordered by load size, then load, then broker.
 record GrowthText(Growth kind, List<Point> points) {
   private static final long MILLION = 1_000_000;
   private static final String NOTHING = "-";

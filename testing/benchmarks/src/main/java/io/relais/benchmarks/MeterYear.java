@@ -17,8 +17,8 @@ final class MeterYear {
   private final long toMillis = System.currentTimeMillis() / DAY_MILLIS * DAY_MILLIS;
   private final long fromMillis = toMillis - DAYS * DAY_MILLIS;
 
-  /// Writes the readings, which are the same for every pipeline. For InfluxDB, they are written
-  /// directly, because the broker in front of InfluxDB would drop some of them.
+  /// Writes the meter readings, which are the same for Relais and InfluxDB. InfluxDB receives them
+  /// directly, because the MQTT broker in front of it would drop some of them.
   void fill(Pipeline pipeline) throws IOException, InterruptedException {
     var random = new SplittableRandom(1);
     long tenthsOfWh = 50_000_000;

@@ -24,7 +24,8 @@ sealed interface Pipeline extends AutoCloseable {
   /// Returns the number of stored rows that a query can see.
   long count() throws IOException, InterruptedException;
 
-  /// Queries the `value` field of one machine, and returns the JSON response.
+  /// Queries the time series of the `value` field for one simulated factory machine, and returns
+  /// the JSON response.
   String curve(String machine, String aggregate, long fromMillis, long toMillis, int stepSeconds)
       throws IOException, InterruptedException;
 
@@ -51,7 +52,8 @@ sealed interface Pipeline extends AutoCloseable {
     return below == null ? file.length() : Arrays.stream(below).mapToLong(Pipeline::size).sum();
   }
 
-  /// A pipeline that consists of a single Relais node.
+  /// A single Relais node that receives the MQTT messages, stores their values and serves the
+  /// queries.
   record Node(RunningBroker broker, Operator operator, Path directory) implements Pipeline {
     static Node start(Bench bench, Path directory, List<String> settings)
         throws IOException, InterruptedException {

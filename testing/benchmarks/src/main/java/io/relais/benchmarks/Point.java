@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Function;
 
-/// All runs against one broker at one size of a [Growth]. This is one row in a table of
-/// `testing/benchmarks/scale`.
+/// All benchmark runs against one broker at one load size, such as one number of connections. This
+/// is one row in a table of `testing/benchmarks/scale`.
 ///
-/// As with a `Cell`, a point has no figures if any of its runs failed.
+/// If any of the runs failed, the row has no figures.
 record Point(Growth kind, int size, Load load, String broker, List<Outcome> outcomes) {
   /// If the load generator's thread uses more than this share of a processor, the generator limits
   /// the rate, not the broker.
@@ -54,8 +54,9 @@ record Point(Growth kind, int size, Load load, String broker, List<Outcome> outc
         .orElse(OptionalDouble.empty());
   }
 
-  /// Returns this point's cost as a multiple of the cost at the smallest size, for the same broker
-  /// and load. 1 means no growth. The result is empty if either point lacks the figure.
+  /// Returns the cost at this load size as a multiple of the cost at the smallest size, for the
+  /// same broker and load. 1 means no growth. The result is empty if the cost is missing at either
+  /// size.
   OptionalDouble growth(Column cost, List<Point> points) {
     return points.stream()
         .filter(point -> point.isInSameSeries(this))

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// All results as JSON: the machine, the versions, the table's cells, and each run with the load
-/// generator's original report.
+/// All benchmark results as JSON: the machine, the broker versions, the rows of the results table,
+/// and each run with the load generator's original report.
 record ResultFile(
     Machine machine,
     Options options,

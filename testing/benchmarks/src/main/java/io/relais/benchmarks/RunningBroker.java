@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 /// A running broker, with its address and the methods to stop it.
 ///
 /// Owner: the thread that started the broker. A separate daemon thread copies the broker's output
-/// to the log. Limits: the timeouts of its [Stay]; three start attempts (another process may take
-/// the free port first); 4 Mi characters of log.
+/// to the log. Limits: the startup and shutdown timeouts in [Stay]; three start attempts (another
+/// process may take the free port first); 4 Mi characters of log.
 final class RunningBroker implements AutoCloseable {
   private static final int STARTS_MAX = 3;
   private static final int LOG_CHARACTERS_MAX = 4 << 20;
@@ -243,8 +243,7 @@ final class RunningBroker implements AutoCloseable {
     return process.map(Process::isAlive).orElse(true);
   }
 
-  /// Stops the broker and deletes its data, unless its [Stay] says to keep the data. The log is
-  /// always kept.
+  /// Stops the broker and deletes its data, unless [Stay#kept] is set. The log file is always kept.
   @Override
   public void close() throws IOException {
     try {

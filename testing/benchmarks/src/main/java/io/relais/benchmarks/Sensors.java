@@ -134,7 +134,8 @@ final class Sensors implements AutoCloseable {
     return ackMillis.build().toArray();
   }
 
-  /// Publishes historical values in line protocol, 40 per message, cycling through the machines.
+  /// Publishes past sensor values in InfluxDB line protocol, 40 per message, cycling through the
+  /// simulated machines.
   void fill(int machines, long fromMillis, long stepMillis, int steps)
       throws IOException, InterruptedException {
     for (int first = 0; first < steps; first += 40) {

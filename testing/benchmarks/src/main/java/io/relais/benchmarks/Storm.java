@@ -19,7 +19,7 @@ record Storm(int clients, List<Second> seconds) {
   enum BackOff {
     FIXED("every second"),
     DOUBLING("doubling"),
-    /// A random pause between one second and the pause that [#DOUBLING] would use.
+    /// A random retry delay between one second and the exponential backoff delay of [#DOUBLING].
     JITTER("doubling, random");
 
     final String label;

@@ -154,7 +154,8 @@ final class Tab implements AutoCloseable {
     return this;
   }
 
-  /// @return milliseconds from the click until the selector is drawn
+  /// @return milliseconds from the click on the submit button until the element that matches
+  ///   `selector` is drawn
   double signIn(String username, String password, String selector) {
     page.locator("input[autocomplete=username]").fill(username);
     page.locator("input[autocomplete=current-password]").fill(password);

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Telemetry loads that check that Relais's cost grows at most linearly with the size of the load.
-/// Each load needs a new node, and returns its cost in milliseconds.
+/// Benchmarks that check that the cost of Relais's telemetry features grows at most linearly with
+/// the size of the load. Each benchmark needs a new node, and returns its cost in milliseconds.
 record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
   private static final Pattern BACKLOG = Pattern.compile("\"backlog\":[1-9]");
 
@@ -115,7 +115,7 @@ record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
     put("boards/small", "{'tiles': [" + joined(1, tile) + "]}");
     var large = new FutureTask<>(() -> get("boards/large"));
     Thread.startVirtualThread(large);
-    Thread.sleep(30); // gives the large board's request a head start
+    Thread.sleep(30); // lets the request for the page with many charts start first
     long startNanos = System.nanoTime();
     get("boards/small");
     long nanos = System.nanoTime() - startNanos;

@@ -67,7 +67,8 @@ final class TelemetryLoad {
 
   private record Load(int perSecond, int fields, int qos) {}
 
-  /// Each machine has `steps` values, `stepMillis` apart.
+  /// A chart query and its test data. Each simulated machine has `steps` stored values,
+  /// `stepMillis` apart.
   private record Chart(String title, int machines, int steps, long stepMillis, int bucketSeconds) {}
 
   private final Bench bench;
@@ -481,7 +482,7 @@ final class TelemetryLoad {
       try (Pipeline pipeline = start(name)) {
         year.fill(pipeline);
         failed |= awaitRows(pipeline::count, MeterYear.READINGS) != MeterYear.READINGS;
-        Thread.sleep(30_000); // both pipelines do background work after a bulk load
+        Thread.sleep(30_000); // both Relais and InfluxDB do background work after a bulk load
         double[][] millis = new double[2][21];
         for (int i = 0; i < 2 * millis[0].length; i++) {
           long startNanos = System.nanoTime();

@@ -38,8 +38,8 @@ import org.openjdk.jmh.annotations.TearDown;
 
 /// Measures the output path of a 256-byte PUBLISH at QoS 1. A [Delivery] encodes the message for
 /// its subscribers, and an [Outbox] collects the packets and passes them to the channel at the end
-/// of the loop's turn. Each turn has 64 messages. The channel has no socket, so the figures exclude
-/// the system call.
+/// of an event loop iteration. Each iteration has 64 messages. The channel has no socket, so the
+/// figures exclude the system call.
 ///
 /// Owner: JMH's single thread, which also acts as the loop.
 @State(Scope.Benchmark)
@@ -126,8 +126,8 @@ public class OutputBenchmark {
     return endTurn();
   }
 
-  /// @return the number of bytes written to the channel. The number is checked, because a turn that
-  ///   lost messages would appear fast
+  /// @return the number of bytes written to the channel. The number is checked, because lost
+  ///   messages would make the benchmark appear fast
   private int endTurn() {
     channel.runPendingTasks();
     int bytes = 0;

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// Owner: any thread.
 final class Api {
-  /// The admin password. It need not be secret, because the lab's network is isolated.
+  /// The admin password. It need not be secret, because the test cluster's network is isolated.
   static final String PASSWORD = "the password of the lab";
 
   static final int PORT = 18083;

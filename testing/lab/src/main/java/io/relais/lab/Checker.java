@@ -19,8 +19,8 @@ import java.util.TreeSet;
 public final class Checker {
   private static final int KEPT_MAX = 5;
 
-  /// How long after a refused message the checker assumes that the cluster may still be refusing
-  /// messages.
+  /// How long after the cluster has rejected a publish the checker assumes that it may still be
+  /// rejecting publishes.
   private static final long REFUSING_MILLIS = 5_000;
 
   private static final class Topic {
@@ -54,8 +54,8 @@ public final class Checker {
   /// For each subscriber with a clean session, the number of the last message that it received.
   private final Map<String, Integer> followed = new HashMap<>();
 
-  /// For each reader of retained messages, the number of the last message that was acknowledged
-  /// before the reader subscribed.
+  /// For each client that reads retained messages, the number of the last message that was
+  /// acknowledged before the client subscribed.
   private final Map<String, Integer> oldestAllowed = new HashMap<>();
 
   /// For each client, whether it already had a newer connection when it sent a request on an older
@@ -219,8 +219,8 @@ public final class Checker {
     return missing;
   }
 
-  /// Returns the number of deliveries that are still missing for the messages that were
-  /// acknowledged before the last `DUE` event.
+  /// Returns the number of deliveries that are still missing. Counts only messages that were
+  /// acknowledged before the cluster last recovered from faults (the last `DUE` event).
   long backlog() {
     return topics.values().stream()
         .mapToLong(
@@ -231,8 +231,8 @@ public final class Checker {
         .sum();
   }
 
-  /// Whether all messages that were acknowledged before the last `DUE` event have arrived, and the
-  /// cluster is serving all publishers again.
+  /// Whether the cluster is serving all publishers again, and has delivered all messages that it
+  /// acknowledged before it last recovered from faults (the last `DUE` event).
   public boolean isSettled() {
     return backlog() == 0
         && topics.values().stream().noneMatch(topic -> topic.isAckAwaited || topic.isReadAwaited);

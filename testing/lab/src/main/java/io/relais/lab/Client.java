@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// The parts that all clients of the lab share: a name in the [History], and methods to connect.
+/// The parts that all test clients share: a name under which their events are recorded, and methods
+/// to connect.
 ///
-/// @param number the client's number within its role, starting at 1
+/// @param number the client's number within its role, such as publisher or subscriber, starting at
+///   1
 record Client(String role, int number, Options options, History history) {
   /// The session expiry. It is longer than any client stays offline. It is shorter than some of the
   /// injected clock jumps, to test that a jump does not make sessions expire.

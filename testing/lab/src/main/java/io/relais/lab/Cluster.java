@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/// The nodes of the lab, and the administrative actions that an operator performs on them.
+/// The nodes of the cluster under test, and the administrative actions that an operator performs on
+/// them.
 ///
 /// Owner: the thread of the [Lab]. Each node also has a thread that restarts it, and a thread that
 /// records its alarms.
@@ -67,7 +68,8 @@ final class Cluster {
   }
 
   /// Returns the command-line options of a node. Later settings override earlier ones. The limits
-  /// that the load needs come first, then the user's settings, and then the lab's own.
+  /// that the test load needs come first, then the user's settings, and then the settings that the
+  /// test cluster requires.
   private List<String> settings(int number) {
     List<String> settings = new ArrayList<>(options.limits());
     settings.addAll(options.settings);

@@ -2,10 +2,11 @@ package io.relais.lab;
 
 import java.util.Locale;
 
-/// One line of a [History], such as `12.345 p1 acked 17 lab/data/p1/q2`.
+/// One recorded event of a fault test. It is one line of the [History] file, such as `12.345 p1
+/// acked 17 lab/data/p1/q2`.
 ///
 /// @param millis the time since the start of the run
-/// @param who the name of a client, the name of a node, or `lab`
+/// @param who the name of a client, the name of a node, or `lab` for the test driver
 public record Event(long millis, String who, Kind kind, int number, String text) {
   /// The type of an event. Each constant's comment explains what `number` and `text` contain.
   public enum Kind {
@@ -18,11 +19,11 @@ public record Event(long millis, String who, Kind kind, int number, String text)
     DUE,
     /// The time for delivery is over. Due messages that have not arrived count as lost.
     DEADLINE,
-    /// The cluster did not complete an operation that the lab requested. `text` describes the
+    /// The cluster did not complete an operation that the test requested. `text` describes the
     /// operation.
     STUCK,
-    /// The lab has injected a fault that may make this node exit, so an exit during this round is
-    /// not a violation.
+    /// The test has injected a fault that may make this node exit, so an exit during this test
+    /// round does not count as a failure.
     ENDANGERED,
     /// A node has exited on its own. `number` is its exit code, and `text` is the last line of its
     /// output.
@@ -39,7 +40,8 @@ public record Event(long millis, String who, Kind kind, int number, String text)
     SENT,
     /// A message got its PUBACK or PUBREC. `number` is the message number, and `text` is the topic.
     ACKED,
-    /// Like [#ACKED], but the acknowledgement has an error code.
+    /// A message got a PUBACK or PUBREC with an error code. `number` is the message number, and
+    /// `text` is the topic.
     REFUSED,
     /// An MQTT 5 client is about to resend a message, because it got no acknowledgement. The lost
     /// acknowledgement may have been a refusal, so later messages may have overtaken this one.
@@ -62,11 +64,12 @@ public record Event(long millis, String who, Kind kind, int number, String text)
     /// A client has subscribed to read a retained message, and has received no message by the time
     /// it unsubscribed. `text` is the topic.
     MISSED,
-    /// A client is about to send a request on a connection whose session it may have taken over
-    /// with a newer connection. `number` identifies the connection, where 1 is the client's first
-    /// connection that got a CONNACK.
+    /// A client that tests session takeover is about to send a request on a connection that it may
+    /// already have replaced with a newer one. `number` identifies the connection, where 1 is the
+    /// client's first connection that got a CONNACK.
     USING,
-    /// The node has acknowledged the request that followed a [#USING] event.
+    /// The node has acknowledged a request on a connection that may already have been taken over.
+    /// The preceding [#USING] event records the request.
     USED,
     /// A node has sent something that MQTT does not allow, or that nobody published.
     GARBLED,

@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 final class Injector {
   private static final List<Long> CLOCK_JUMPS_SECONDS = List.of(30L, 600L, 7_200L, 86_400L * 400);
 
-  // Before a power cut, syncs are slowed down, so that there is always unsynced data. Before a
+  // Before a power cut, disk syncs are slowed down, so that there is always unsynced data. Before a
   // power cut of all nodes, syncs do not complete at all. A faulty node that acknowledges messages
-  // without waiting for the sync then loses many of them, which the checker detects.
+  // without waiting for the sync then loses many messages, which the test detects.
   private static final Duration SLOW_SYNC = Duration.ofMillis(250);
   private static final Duration ENDLESS_SYNC = Duration.ofMinutes(1);
   private static final Duration STALL = Duration.ofSeconds(15);
@@ -41,8 +41,8 @@ final class Injector {
   private final Node leader;
   private final Deque<Threads.Step> repairs = new ArrayDeque<>();
   private final Client client;
-  // Tells whether the fault has affected a node. The default suits faults with several steps, which
-  // check this themselves.
+  // Tells whether the fault has affected a node. The default is always true, because multi-step
+  // faults such as a rolling restart verify their own effect.
   private Effect effect = () -> true;
 
   /// @param program the `relais` command of this build
@@ -210,12 +210,13 @@ final class Injector {
     return "cuts the power of " + describe(nodes);
   }
 
-  /// Makes syncs hang, and waits until the nodes have acknowledged messages that cannot have been
-  /// synced. That is certain once there are more acknowledgements than messages could have been in
-  /// flight before.
+  /// Makes disk syncs hang, and waits until the nodes have acknowledged messages that cannot have
+  /// been synced. That is certain once the new acknowledgements outnumber the messages that can
+  /// have been in flight when the syncs began to hang.
   ///
-  /// Even nodes with the `NO_SYNC` [Weakening] wait for the sync of a Raft vote or a new file. So
-  /// if the acknowledgements stall, the method lets the syncs finish and tries again.
+  /// The deliberate bug `NO_SYNC` makes nodes acknowledge without syncing, but they still wait for
+  /// the sync of a Raft vote or a new file. So if the acknowledgements stall, the method lets the
+  /// syncs finish and tries again.
   private void awaitUnsyncedAcks(List<Node> nodes) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       nodes.forEach(node -> node.disk().slowSyncs(ENDLESS_SYNC));
@@ -269,8 +270,8 @@ final class Injector {
     return (from, to) -> from == node.number() || to == node.number();
   }
 
-  /// Returns network damage that drops the selected packets only between nodes. Clients still reach
-  /// all nodes.
+  /// Returns a network fault that drops the selected packets, but only between nodes. Clients still
+  /// reach all nodes.
   private static Damage cutBetweenNodes(BiPredicate<Integer, Integer> affects) {
     return Damage.cut(affects.and((from, to) -> from != Network.CLIENTS && to != Network.CLIENTS));
   }

@@ -18,7 +18,8 @@ import java.util.function.BooleanSupplier;
 ///
 /// Owner: the main thread.
 final class Lab {
-  /// The name under which the lab records its own events in the history.
+  /// The name under which the test driver records its own events, as opposed to those of clients
+  /// and nodes.
   static final String NAME = "lab";
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
@@ -99,7 +100,7 @@ final class Lab {
       history.record(NAME, Kind.DUE, round, "");
       awaitBacklog();
       if (hasFailed()) {
-        return false; // skip DEADLINE, which would count messages in flight as lost
+        return false; // record no DEADLINE event, at which messages in flight would count as lost
       }
       history.record(NAME, Kind.DEADLINE, round, "");
     } catch (StuckException e) {

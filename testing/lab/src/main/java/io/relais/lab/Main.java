@@ -91,7 +91,8 @@ public final class Main {
     try {
       failed = play(lab, plans);
     } finally {
-      Runtime.getRuntime().removeShutdownHook(interrupted); // no report if the lab itself fails
+      // write no report if the test driver itself throws
+      Runtime.getRuntime().removeShutdownHook(interrupted);
     }
     report(history, home, failed == null ? "" : repetition(failed));
     if (!history.query(Checker::violations).isEmpty()) {

@@ -133,7 +133,7 @@ final class Network {
 
   /// Starts to drop, delay or rate-limit packets as `damage` specifies.
   ///
-  /// @return an action that removes the damage
+  /// @return an action that ends this network fault
   Runnable add(Damage damage) {
     damages.add(damage);
     return () -> damages.remove(damage);

@@ -167,7 +167,8 @@ final class Node {
     return !Files.readString(Path.of("/proc/" + process.pid() + "/status")).contains("State:\tT");
   }
 
-  /// Allows the node to exit on its own in this round.
+  /// Records that an injected fault may make the node exit, so that an exit during this test round
+  /// does not count as a failure.
   void endanger() {
     history.record(name(), Kind.ENDANGERED, 0, "");
   }
@@ -307,7 +308,7 @@ final class Node {
     }
   }
 
-  /// Gives a stopped node the disk from [#takeSnapshot].
+  /// Restores a stopped node's data directory from the copy that [#takeSnapshot] made.
   synchronized void restoreSnapshot() throws IOException {
     replaceDisk();
     Files.move(folder.resolve("snapshot"), data());

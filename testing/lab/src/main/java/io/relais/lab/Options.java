@@ -182,7 +182,8 @@ final class Options {
     }
   }
 
-  /// Returns the plans of the rounds, which run for as long as [#isTimeLeft] is true.
+  /// Returns the seed and the faults for each test round. Rounds run for as long as [#isTimeLeft]
+  /// is true.
   ///
   /// @throws IllegalArgumentException if the replay file is invalid
   Stream<Plan> plans() throws IOException {

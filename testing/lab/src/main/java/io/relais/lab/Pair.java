@@ -20,8 +20,9 @@ final class Pair {
   private final Client client;
   private int visits;
 
-  /// @param client a client that uses MQTT 3.1.1. In that version, no later message is delivered
-  ///   after a refused one, so the subscriber must never see a gap
+  /// @param client a client that uses MQTT 3.1.1. In that version, once the broker has rejected a
+  ///   publish, it delivers no later message from that connection, so the subscriber must never see
+  ///   a gap
   Pair(Client client) {
     this.client = client;
   }

@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
-/// The plan of one round. Each round has its own seed, so it can be repeated without the rounds
-/// before it.
+/// The faults to inject in one test round. Each round has its own random seed, so it can be
+/// repeated without the rounds before it.
 ///
 /// @param faults the faults, which begin in this order and end in reverse order
 record Plan(long seed, List<Fault> faults) {

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The faults that take several steps (see [Fault#isRolling]). Each method checks its own effect,
-/// and returns a description of what it did.
+/// Injects the faults that take several steps, such as a rolling restart (see [Fault#isRolling]).
+/// Each method verifies that its fault had an effect, and returns a description of what it did.
 ///
 /// Owner: the thread of the [Lab].
 final class Procedures {

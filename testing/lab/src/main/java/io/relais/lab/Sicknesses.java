@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/// The faults that leave a node running but unhealthy. Like the [Procedures], each takes several
-/// steps, checks its own effect, and returns a description of what it did.
+/// Injects the faults that leave a node running but unhealthy. Each method takes several steps,
+/// verifies that its fault had an effect, and returns a description of what it did.
 ///
 /// Owner: the thread of the [Lab].
 final class Sicknesses {
@@ -42,8 +42,8 @@ final class Sicknesses {
     long outputPosition = node.outputBytes();
     String done;
     if (random.nextInt(3) == 0) {
-      // Damage the first entry of the file, because the node would take damage at the end for a
-      // write that a power cut interrupted.
+      // Damage the first entry of the Raft log file. The node would mistake damage at the end of
+      // the file for a write that a power cut interrupted.
       flipBitAt(largestFile(node.data().resolve("log"), "log_.*"), 12);
       node.disk().adopt();
       node.start();

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Computes statistics from a history: the event counts, and how long the service was interrupted.
+/// Computes statistics from the events of a test run: the event counts, and how long the service
+/// was interrupted.
 ///
 /// Owner: the [Checker].
 final class Statistics {

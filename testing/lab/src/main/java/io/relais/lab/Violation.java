@@ -2,7 +2,7 @@ package io.relais.lab;
 
 /// A violation of one of the cluster's guarantees.
 ///
-/// @param millis the time of the violation in the history
+/// @param millis the time of the violation, measured from the start of the test run
 public record Violation(long millis, Rule rule, String detail) {
   /// The kinds of violation that the checker looks for.
   public enum Rule {

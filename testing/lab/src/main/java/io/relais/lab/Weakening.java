@@ -12,9 +12,9 @@ import java.util.Locale;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/// Deliberate bugs that the checker must detect. Relais has no switches for them. Instead, each bug
-/// is a set of edits to copies of source files. In the lab, a [WeakeningAgent] loads the resulting
-/// classes into the nodes.
+/// Deliberate bugs that the fault tests must detect. Relais has no switches for them. Instead, each
+/// bug is a set of edits to copies of source files. For tests with real node processes, a
+/// [WeakeningAgent] loads the resulting classes into the nodes.
 @SuppressWarnings("ImmutableEnumChecker") // the lists are immutable
 public enum Weakening {
   /// Nodes acknowledge log entries without waiting for the disk.
@@ -34,15 +34,16 @@ public enum Weakening {
           "stored = -1;"),
       new Edit("plugins/raft/SyncedMark", "if (index > written)", "if (false)")),
 
-  /// Only the publisher's own node knows which of the publisher's QoS 2 messages are not released
-  /// yet.
+  /// The packet IDs of a publisher's QoS 2 messages that await PUBREL are not replicated, so only
+  /// the publisher's own node knows them.
   LOCAL_PACKET_IDS(
       Rule.TWICE,
       "kill",
       new Edit("storage/Messages", "sessions.receive(publisher, c.receivedId());", "")),
 
-  /// A session takeover relies only on the direct link to close the old connection. The store
-  /// neither rejects commands with an outdated epoch nor tells the old node about the takeover.
+  /// A session takeover relies only on a direct node-to-node request to close the old connection.
+  /// The store neither rejects commands from the old connection nor tells the old node about the
+  /// takeover.
   NO_FENCING(
       Rule.OWNERS,
       null,
@@ -80,7 +81,8 @@ public enum Weakening {
   /// The kind of violation that the checker should report for this bug.
   public final Rule breaks;
 
-  /// The faults that expose this bug in the lab, or null if only the simulation finds it reliably.
+  /// The faults that expose this bug in a real cluster, or null if only the deterministic
+  /// simulation finds it reliably.
   final @Nullable String faults;
 
   private final List<Edit> edits;

@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The data that a simulated node keeps across restarts. Damage to the tables also affects the
-/// checkpoint, because on a real disk they share files.
+/// The data that a simulated node keeps across restarts. Damage to the store's data also affects
+/// its checkpoint copy, because on a real disk they share files.
 ///
 /// Owner: the simulation's thread.
 public final class SimulatedDisk {
-  /// @param tables a copy of the tables that is never modified
+  /// @param tables a copy of the store's data, which is never modified
   record Checkpoint(Position at, HeapTables tables) {
     static Checkpoint none() {
       return new Checkpoint(Position.NONE, new HeapTables());
@@ -43,7 +43,7 @@ public final class SimulatedDisk {
   public boolean isDamaged;
   public boolean isFull;
 
-  /// Returns the disk of a member of an existing cluster that has no log entries yet.
+  /// Returns a disk for a node that already belongs to a cluster, but has no log entries yet.
   public static SimulatedDisk ofMember(String node, Roster roster, String logType) {
     var disk = new SimulatedDisk();
     disk.membership =
@@ -105,7 +105,7 @@ public final class SimulatedDisk {
     return membership == null ? null : membership.roster();
   }
 
-  /// Whether the node has a log, so that it can vote.
+  /// Whether the node has created its replicated log, so that it can vote.
   public boolean hasLog() {
     return membership != null && membership.phase() != Membership.Phase.JOINING;
   }

@@ -34,7 +34,8 @@ import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A [Machine] that uses no threads or files. Its checkpoints are copies of the tables on the heap.
+/// Simulates the environment of a cluster node ([Machine]) without threads or files. Its
+/// checkpoints are in-memory copies of the store's data.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedMachine implements Machine, CheckpointStorage {
@@ -62,9 +63,9 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     this.random = random;
   }
 
-  /// Stores the position of the last applied log entry on the simulated disk. Call this after each
-  /// simulation step, so that the stored position matches the tables, which every entry changes
-  /// immediately.
+  /// Saves the position of the last applied log entry on the simulated disk. Applying an entry
+  /// changes the data on that disk immediately, so call this after each simulation step to keep the
+  /// position and the data consistent.
   void noteApplied() {
     if (entries != null) {
       disk.applied = entries.last();
@@ -113,8 +114,8 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
 
   @Override
   public EntryApplier openData(Membership membership) {
-    // A checkpoint that is ahead of the tables was downloaded from another node, so it replaces
-    // them.
+    // A checkpoint that is newer than the store's data was downloaded from another node, so it
+    // replaces that data.
     if (disk.checkpoint.at().index() > disk.applied.index()) {
       disk.tables = SimulatedDisk.copyOf(disk.checkpoint.tables());
       disk.applied = disk.checkpoint.at();
@@ -223,7 +224,8 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     return StoreException.damage("A block has a wrong checksum", null);
   }
 
-  /// The disk's tables, which can simulate damaged data and a full disk.
+  /// The store's key-value storage on the simulated disk. It can simulate damaged data and a full
+  /// disk.
   private final class DiskTables implements Tables {
     private final HeapTables tables = disk.tables;
 

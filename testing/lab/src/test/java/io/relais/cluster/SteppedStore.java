@@ -41,8 +41,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A node's real [ClusterMember] and [Store], wired as in a [ClusterNode] but without threads,
-/// files or sockets. The simulation drives the node's startup, its applier and its health checks
-/// step by step.
+/// files or sockets. The simulation calls this class to start the node, apply log entries and run
+/// health checks, one step at a time.
 ///
 /// Owner: the simulation's thread.
 public final class SteppedStore {
@@ -56,9 +56,9 @@ public final class SteppedStore {
 
     PeerView peers();
 
-    /// Returns the store of another member.
+    /// Returns the store of another cluster node.
     ///
-    /// @throws IOException if the member is currently unreachable
+    /// @throws IOException if that node is currently unreachable
     SteppedStore reach(String member) throws IOException;
 
     /// @param createsCluster whether the node creates the cluster, with itself as the first voter.
@@ -86,9 +86,10 @@ public final class SteppedStore {
   private final String node;
   private @Nullable Store store;
 
-  /// @param configured the members in the node's configuration, including the node itself
-  /// @param externalLog the server of an external log, or null if the nodes store the log
-  ///   themselves
+  /// @param configured the cluster nodes that this node's configuration lists, including the node
+  ///   itself
+  /// @param externalLog the external server that stores the replicated log, or null if the nodes
+  ///   store the log themselves
   /// @throws IOException if the disk does not match the configuration
   public SteppedStore(
       String node,
@@ -190,7 +191,7 @@ public final class SteppedStore {
     return ClusterMember.WATCH_PERIOD.toMillis();
   }
 
-  /// Runs one pass of the real [Scrubber].
+  /// Runs the real [Scrubber] once, which reads the stored data to detect damage.
   public void scrub() {
     if (store != null) {
       var waits = new ArrayDeque<>(List.of(true));
@@ -222,8 +223,8 @@ public final class SteppedStore {
         : situation.membership().phase() + " " + Objects.toString(situation.log(), "");
   }
 
-  /// Returns the digest and records that must be identical on all nodes that have applied the same
-  /// entries.
+  /// Returns a hash of the store's counters, followed by its key-value records. The result must be
+  /// identical on all nodes that have applied the same log entries.
   public List<String> records() {
     List<String> records = new ArrayList<>(List.of("digest " + open().state().state.digest()));
     HexFormat hex = HexFormat.of();

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 /// @param sourceHash the hash of the source text
 /// @param signatureHash the hash of everything that other files can see: declarations and
 ///   constants, but no code
-/// @param inputsHash the result of [Signatures#hashFrom] for `sourceNames` at the time when the
-///   file was compiled
+/// @param inputsHash the hash of the declarations that the file depended on when it was compiled
+///   ([Signatures#hashFrom] for `sourceNames`)
 /// @param classes the binary names of the classes that the file declares
 /// @param sourceNames the words in the source text that could be type names
 /// @param signatureNames the words that could be type names in the part that other files can see

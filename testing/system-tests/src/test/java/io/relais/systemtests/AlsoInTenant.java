@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Runs a test class twice. The class must start its own [EmbeddedRelais]. In the second run, the
 /// test's clients belong to a tenant, and a neighbouring tenant uses the same client IDs and
-/// topics. Settings and API requests see topics and client IDs with the tenant's prefix, so they
-/// must get them from [TenantRun#topic] and [TenantRun#clientId].
+/// topics. In settings and API requests, topics and client IDs need the tenant's prefix, so tests
+/// must convert them with [TenantRun#topic] and [TenantRun#clientId].
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -269,8 +269,8 @@ public final class EmbeddedRelais
     isClassScoped = true;
   }
 
-  /// Restarts the node with tenants for the second run of [AlsoInTenant], because a node in a
-  /// static field was started before that run.
+  /// Restarts the node with tenants when [AlsoInTenant] reruns the test class inside a tenant. This
+  /// is needed because a node in a static field was already started without tenants.
   @Override
   public void preConstructTestInstance(
       TestInstanceFactoryContext factory, ExtensionContext context) {

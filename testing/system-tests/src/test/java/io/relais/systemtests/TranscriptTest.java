@@ -9,7 +9,7 @@ import io.relais.testkit.EachVersion;
 import io.relais.testkit.Transcript;
 import org.junit.jupiter.api.Test;
 
-/// Tests the wire transcript notation against a real broker.
+/// Tests that scripted MQTT conversations ([Transcript]) run as written against a real broker.
 @AgainstBroker
 class TranscriptTest {
   @EachVersion

@@ -44,7 +44,8 @@ public final class FaultyDisk {
   private static final VarHandle NUMBER =
       MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  // Byte offsets of the fields in `struct control`.
+  // Byte offsets of the fields in `struct control` of `faultydisk.c`, which this class shares with
+  // the process through a memory-mapped file.
   private static final int SYNC_ERROR = 0;
   private static final int SYNC_PASSES = 8;
   private static final int WRITE_ERROR = 16;
@@ -82,8 +83,9 @@ public final class FaultyDisk {
     /// after its last sync, and the first few of the sectors (512 bytes) that were overwritten
     /// since then.
     TORN,
-    /// Like [#TORN], where only the first part of the unsynced appended data survives. In log files
-    /// (`*.log` and `log_inprogress_*`), zeros or garbage take the place of the lost part.
+    /// As with [#TORN], only the first part of the unsynced appended data survives. In addition,
+    /// zeros or garbage take the place of the lost part in log files (`*.log` and
+    /// `log_inprogress_*`).
     TORN_AND_DIRTY,
     /// Random unsynced pages (4 KiB) survive. In data that was appended to a log file after its
     /// last sync, the lost pages are zeros. In any file, each page that was overwritten has either

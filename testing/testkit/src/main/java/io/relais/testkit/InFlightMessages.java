@@ -11,11 +11,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// The session state of a test client that publishes with QoS 1 and 2. It outlives connections,
-/// matches acknowledgements to messages, and resends unacknowledged packets. A callback runs before
-/// the resulting packet (a PUBREL or a resent PUBLISH) is sent, so the test learns of the event
-/// even if the write fails.
+/// matches acknowledgements to messages, and resends unacknowledged packets. Methods call their
+/// callback before they send a PUBREL or resend a PUBLISH, so the test learns of the event even if
+/// the write fails.
 ///
-/// Owner: its client, which must not use it from two threads at once. Limits: the client's window.
+/// Owner: its client, which must not use it from two threads at once. Limits: the number of
+/// messages that the client keeps in flight.
 ///
 /// @param <M> the type by which the test identifies a message
 public final class InFlightMessages<M> {

@@ -54,9 +54,9 @@ final class Neighbour implements AutoCloseable {
     receiveOwnMessagesUntil(Packet.Puback.class);
   }
 
-  /// Reads packets until `response` arrives, and skips the messages that any [Neighbour] has
-  /// published. The instances for concurrent tests share one tenant, so they receive each other's
-  /// messages.
+  /// Reads packets until `response` arrives, and skips the messages that any instance of this class
+  /// has published. Concurrent tests each have an instance, and these share one tenant, so they
+  /// receive each other's messages.
   private void receiveOwnMessagesUntil(Class<? extends Packet> response) {
     Packet next = subscriber.expectPacket();
     while (next instanceof Packet.Publish message) {

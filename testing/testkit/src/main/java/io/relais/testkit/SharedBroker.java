@@ -19,8 +19,9 @@ final class SharedBroker
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(SharedBroker.class);
 
-  /// Runs a test class once per broker setup: one broker and, if Relais is embedded, also three
-  /// nodes and a tenant.
+  /// Runs a test class once per broker setup. The first setup is a single broker. If Relais runs in
+  /// this JVM, the class also runs against a cluster of three nodes, and with its clients in a
+  /// tenant.
   static final class Each implements ClassTemplateInvocationContextProvider {
     @Override
     public boolean supportsClassTemplate(ExtensionContext context) {

@@ -53,8 +53,8 @@ final class StartupCache {
                     TRAINING,
                     cache.toString()));
         command.addAll(RelaisProcess.java());
-        // A short training run is enough. The processes that tests start do not use the optimizing
-        // compiler, so the cache needs no method profiles for it.
+        // A short run is enough to record the cache. The processes that tests start do not use the
+        // optimizing compiler, so the cache needs no method profiles for it.
         command.addAll(List.of("-Drelais.training.short=true", "-cp", classPath));
         Commands.run(command.toArray(String[]::new));
       }

@@ -90,7 +90,7 @@ final class NodeProcess {
   /// Closes the node and halts the JVM explicitly. After a signal, the JVM's exit code would be 128
   /// plus the signal number, but a clean shutdown must exit with 0.
   ///
-  /// @param failure the reason why the state can no longer be stored, or null if nothing has failed
+  /// @param failure the reason why the node can no longer store data, or null if nothing has failed
   private static void shutDown(Relais node, @Nullable Throwable failure, PrintWriter err) {
     try {
       node.close();

@@ -49,8 +49,9 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Configuration configuration = options.load().configuration();
-    // Even without options, environment variables can configure a cluster, which then also counts
-    // as a given configuration.
+    // If the user gave no configuration, the recovered node keeps its previous name and cluster
+    // members. A cluster configured through environment variables counts as a given configuration,
+    // even without command-line options.
     boolean isGiven = !options.isEmpty() || configuration.cluster() != null;
     Path path = directory == null ? configuration.data() : directory;
     ClusterRecovery.Recovered recovered =

@@ -43,8 +43,9 @@ final class Training {
         new FutureTask<>(
             () -> {
               boolean isCluster = arguments[0].equals("cluster");
-              // A cache for clusters skips the long single-node run. Messages take different code
-              // paths in a cluster, so optimizing the single-node path would be wasted.
+              // When creating the JVM startup cache for clusters, skip the long single-node run.
+              // Messages take different code paths in a cluster, so optimizing the single-node path
+              // would be wasted.
               runNode(!isCluster && !Boolean.getBoolean("relais.training.short"));
               if (isCluster) {
                 runCluster();

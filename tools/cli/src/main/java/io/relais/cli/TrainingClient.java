@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 
-/// An MQTT connection for [Training]. It works on raw bytes, because the client library of `relais
-/// pub` would make the startup cache much larger.
+/// An MQTT connection for [Training], the run that creates the JVM's startup cache. It works on raw
+/// bytes, because the client library of `relais pub` would make that cache much larger.
 ///
 /// Owner: one thread. Limits: [#PACKET_BYTES_MAX] bytes per packet, and 127 bytes per topic.
 final class TrainingClient implements AutoCloseable {

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// The message traffic of [Training]: many clients that each receive one message at a time.
+/// The message traffic of [Training], the run that creates the JVM's startup cache: many clients
+/// that each receive one message at a time.
 ///
 /// The startup cache records which methods the JVM has compiled, and their profiles. A node that
 /// uses the cache compiles these methods early, and skips the slow code that would collect the

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/// The status of a group, as `list --json` prints it.
+/// The status of one managed broker (a single node or a cluster), as `list --json` prints it.
 ///
-/// @param provider the provider, or null if the group's file is damaged
-/// @param problem the error in the group's file, or null
+/// @param provider where the machines come from, or null if the broker's definition file is damaged
+/// @param problem the error in the definition file, or null
 public record GroupStatus(
     String group,
     Group.@Nullable Provider provider,

@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /// The operations on one group, which is one broker (a single node or a cluster) that the manager
-/// installs. Each change edits the group's file, inspects the hosts, and performs only the missing
-/// steps, so repeating a failed change resumes it.
+/// installs. Each change edits the group's YAML definition file, inspects the hosts, and performs
+/// only the missing steps, so repeating a failed change resumes it.
 ///
 /// Owner: the thread that runs the command. The first change locks the group until this object is
 /// closed.
@@ -69,11 +69,12 @@ public final class ManagedGroup implements AutoCloseable {
   private final Secrets secrets;
   private final Map<Instance, Installation> installations = new ConcurrentHashMap<>();
   private @Nullable Group group;
-  // the definition that is in the group's file, whereas `group` may have unsaved edits
+  // the broker's definition as it is saved on disk, whereas `group` may have unsaved edits
   private @Nullable Group saved;
   private Runnable onSave = () -> {};
   private @Nullable Closeable lock;
-  // whether the group was created only for a dry run, so that `close` deletes its folder
+  // whether the manager's folder for this broker was created only for a dry run, so that `close`
+  // deletes it
   private boolean isDraft;
 
   public ManagedGroup(GroupFiles files, Dialog dialog, Options options) {
@@ -96,7 +97,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   private void lock() throws IOException {
     if (lock == null) {
-      var _ = group(); // throws if the group does not exist
+      var _ = group(); // throws if the broker's definition file does not exist
       lock = files.lock();
       group = files.read();
       saved = group;
@@ -108,9 +109,9 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// Locks the group, and fails if an interrupted restore or recovery has not finished replacing
-  /// the data. Commands that may start nodes call this, because nodes must not start with partly
-  /// replaced data.
+  /// Locks this broker against other manager processes, and fails if an interrupted restore or
+  /// recovery has not finished replacing the data. Commands that may start nodes call this, because
+  /// nodes must not start with partly replaced data.
   private void lockConsistentGroup() throws IOException {
     lock();
     RebuildProgress.read(files).requireDataInPlace(files);
@@ -127,22 +128,22 @@ public final class ManagedGroup implements AutoCloseable {
 
   // ---- desired state
 
-  /// Writes the file of a new group, without installing anything.
+  /// Writes the definition file of a new managed broker, without installing anything.
   ///
-  /// Fails if the group already exists, unless its first installation has failed. In that case, the
-  /// same definition is accepted again. A different definition replaces the old one only if the
+  /// Fails if the broker already exists, unless its first installation has failed. In that case,
+  /// the same definition is accepted again. A different definition replaces the old one only if the
   /// user has not edited the file and the manager has not changed a host.
   ///
-  /// @param count how many instances to add on this machine or in the cloud
-  /// @param hosts the hosts on which to add one instance each
+  /// @param count how many nodes to add on this machine or in the cloud
+  /// @param hosts the hosts on which to add one node each
   public void create(Group first, int count, List<String> hosts) throws IOException {
     Group.require(
         first.dockerVersion() == null || !first.dockerVersion().contains(":"),
         "docker-version %s is from Docker's own repository, but the manager installs the distribution's docker.io. Leave it out, or take one from `apt-cache madison docker.io`"
             .formatted(first.dockerVersion()));
     Group newGroup = new NewInstances(files, steps).addTo(first, count, hosts);
-    // Clear the hosts and addresses, because a definition that was copied from another group lists
-    // that group's machines.
+    // Clear the hosts and addresses, because a definition that was copied from another managed
+    // broker lists that broker's machines.
     if (newGroup.provider().isCloud()) {
       newGroup =
           newGroup.withInstances(
@@ -179,8 +180,8 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// Adds instances, which [#apply] installs. [#apply] writes them to the group's file only after
-  /// checking their hosts, so that a mistyped host is not saved.
+  /// Adds nodes, which [#apply] installs. [#apply] writes them to the broker's definition file only
+  /// after checking their hosts, so that a mistyped host is not saved.
   public void add(int count, List<String> hosts) throws IOException {
     lock();
     group = new NewInstances(files, steps).addTo(group(), count, hosts);
@@ -193,12 +194,12 @@ public final class ManagedGroup implements AutoCloseable {
     group = group().withDashboard(access, networks);
   }
 
-  /// Sets an action to run after each write of the group's file.
+  /// Sets an action to run after each write of the broker's definition file.
   public void onSave(Runnable action) {
     onSave = action;
   }
 
-  /// Sets Terraform variables in the group's file. Other variables keep their values.
+  /// Sets Terraform variables in the broker's definition file. Other variables keep their values.
   public void setVariables(ObjectNode variables) throws IOException {
     lock();
     save(group().withVariables(variables));
@@ -206,7 +207,8 @@ public final class ManagedGroup implements AutoCloseable {
 
   // ---- changes
 
-  /// Updates the hosts to match the group's file.
+  /// Updates the hosts to match the broker's definition file, which describes the desired nodes and
+  /// settings.
   public void apply() throws IOException {
     lockConsistentGroup();
     Optional<Ready> ready = prepare(group().image() == null ? group().packageId() : null);
@@ -216,8 +218,8 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// Like [#apply], but installs another package. After a failure, the group's file is reset to the
-  /// previous package.
+  /// Installs another Relais package, and updates the hosts as [#apply] does. After a failure, the
+  /// broker's definition file is reset to the previous package.
   ///
   /// @param file the package to install, or null to use the manager's own package
   public void upgrade(@Nullable Path file) throws IOException {
@@ -286,9 +288,9 @@ public final class ManagedGroup implements AutoCloseable {
     return Optional.of(new Ready(surveyed(), packageId));
   }
 
-  /// Handles a cloud group that has lost the machines of half or more of its instances. Without a
-  /// majority, new machines could not join the cluster, so this returns an error that recommends
-  /// `recover`. It first takes a backup from a remaining instance, if one responds.
+  /// Handles a cluster in the cloud that has lost half or more of its machines. Without a majority,
+  /// new machines could not join the cluster, so this returns an error that recommends `recover`.
+  /// It first takes a backup from a remaining node, if one responds.
   private IOException rescue(List<Installation> remaining, Set<String> lost) throws IOException {
     for (Installation node : remaining) {
       if (!node.health().equals(Installation.SILENT)) {
@@ -333,7 +335,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   // ---- backup and disaster recovery
 
-  /// @param target a file or a folder, or null for the group's backup folder
+  /// @param target a file or a folder, or null for the manager's backup folder for this broker
   /// @return the backup file
   public Path backUp(@Nullable Path target) throws IOException {
     lockConsistentGroup();
@@ -346,10 +348,10 @@ public final class ManagedGroup implements AutoCloseable {
     return backups.take(source, target);
   }
 
-  /// Replaces the data of the group with a backup. Installs the group first, if necessary.
+  /// Replaces the broker's data with a backup. Installs the broker first, if necessary.
   ///
-  /// @param lost the instances that the user has declared permanently lost with `--lost`. They must
-  ///   be exactly those whose hosts are unreachable, see [Survivors#requireNamed]
+  /// @param lost the nodes that the user has declared permanently lost with `--lost`. They must be
+  ///   exactly those whose hosts are unreachable, see [Survivors#requireNamed]
   /// @param force whether to continue even if the address of a lost node still accepts connections
   public void restore(Backup backup, List<String> lost, boolean force) throws IOException {
     lock();
@@ -501,9 +503,9 @@ public final class ManagedGroup implements AutoCloseable {
         });
   }
 
-  /// Fails if the instance is missing from its configured host and was installed on another host.
-  /// If the host in the group's file was mistyped, the node may still be running on its real host.
-  /// Cloud groups are not checked.
+  /// Fails if the node is missing from its configured host and was installed on another host. If
+  /// the host in the broker's definition file was mistyped, the node may still be running on its
+  /// real host. Cloud machines are not checked.
   private void requireSameHost(Installation node) throws IOException {
     for (Instance known : files.installed().orElse(group()).instances()) {
       if (known.name().equals(node.name())
@@ -557,10 +559,10 @@ public final class ManagedGroup implements AutoCloseable {
     new Renewal(secrets, names, steps, () -> deployment(group(), fleet)).run(newAuthority);
   }
 
-  /// Removes an instance from the cluster, and deletes the instance and its copy of the data.
+  /// Removes a node from the cluster, and deletes the node and its copy of the data.
   ///
-  /// @param force whether to continue even if the instance's host is unreachable, or the instance
-  ///   is not in the group's file
+  /// @param force whether to continue even if the node's host is unreachable, or the node is not in
+  ///   the broker's definition file
   public void remove(String name, boolean force) throws IOException {
     lockConsistentGroup();
     List<Instance> rest = group().without(name).instances();
@@ -608,8 +610,9 @@ public final class ManagedGroup implements AutoCloseable {
     Group rest = group().without(name);
     if (!options.isDry) {
       secrets.forget(name);
-      // Remove the instance from the copy of the last installed definition, instead of copying the
-      // group's file, which may have edits that have not been applied to the hosts.
+      // Update the saved copy of the last installed definition by removing only this node. Do not
+      // copy the current definition file, which may have edits that have not been applied to the
+      // hosts.
       files.keepCopy(
           files
               .installed()
@@ -668,7 +671,7 @@ public final class ManagedGroup implements AutoCloseable {
     return reached;
   }
 
-  /// Deletes all instances, and then the group.
+  /// Deletes all nodes, and then the manager's files for this broker.
   ///
   /// @param force whether to continue even if hosts are unreachable
   public void destroy(boolean keepData, boolean force) throws IOException {
@@ -876,8 +879,8 @@ public final class ManagedGroup implements AutoCloseable {
     return fleet;
   }
 
-  /// Fails if an installed instance is missing from the group's file. The manager would not
-  /// recognize a renamed instance, and would leave it running.
+  /// Fails if an installed node is missing from the broker's definition file. The manager would not
+  /// recognize a renamed node, and would leave it running.
   private void requireKnownNames() throws IOException {
     for (Instance known : files.installed().orElse(group()).instances()) {
       if (group().instances().stream()

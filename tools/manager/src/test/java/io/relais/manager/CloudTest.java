@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests groups whose machines are created by Terraform.
+/// Tests managed brokers whose machines are created by Terraform.
 @Tag("modules")
 class CloudTest {
   @RegisterExtension final User user = new User();

@@ -57,8 +57,8 @@ public final class FakeHost implements Host {
   /// The script functions that fail, mapped from the function name to the error that it prints.
   final Map<String, String> failures = new ConcurrentHashMap<>();
 
-  /// Strings that prevent a release from starting if its package ID or one of its files contains
-  /// any of them.
+  /// Strings that make the fake node fail to start if any of them appears in its package ID or its
+  /// configuration files.
   final Set<String> fatal = ConcurrentHashMap.newKeySet();
 
   /// The files that were passed to each call of `configure`.
@@ -416,8 +416,8 @@ public final class FakeHost implements Host {
     return release == null ? "" : release.packageId;
   }
 
-  /// Returns the contents of a file in the current release, or an empty string if there is no such
-  /// file or release.
+  /// Returns the contents of one of the node's current configuration files, or an empty string if
+  /// there is no such file or nothing is installed.
   public String file(String name) {
     synchronized (nodes) {
       Folder release = releases.get(current);

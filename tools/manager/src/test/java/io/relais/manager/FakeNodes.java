@@ -33,7 +33,8 @@ final class FakeNodes {
 
   final Set<String> keys = new HashSet<>();
 
-  /// Members that have been restarted without a drain while the others were serving clients.
+  /// The cluster nodes that were restarted without first moving their clients away, while the other
+  /// nodes were serving clients.
   final List<String> restartedWithClients = new ArrayList<>();
 
   volatile boolean wasRebalanced;

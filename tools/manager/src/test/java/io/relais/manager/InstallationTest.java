@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the first installation of a group, and repairs.
+/// Tests the first installation of a managed broker, and repairs.
 @Tag("modules")
 class InstallationTest {
   @RegisterExtension final User user = new User();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests adding and removing instances, and destroying a group.
+/// Tests adding and removing nodes, and destroying a whole managed broker.
 @Tag("modules")
 class MembersTest {
   @RegisterExtension final User user = new User();

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests starting, stopping and inspecting instances, and that only one manager can change a group
-/// at a time.
+/// Tests starting, stopping and inspecting nodes, and that only one manager process can change a
+/// managed broker at a time.
 @Tag("modules")
 class OperationTest {
   @RegisterExtension final User user = new User();
@@ -153,8 +153,8 @@ class OperationTest {
     assertThat(user.runs(group -> group.stop(List.of()))).isEqualTo("lyon-1: stop");
   }
 
-  /// A second manager that holds the group's lock. It must run as a separate process, because the
-  /// lock belongs to a process.
+  /// A second manager that holds the lock file of the managed broker. It must run as a separate
+  /// process, because a file lock belongs to a process.
   static final class LockHolder {
     private LockHolder() {}
 

@@ -49,8 +49,9 @@ class RenewalTest {
     List<Map<String, String>> ofB = user.host("b").configured;
     List<Map<String, String>> ofC = user.host("c").configured;
     assertThat(ofC).hasSize(4);
-    // Host b received the first of the three certificate rounds twice, because the first attempt
-    // failed on host c. So the indexes in `ofB` are one ahead of those in `ofC`.
+    // A CA rotation writes certificates to each host in three rounds. Host b received the first
+    // round twice, because the first attempt failed on host c. So the indexes in `ofB` are one
+    // ahead of those in `ofC`.
     for (int round = 1; round < ofC.size(); round++) {
       for (Map<String, String> b : ofB.subList(round, round + 2)) {
         for (Map<String, String> c : ofC.subList(round - 1, round + 1)) {

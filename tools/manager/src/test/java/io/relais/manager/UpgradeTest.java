@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests changing the package and settings of a running group, and rolling back.
+/// Tests changing the package and settings of a running broker, and rolling back.
 @Tag("modules")
 class UpgradeTest {
   @RegisterExtension final User user = new User();

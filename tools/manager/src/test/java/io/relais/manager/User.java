@@ -25,8 +25,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// A simulated user who manages the group `lyon` in [FakeSurroundings]. Each command gets a new
-/// manager, as on the command line.
+/// A simulated user who manages a broker named `lyon` on the fake hosts of [FakeSurroundings]. Each
+/// command gets a new manager, as on the command line.
 ///
 /// Owner: the test thread. Any thread may call the [Dialog] methods.
 public final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
@@ -69,7 +69,7 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     return surroundings.host(address);
   }
 
-  /// Creates the group with an instance on each of these hosts.
+  /// Defines the managed broker with one node on each of these hosts, without installing it.
   void creates(String... addresses) throws IOException {
     creates(Group.of(Group.Provider.SSH, null, Group.Software.PACKAGE, null), addresses);
   }
@@ -82,14 +82,14 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     return Stream.of(addresses).map(address -> "root@" + address).toList();
   }
 
-  /// Creates the group with an instance on each of these hosts, and installs version 1.0.
+  /// Defines the managed broker with one node on each of these hosts, and installs version 1.0.
   void installs(String... addresses) throws IOException {
     creates(addresses);
     runs(upgrade("1.0"));
   }
 
-  /// Returns a command that upgrades the group to this version, or installs this version if the
-  /// group is not installed yet.
+  /// Returns a command that upgrades the managed broker to this version, or installs this version
+  /// if the broker is not installed yet.
   public Command upgrade(String version) throws IOException {
     return upgrade(version, 17);
   }
@@ -206,7 +206,7 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     Files.writeString(files.file(), change.apply(before));
   }
 
-  /// Deletes an instance from the group's file.
+  /// Deletes a node from the broker's definition file.
   public void removesFromFile(String name) throws IOException {
     files.write(files.read().without(name));
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The accounts that can sign in to the API.
 ///
-/// Owner: any thread. The accounts are stored in the state. Limits: at most [#WAITING_MAX] sign-ins
+/// Owner: any thread. The accounts are kept in the store. Limits: at most [#WAITING_MAX] sign-ins
 /// can wait, and one address can use only a share of these slots.
 public final class Accounts {
   /// The name of the first account on a new node.
@@ -25,9 +25,9 @@ public final class Accounts {
   public static final String FIRST_PASSWORD = "public";
 
   /// The maximum number of sign-ins that can wait for their password check. One address may use
-  /// half of these slots, which is more than the number of connections that it may open. So an
-  /// attacker who guesses passwords cannot use up the slots of other users who share the address of
-  /// a proxy.
+  /// half of this number, which is more than the number of connections that it may open. So even if
+  /// an attacker and other users share a proxy's address, the attacker's guesses cannot fill that
+  /// address's share.
   private static final int WAITING_MAX = 400;
 
   private static final int PASSWORD_BYTES = 18;

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Records who created each API key. The creators are stored in a separate collection, so that
+/// Records who created each API key. The creators are stored separately from the keys, so that
 /// nodes of earlier versions can still read the keys.
 ///
-/// Owner: any thread. The records are stored in the state.
+/// Owner: any thread. The records are kept in the store.
 public final class KeyCreators {
   public static final String KEY = "key:";
   public static final String ACCOUNT = "account:";

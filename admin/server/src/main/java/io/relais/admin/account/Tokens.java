@@ -30,24 +30,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Manages session tokens and API keys. Each token or key has 256 random bits, and only its hash is
-/// stored.
+/// Manages API keys and the tokens of sign-in sessions. Each token or key has 256 random bits, and
+/// only its hash is stored.
 ///
 /// A node without a quorum cannot store a session, but an operator must still be able to sign in to
 /// investigate. Such an unstored session works only on that node, until the node stops or the
 /// account's password changes.
 ///
-/// Owner: any thread. The hashes are stored in the state. Limits: [BearerTokens#SESSIONS_MAX]
-/// stored sessions per account, and the same number of unstored sessions in total. At the limit, a
-/// new session ends the oldest session.
+/// Owner: any thread. The hashes are kept in the store. Limits: [BearerTokens#SESSIONS_MAX] stored
+/// sessions per account, and the same number of unstored sessions in total. At the limit, a new
+/// session ends the oldest session.
 public final class Tokens {
   private static final Duration LIFETIME = Duration.ofHours(24);
 
   /// The lifetime of a session whose user has chosen to stay signed in.
   private static final Duration LONG_LIFETIME = Duration.ofDays(30);
 
-  /// The maximum number of long sessions per account. They expire last, so without this limit they
-  /// could crowd out all other sessions.
+  /// The maximum number of "stay signed in" sessions per account. They expire last, so without this
+  /// limit they could crowd out all other sessions.
   private static final int LONG_SESSIONS_MAX = 20;
 
   private static final int KEY_ID_BYTES = 8;
@@ -59,7 +59,7 @@ public final class Tokens {
   ///   the password
   record StoredSession(String account, boolean first, Instant expiresAt) {}
 
-  /// A session that is not stored, so other nodes cannot end it.
+  /// A sign-in session that exists only in this node's memory, so other nodes cannot end it.
   ///
   /// @param passwordHash the account's password hash at the time of the sign-in
   private record UnstoredSession(StoredSession session, String passwordHash) {}
@@ -228,9 +228,9 @@ public final class Tokens {
     }
   }
 
-  /// Called after a session has changed its account's password. Lifts the restriction of a session
-  /// that was opened with the default password `public`, and makes the session last for at least
-  /// [#LIFETIME] from now.
+  /// Called after a signed-in user has changed their password. If the user signed in with the
+  /// default password `public`, the session is no longer restricted to changing the password. The
+  /// session also lasts for at least [#LIFETIME] from now.
   public void promoteSession(String tokenId, String account, Instant now) {
     StoredSession before = sessions.get(tokenId);
     Instant renewed = now.plus(LIFETIME);

@@ -32,7 +32,7 @@ public final class DeclaredChangeHeader {
   private final Tokens tokens;
   private final Operations operations;
 
-  /// @param operations must already contain the endpoints of all features
+  /// @param operations all REST endpoints. Plugins must already have added theirs
   public DeclaredChangeHeader(
       DocumentStore store,
       ConfigurationEndpoints configuration,
@@ -59,10 +59,10 @@ public final class DeclaredChangeHeader {
     };
   }
 
-  /// Returns the current entries of a section, so that the caller can compare them before and after
-  /// a request to find what changed. The comparison may also pick up a change by a concurrent
-  /// request. Only settings and API keys are compared. For other sections, the result is empty,
-  /// because their endpoints report which entries they change.
+  /// Returns the current settings or API keys, depending on `section`. The caller compares the
+  /// results from before and after a request to find what changed, which may also pick up a change
+  /// by a concurrent request. For other sections, such as `users`, the result is empty, because
+  /// their endpoints report their own changes.
   private Map<String, ?> snapshot(String section) {
     return switch (section) {
       case "configuration" -> settings();
@@ -81,7 +81,7 @@ public final class DeclaredChangeHeader {
     return tokens.keyIds().stream().collect(Collectors.toMap(id -> id, id -> true));
   }
 
-  /// Returns the entries that were added, removed or changed.
+  /// Returns the map keys whose values were added, removed or changed.
   static Set<String> changedEntries(Map<String, ?> before, Map<String, ?> after) {
     Set<String> changed = new HashSet<>(before.keySet());
     changed.addAll(after.keySet());
@@ -98,8 +98,8 @@ public final class DeclaredChangeHeader {
     }
   }
 
-  /// @return the header value, which lists the changed entries that `relais ctl apply` manages, or
-  ///   an empty string if there are none
+  /// @return the header value, which lists the changed users, settings or other items that `relais
+  ///   ctl apply` manages, or an empty string if there are none
   static String headerValue(
       String section, Collection<String> changedEntries, Predicate<String> isDeclared) {
     var header = new StringJoiner(", ");

@@ -23,12 +23,12 @@ import java.util.function.Function;
 /// Owner: any thread. Limits: the size of a request body limits the number of names in one lookup.
 public record DeclaredLookupEndpoints(DocumentStore store, ConfigurationEndpoints configuration) {
 
-  /// Where one kind of resource, such as bridges, appears in a declaration (the files that `relais
-  /// ctl apply` reads).
+  /// Where one kind of resource, such as bridges, appears in the files that `relais ctl apply`
+  /// reads.
   ///
-  /// @param listPath the path of the endpoint that lists this kind of resource. A lookup needs the
-  ///   same role and scope as that endpoint
-  /// @param entriesOf maps a resource's name to the entries of `section` that could declare it, for
+  /// @param listPath the path of the endpoint that lists this kind of resource. Asking whether the
+  ///   files manage a resource needs the same role and scope as that endpoint
+  /// @param entriesOf maps a resource's name to the keys in `section` that could define it, for
   ///   example the bridge `cloud` to `bridges.cloud`
   private record Location(
       String listPath, String section, Function<String, List<String>> entriesOf) {}

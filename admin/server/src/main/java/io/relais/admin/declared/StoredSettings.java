@@ -23,7 +23,8 @@ final class StoredSettings {
     maskedValues = configuration.maskedValues();
   }
 
-  /// Returns the value of each entry, including its secrets. Use the values only for comparison.
+  /// Returns the values of the settings, including secrets, keyed by names such as
+  /// `limits.queue-messages` or `tenants.acme`. Use the values only for comparison.
   Map<String, JsonNode> valuesByEntry() {
     Map<String, JsonNode> values = new HashMap<>();
     maskedValues.forEach(
@@ -39,12 +40,12 @@ final class StoredSettings {
     return values;
   }
 
-  /// Returns the entries under which `relais ctl apply` could manage a setting: the setting itself
+  /// Returns the names under which `relais ctl apply` could manage a setting: the setting itself
   /// and its enclosing sections. For `a.b.c`, these are `a.b.c`, `a` and `a.b`.
   List<String> entriesOf(String setting) {
     List<String> entries = new ArrayList<>(List.of(setting));
-    // Split into at most 8 parts, to limit the work for a very long name. No real entry has that
-    // many parts.
+    // Split into at most 8 parts, to limit the work for a very long name. No section that `relais
+    // ctl apply` manages is nested that deeply.
     String[] parts = setting.split("\\.", 8);
     for (int count = 1; count < parts.length; count++) {
       entries.add(String.join(".", List.of(parts).subList(0, count)));

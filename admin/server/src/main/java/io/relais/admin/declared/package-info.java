@@ -1,5 +1,5 @@
-/// The endpoints for declarations (the files that `relais ctl apply` reads), and the sections of a
-/// declaration that the kernel handles, such as `users` and `api-keys`.
+/// The endpoints for `relais ctl apply`, which configures the broker from files, and the code for
+/// the core sections of those files, such as `users` and `api-keys`.
 @NullMarked
 package io.relais.admin.declared;
 

@@ -40,7 +40,7 @@ public final class DeviceEndpoints {
 
   record Ids(List<String> ids) {}
 
-  /// @param values the maximum number of values to return per device
+  /// @param values the maximum number of recent messages (one per topic) to return per device
   record FactsRequest(List<String> ids, int values) {}
 
   record FactsResponse(List<DeviceFacts> facts) {}
@@ -209,8 +209,8 @@ public final class DeviceEndpoints {
     return facts.askOthers(request, NodeRpc.SHORT_TIMEOUT).with(rpc.self(), localFacts(request));
   }
 
-  /// Merges the facts from all nodes, sorted by client ID. Includes devices that have only a stored
-  /// session, which is all that remains of a device after a restart.
+  /// Merges what all nodes know about these devices, sorted by client ID. Includes devices that
+  /// have only a stored session, which is all that remains of a device after a restart.
   private List<DeviceFacts> mergeFacts(List<String> clientIds, NodeAnswers<FactsResponse> known) {
     var all = new TreeMap<String, DeviceFacts>();
     clientIds.stream()

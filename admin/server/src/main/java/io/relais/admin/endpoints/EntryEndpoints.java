@@ -105,10 +105,10 @@ public final class EntryEndpoints {
             .toList();
   }
 
-  /// Returns the initial entries for editing a list section that has not been configured yet. Only
-  /// `listeners` has any: a saved list replaces the default listeners, so they would be lost unless
-  /// the list includes them. `allow-anonymous` is omitted, so that its value continues to depend on
-  /// the bind address.
+  /// Returns the items that a form starts with when a list in the configuration has not been set
+  /// yet. The result is empty except for `listeners`: a saved list replaces the default listeners,
+  /// so they would be lost unless the list includes them. `allow-anonymous` is omitted, so that its
+  /// value continues to depend on the bind address.
   private JsonNode defaults(String section) {
     ArrayNode list = Json.MAPPER.createArrayNode();
     if (section.equals("listeners")) {

@@ -51,7 +51,8 @@ public final class MessageEndpoints {
   private static final int WAITING_MAX = 1_000;
   private static final long WAITING_BYTES_MAX = 8 << 20;
 
-  /// The maximum total size of the messages waiting in all event streams.
+  /// The maximum total size of the messages that are waiting to be sent to HTTP subscribers
+  /// (server-sent events).
   private static final long ALL_WAITING_BYTES_MAX = 128 << 20;
 
   private static final int RETAINED_PAGE_SIZE = 1_000;
@@ -214,7 +215,8 @@ public final class MessageEndpoints {
 
   // ---- subscribing
 
-  /// The buffer of messages that are waiting to be sent on one event stream.
+  /// The buffer of messages that are waiting to be sent to one HTTP subscriber as server-sent
+  /// events.
   private static final class Stream implements Tap {
     final EventStream.Slots slots;
     final BlockingQueue<Message> waiting = new ArrayBlockingQueue<>(WAITING_MAX);

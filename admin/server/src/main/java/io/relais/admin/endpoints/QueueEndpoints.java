@@ -21,7 +21,8 @@ import io.relais.storage.StreamState;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Lists queues and streams, and deletes queues.
+/// Lists `$queue` queues and replay streams (stored messages that clients can read again), and
+/// deletes queues.
 public final class QueueEndpoints {
   private final Administration broker;
   private final AuditLog audit;
@@ -112,8 +113,9 @@ public final class QueueEndpoints {
         status.consumers());
   }
 
-  /// Merges two nodes' reports of a stream. Each node has a copy of the stream, so the newer copy
-  /// is used. Each node has its own consumers, so they are added up.
+  /// Merges two nodes' reports of a replay stream (stored messages that clients can read again).
+  /// Each node has a copy of the stream, so the newer copy is used. Each node counts only its own
+  /// clients that read the stream, so those counts are added up.
   private static ReplayStream sum(ReplayStream left, ReplayStream right) {
     ReplayStream newer = left.nextOffset() < right.nextOffset() ? right : left;
     return new ReplayStream(

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out what new access rules would change for connected clients, their subscriptions, and
 /// recent messages. It evaluates the old and the new rules in the same way as the broker. It skips
-/// clients whose rules came with their login.
+/// clients that got their own access rules at login, for example from a JWT.
 ///
 /// Owner: the virtual thread of a request. Limits: [#SUBSCRIPTIONS_MAX] subscriptions and the same
-/// number of clients, [#PUBLISHES_MAX] messages, [#CHANGES_MAX] changes (at most half of them for
-/// messages), and a timeout of [#TIMEOUT_NANOS]. Each query to a loop covers at most
+/// number of clients, [#PUBLISHES_MAX] messages, [#CHANGES_MAX] reported changes (at most half of
+/// them for messages), and a timeout of [#TIMEOUT_NANOS]. Each query to a loop covers at most
 /// [#CLIENTS_AT_ONCE] clients.
 final class RulesTrial {
   private static final int SUBSCRIPTIONS_MAX = 100_000;

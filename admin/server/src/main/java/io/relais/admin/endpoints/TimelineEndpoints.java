@@ -70,8 +70,9 @@ public final class TimelineEndpoints {
         call);
   }
 
-  /// Returns an ID that sorts timeline entries by time. The ID is unique, because it also
-  /// identifies the connection, and two entries of one connection never have the same time.
+  /// Returns an ID that sorts a client's recorded packets and events by time. The ID is unique,
+  /// because it also identifies the connection, and two records of one connection never have the
+  /// same time.
   private static String id(TimelineEntry entry) {
     return "%019d %s %s"
         .formatted(
@@ -94,7 +95,7 @@ public final class TimelineEndpoints {
 
   private void send(Call call, RemoteWatches.Fetch fetch, WaitingEntries waiting)
       throws IOException, InterruptedException {
-    // Make all nodes start watching the client before the stream begins.
+    // Make all nodes start recording the client's packets before the streamed response begins.
     NodeAnswers<RemoteWatches.Batch> others = remoteEntries.askOthers(fetch, NodeRpc.LONG_TIMEOUT);
     long droppedElsewhere = 0;
     try (EventStream events = EventStream.begin(call, "watching")) {
@@ -114,7 +115,8 @@ public final class TimelineEndpoints {
     }
   }
 
-  /// Sends this node's entries until it is time to poll the other nodes again.
+  /// Streams the client's packets that this node records, until it is time to poll the other nodes
+  /// again.
   private void sendLocalEntries(EventStream events, int payloadBytes, WaitingEntries waiting)
       throws IOException, InterruptedException {
     long endNanos = System.nanoTime() + FETCH_NANOS;

@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The endpoints for traces.
+/// The endpoints for traces, which record client activity for later download.
 public final class TraceEndpoints {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
   private static final int DEFAULT_SECONDS = 300;

@@ -36,7 +36,7 @@ public final class Metrics {
   private final ReportedMeters reported;
   private final List<TimeCounts> ackTimes;
 
-  /// @param features reports the metrics of the features
+  /// @param features reports the metrics of plugins and other parts of the node
   public Metrics(Administration broker, Consumer<Meters> features, String version) {
     reported = new ReportedMeters(registry, features);
     ackTimes = broker.measurements().ackTimes();

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// The metrics of named queues and of the queues of shared groups.
+/// The metrics of the queues of `$queue` subscriptions and shared subscriptions.
 ///
 /// Owner: any thread. Limits: at most [#QUEUES_MAX] queues are reported, because clients choose the
 /// queue names.

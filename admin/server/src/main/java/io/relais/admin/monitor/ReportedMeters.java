@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// Keeps a registry in sync with the metrics that features report, by adding new meters and
-/// removing meters that are no longer reported.
+/// Keeps a Micrometer registry in sync with the metrics that plugins and other parts of the node
+/// report, by adding new meters and removing meters that are no longer reported.
 ///
 /// Owner: guarded by this object's lock.
 final class ReportedMeters {

@@ -39,9 +39,9 @@ public final class Sums {
         first.reason(), first.count() + other.count(), first.recorded() + other.recorded());
   }
 
-  /// Merges two nodes' subscriber counts for a filter. Both counts include all stored sessions of
-  /// the cluster, so stored sessions are counted once, and only the transient sessions are added
-  /// up.
+  /// Merges two nodes' subscriber counts for a filter. Both counts include all persistent sessions
+  /// of the cluster, so those are counted once. Only the clean sessions, which each node counts
+  /// separately, are added up.
   public static Topic of(Topic first, Topic other) {
     int stored = Math.max(first.kept(), other.kept());
     int transients = first.subscribers() - first.kept() + other.subscribers() - other.kept();

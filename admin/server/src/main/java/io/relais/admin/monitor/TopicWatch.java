@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Counts messages by topic filter. The filters are stored as documents. The counts start at 0 when
-/// the node starts.
+/// Counts messages by topic filter. The filters are kept in the store, but the counts start at 0
+/// when the node starts.
 ///
 /// Owner: this object's lock guards changes to the filters. Any thread may read. Limits:
 /// [#FILTERS_MAX] filters.

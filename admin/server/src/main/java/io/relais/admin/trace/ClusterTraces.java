@@ -24,7 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Combines the parts that the nodes record with [Traces] into one trace.
+/// Combines the recordings of client activity that the nodes make with [Traces] into one trace for
+/// the whole cluster.
 ///
 /// Owner: any thread; the methods may block. Limits: a download buffers [#PIECE_BYTES] bytes and
 /// one line per node.
@@ -164,7 +165,8 @@ public final class ClusterTraces {
         .toList();
   }
 
-  /// Writes the entries of the given nodes in time order, one per line.
+  /// Writes the packets and events that the given nodes recorded for a trace, in time order, one
+  /// per line.
   public void write(
       String name, List<String> nodes, Function<TimelineEntry, String> line, OutputStream out)
       throws IOException {
@@ -202,8 +204,8 @@ public final class ClusterTraces {
       this.node = node;
     }
 
-    /// Returns the next entry. If the node cannot be read, the last entry is a note that reports
-    /// the failure.
+    /// Returns the next recorded packet or event. If the node's recording cannot be read, returns
+    /// one final event that reports the failure.
     ///
     /// @return null at the end. A line that is still being written is omitted
     @Nullable TimelineEntry next() {

@@ -16,24 +16,26 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Records a client's packets on this node while another node streams that client's live timeline
-/// to an operator. The other node fetches the recorded entries several times per second. Its first
-/// fetch starts the recording (a watch), and the watch ends when the fetches stop.
+/// Records a client's packets on this node while an operator views them live through another node.
+/// The other node fetches the recorded packets several times per second. Its first fetch starts the
+/// recording, and the recording ends when the fetches stop.
 ///
-/// Owner: guarded by this object's lock. Limits: [#WATCHES_MAX] watches, and about [#BATCH_BYTES]
-/// bytes per response.
+/// Owner: guarded by this object's lock. Limits: [#WATCHES_MAX] recordings, and about
+/// [#BATCH_BYTES] bytes per response.
 public final class RemoteWatches implements MetricsSampler.Watcher {
   private static final int WATCHES_MAX = 40;
   private static final int BATCH_BYTES = 1 << 20;
   private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// Another node's request for the new timeline entries of a client.
+  /// Another node's request for the packets and events of a client that were recorded since its
+  /// last request.
   ///
-  /// @param stream identifies the live timeline, because several operators can watch the same
-  ///   client at once
+  /// @param stream identifies one operator's live view, because several operators can watch the
+  ///   same client at once
   public record Fetch(UUID stream, String clientId, int payloadBytes) {}
 
-  /// @param dropped the number of entries dropped since the last fetch
+  /// @param dropped the number of recorded packets and events that were dropped since the last
+  ///   fetch
   public record Batch(List<TimelineEntry> entries, long dropped) {}
 
   private static final class Watched {

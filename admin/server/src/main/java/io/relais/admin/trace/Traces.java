@@ -40,11 +40,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records client activity. Each trace consists of a file of JSON lines and a document that
-/// describes the trace. The files are in the `traces` folder of the data directory, and only their
-/// owner can read them. With `store: memory`, traces are kept on the heap.
+/// Records client activity. Each trace consists of a file of JSON lines and a metadata record in
+/// the store. The files are in the `traces` folder of the data directory, and only their owner can
+/// read them. With `store: memory`, traces are kept on the heap.
 ///
-/// In a cluster, each node records its own part of a trace, with its own file and document.
+/// In a cluster, each node records its own part of a trace, with its own file and metadata record.
 /// [ClusterTraces] combines the parts.
 ///
 /// Owner: guarded by this object's lock. Each running trace has a virtual thread that writes its
@@ -180,9 +180,9 @@ public final class Traces implements AutoCloseable {
     return !broker.store().isShared() || node().equals(trace.node());
   }
 
-  /// Returns the ID of the document that describes this node's part of a trace. In a cluster, the
-  /// ID is `name@node`. It is just `name` on a single node, and for a trace that was recorded
-  /// before the node joined a cluster.
+  /// Returns the ID under which the store keeps the metadata of this node's part of a trace. In a
+  /// cluster, the ID is `name@node`. It is just `name` on a single node, and for a trace that was
+  /// recorded before the node joined a cluster.
   private String id(String name) {
     Trace plain = documents.get(name);
     return !broker.store().isShared() || plain != null && isLocal(plain)
@@ -191,8 +191,8 @@ public final class Traces implements AutoCloseable {
   }
 
   /// Cleans up this node's traces at startup. Ends the traces that were running when the node
-  /// stopped. Each trace needs both a file and a stored document that describes it, so if one of
-  /// them is missing, the other is deleted.
+  /// stopped. Each trace needs both a file and a metadata record in the store, so if one of them is
+  /// missing, the other is deleted.
   private void restore() {
     for (String id : List.copyOf(documents.ids())) {
       Trace trace = documents.get(id);
@@ -339,12 +339,14 @@ public final class Traces implements AutoCloseable {
     running.remove(name, recording);
   }
 
-  /// Returns the trace parts of all nodes, as their stored documents describe them.
+  /// Returns the stored metadata of all traces, with one element for each node that records a part
+  /// of a trace.
   List<Trace> stored() {
     return documents.ids().stream().map(documents::get).filter(Objects::nonNull).toList();
   }
 
-  /// Returns this node's trace parts, with up-to-date counts.
+  /// Returns the metadata of the traces that this node records or has recorded, with up-to-date
+  /// counts.
   List<Trace> localParts() {
     return stored().stream()
         .filter(this::isLocal)
@@ -388,8 +390,8 @@ public final class Traces implements AutoCloseable {
     }
   }
 
-  /// Stops and deletes a trace on all nodes. This method deletes the stored documents that describe
-  /// the trace, and each other node deletes its own recording when it notices that its document is
+  /// Stops and deletes a trace on all nodes. This method deletes the trace's metadata from the
+  /// store, and each other node deletes its own recording when it notices that the metadata is
   /// gone.
   public synchronized void remove(String name) {
     end(name, "removed");

@@ -60,7 +60,7 @@ public final class WaitingEntries implements Consumer<TimelineEntry> {
     return dropped.get();
   }
 
-  /// Converts an entry to the format of the API.
+  /// Converts a recorded packet or event to the format of the API.
   ///
   /// @param payloadBytesMax how many bytes of the payload to include, or 0 for none
   /// @param node the name of the node, or null if there is no cluster

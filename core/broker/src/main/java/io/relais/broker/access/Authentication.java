@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class Authentication {
   public static final long WAITING_BYTES_MAX = 16 << 20;
 
-  /// The bytes that each waiting login counts toward the memory limit in addition to its
-  /// credentials. They stand for the login's open connection.
+  /// The estimated memory of a waiting login's open connection. It counts toward the memory limit
+  /// in addition to the login's credentials.
   private static final int LOGIN_OVERHEAD_BYTES = 4_096;
 
-  /// The factor for the size of credentials, which are in memory several times: as bytes, as
-  /// strings, and in the objects of a source.
+  /// The size of a login's credentials is multiplied by this factor, because they are in memory
+  /// several times: as bytes, as strings, and in the objects of an authentication source.
   private static final int COPIES = 4;
 
   private static final Answer.Refuse NO_USERS =

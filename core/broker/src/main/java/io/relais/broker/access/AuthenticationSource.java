@@ -83,8 +83,8 @@ public interface AuthenticationSource {
 
   /// The result of one step in an exchange of AUTH packets: continue, accept or refuse.
   sealed interface Step {
-    /// The step was not checked, because too many logins are waiting. The equivalent of
-    /// [Answer#NO_ROOM].
+    /// Refuses an AUTH exchange without checking the client's data, because too many logins are
+    /// waiting. The equivalent of [Answer#NO_ROOM].
     Step NO_ROOM = new Refuse(Answer.NO_ROOM.reason(), Answer.NO_ROOM.why());
 
     /// The client must send more data. The broker sends it AUTH 0x18.

@@ -5,7 +5,8 @@ import java.util.Locale;
 /// A ban.
 ///
 /// @param value the client ID, user name, address or pattern, depending on the kind. See [#of]
-/// @param untilMillis when the ban expires, in log time, or `Long.MAX_VALUE` for a permanent ban
+/// @param untilMillis when the ban expires, on the store's clock, or `Long.MAX_VALUE` for a
+///   permanent ban
 public record Ban(Kind kind, String value, long untilMillis) {
   /// The maximum length of a pattern. Longer patterns would be slow to match.
   public static final int PATTERN_MAX = 256;

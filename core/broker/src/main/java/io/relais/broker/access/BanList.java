@@ -64,7 +64,7 @@ public final class BanList {
 
   /// The ban that applies to a client, or null.
   ///
-  /// @param nowMillis in log time
+  /// @param nowMillis the current time on the store's clock
   public @Nullable Ban of(Client client, long nowMillis) {
     Ban ban = ofClientId(client.clientId(), nowMillis);
     String username = client.username();

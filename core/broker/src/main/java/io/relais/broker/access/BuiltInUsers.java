@@ -64,8 +64,8 @@ public final class BuiltInUsers implements AuthenticationSource {
     this.checks = new PasswordChecks(passwords);
   }
 
-  /// Returns the users of a listener that has its own password file. The users in the store do not
-  /// apply to that listener.
+  /// Creates the authentication source for a listener that has its own password file. The users in
+  /// the store do not apply to that listener.
   public static BuiltInUsers ofListener(
       String listener, PasswordFile file, Passwords passwords, boolean followed) {
     return new BuiltInUsers("users of " + listener, file, null, passwords, followed);

@@ -150,8 +150,9 @@ public record Client(
     return CertificateName.COMMON_NAME.of(certificate);
   }
 
-  /// Returns the client's groups: the groups from its user or its authentication source, and the
-  /// organizational units in its certificate.
+  /// Returns the groups that access rules can match for this client: the groups of its stored user
+  /// or those reported by its authentication source, and the organizational units in its
+  /// certificate.
   public Set<String> groups() {
     Set<String> units = Groups.of(certificate);
     if (units.isEmpty()) {

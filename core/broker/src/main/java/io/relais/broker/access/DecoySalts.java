@@ -61,8 +61,8 @@ public final class DecoySalts {
             ScramVerifier.hmac(key.getBytes(UTF_8), username), ScramVerifier.SALT_BYTES);
   }
 
-  /// Creates and stores the key. If several nodes do this concurrently, the store keeps the first
-  /// key.
+  /// Creates and stores the secret key from which the fake salts are derived. If several nodes do
+  /// this concurrently, the store keeps the first key.
   private CompletableFuture<@Nullable Void> createKey() {
     CompletableFuture<@Nullable Void> last = requireNonNull(creation.get());
     var next = new CompletableFuture<@Nullable Void>();

@@ -33,10 +33,12 @@ public record Grant(
 
   public static final Grant NONE = new Grant(Long.MAX_VALUE, null);
 
-  /// For a user in the store.
+  /// The default login result for a user in the store: no expiry, no groups and no access rules of
+  /// its own.
   static final Grant STORED_USER = new Grant(Long.MAX_VALUE, null, Set.of(), Origin.STORED_USER);
 
-  /// For a user in the password file.
+  /// The default login result for a user in the password file: no expiry, no groups and no access
+  /// rules of its own.
   static final Grant FILE_USER = new Grant(Long.MAX_VALUE, null, Set.of(), Origin.FILE_USER);
 
   static final int FILTERS_MAX = 1_000;
@@ -72,10 +74,10 @@ public record Grant(
     return new Grant(expiresAtMillis, rules, Set.copyOf(now), Origin.STORED_USER);
   }
 
-  /// Returns when the connection must end, in log time. The remaining duration is computed from the
-  /// system clock at login, so later changes of that clock have no effect.
+  /// Returns when the connection must end, on the store's clock. The remaining duration is computed
+  /// from the system clock at login, so later changes of the system clock have no effect.
   ///
-  /// @param logMillis the current log time
+  /// @param logMillis the current time on the store's clock
   /// @param unixMillis the current Unix time
   public long endsAtLogMillis(long logMillis, long unixMillis) {
     return expiresAtMillis == Long.MAX_VALUE
@@ -122,7 +124,7 @@ public record Grant(
     }
     for (Object filter : list) {
       if (!(filter instanceof String text) || Rule.problemWithFilter(text) != null) {
-        continue; // entries only grant access, so it is safe to skip an invalid entry
+        continue; // these filters only grant access, so it is safe to skip an invalid filter
       }
       if (rules.size() == FILTERS_MAX) {
         throw new IllegalArgumentException("it has more than " + FILTERS_MAX + " filters");

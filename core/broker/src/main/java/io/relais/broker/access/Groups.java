@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Checks and reads the names of groups.
+/// Checks and reads the names of user groups, which access rules can refer to.
 public final class Groups {
   public static final int GROUPS_MAX = 256;
   public static final int NAME_MAX = 256;

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// more, so that a very large packet still fits. The budget is exceeded by at most half.
 public final class HeldMemory {
   static final long TIMEOUT_NANOS = 2_000_000_000;
-  // A connection gets more time only if, since its timeout last started, it has received more than
-  // its held bytes divided by this number.
+  // A connection's timeout restarts only if, since the timeout last started, the connection has
+  // received more than 1/`CHECKS_MAX` of the bytes of memory that it holds.
   private static final int CHECKS_MAX = 128;
 
   /// A user of memory, such as a connection with an unfinished handshake, login or packet.
@@ -70,7 +70,8 @@ public final class HeldMemory {
   private final LongSupplier nanoTime;
   private final LinkedHashMap<Holder, Held> holders = new LinkedHashMap<>(); // oldest first
 
-  private long overdueBytes; // this loop's share of `budget.overdue`
+  // the bytes held by this loop's timed-out connections, included in `budget.overdue`
+  private long overdueBytes;
 
   /// Creates an instance with its own budget.
   public HeldMemory(long max, LongSupplier nanoTime) {
@@ -118,7 +119,7 @@ public final class HeldMemory {
     return true;
   }
 
-  /// Restarts the timeout of a holder that has finished one handshake, login or packet, and is
+  /// Restarts the timeout of a connection that has finished one handshake, login or packet, and is
   /// starting the next.
   public void restartTimeout(Holder holder) {
     restartTimeout(holder, 0);
@@ -131,10 +132,10 @@ public final class HeldMemory {
     }
   }
 
-  /// Restarts the timeout of each holder that has received enough new bytes, so that slow
-  /// connections can finish. Called every second. A holder must have received a fixed fraction of
-  /// the memory that it holds, because otherwise it could keep that memory by sending an occasional
-  /// byte.
+  /// Restarts the timeout of each connection that has received enough new bytes, so that slow
+  /// clients can finish their handshake, login or packet. Called every second. A connection must
+  /// have received a fixed fraction of the memory that it holds, because otherwise it could keep
+  /// that memory by sending an occasional byte.
   public void checkProgress() {
     List<Holder> progressing = new ArrayList<>();
     holders.forEach(
@@ -162,9 +163,9 @@ public final class HeldMemory {
     return true;
   }
 
-  /// While the shared budget is exceeded, evicts this loop's overdue holders: those whose timeout
-  /// has passed. Then tells the other loops how many bytes the remaining overdue holders use.
-  /// Called several times per second.
+  /// While the memory budget that all loops share is exceeded, closes this loop's connections that
+  /// have held memory for longer than the timeout. Then tells the other loops how many bytes the
+  /// remaining timed-out connections hold. Called several times per second.
   public void makeRoomForOtherLoops() {
     boolean hasMore = true;
     while (hasMore && bytes() > max) {
@@ -180,7 +181,7 @@ public final class HeldMemory {
     }
   }
 
-  /// @return false if there is no holder that may be evicted
+  /// @return false if no connection may be closed to free its memory
   private boolean evictOldest(@Nullable Holder spared) {
     Map.Entry<Holder, Held> first = holders.firstEntry();
     if (first == null || first.getKey() == spared || !isOverdue(first.getValue())) {

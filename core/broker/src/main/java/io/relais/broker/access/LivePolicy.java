@@ -86,8 +86,8 @@ public final class LivePolicy implements Policy {
     return now.others;
   }
 
-  /// The result of [#forClient], split into the rules and the other policies so that they can be
-  /// queried separately.
+  /// One client's policy (see [#forClient]), split into the access rules and the other policies so
+  /// that they can be queried separately.
   public record Parts(Policy rules, Policy others) {
     public Policy both() {
       return BothPolicies.of(rules, others);

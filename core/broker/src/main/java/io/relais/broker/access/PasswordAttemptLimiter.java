@@ -49,7 +49,7 @@ public final class PasswordAttemptLimiter {
       return Arrays.stream(wrong).anyMatch(candidate -> candidate == password);
     }
 
-    /// @return false if this entry has no check in progress for the password
+    /// @return false if no check of this password is in progress
     boolean end(long password, boolean right) {
       boolean wasInProgress = inProgress.remove((Long) password); // removes only one occurrence
       if (wasInProgress) {
@@ -62,7 +62,7 @@ public final class PasswordAttemptLimiter {
       return wasInProgress;
     }
 
-    /// @return false if this entry has no check in progress for the password
+    /// @return false if no check of this password is in progress
     boolean postpone(long password) {
       boolean wasInProgress = inProgress.remove((Long) password);
       if (wasInProgress && !postponed.contains(password)) {

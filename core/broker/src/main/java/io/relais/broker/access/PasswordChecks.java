@@ -47,9 +47,9 @@ final class PasswordChecks {
           } else if (isRemembered(name, given, hash) || passwords.matchesQuickly(given, hash)) {
             reply.accept(guess.end(ifRight));
           } else {
-            // Count the guess toward the limit already while it waits for the slow check. An
-            // attacker need not wait for that check: the lack of a quick acceptance can show that
-            // the guess was wrong.
+            // Count the guess toward the limit on wrong passwords while it waits for the slow hash
+            // check. An attacker need not wait for that check, because a password that is not
+            // accepted quickly may already be known to be wrong.
             guess.postpone();
             Supplier<Answer> check = () -> checkSlowly(name, given, hash, ifRight);
             slowStep(address, () -> reply.isWanted() ? guess.judge(check) : Answer.LEFT, reply);

@@ -15,7 +15,7 @@ public interface Policy {
     FAILED
   }
 
-  /// Called after the login, before the session is claimed.
+  /// Called after the login, before the connection creates or takes over a session.
   Verdict mayConnect(Client client, Consumer<Verdict> later);
 
   Verdict mayPublish(Client client, String topic, int qos, boolean retain, Consumer<Verdict> later);

@@ -155,8 +155,8 @@ public final class Rules implements Policy {
   /// Whether the setting `authorization.wide-filters: narrow` would accept a subscription that the
   /// access rules deny. The client then receives only the topics that it may read. This applies
   /// only if the filter is denied because of its topics, not its QoS. The filter must also have no
-  /// prefix: with `$share`, the client would take messages that it may not read away from the other
-  /// members, and with `$exclusive`, it would lock out other subscribers.
+  /// prefix. With `$share`, the client would be assigned messages that it may not read, and the
+  /// other subscribers would miss them. With `$exclusive`, it would lock out other subscribers.
   ///
   /// @param policy the rules, or the result of [#forClient]
   public static boolean narrows(Policy policy, Client client, SubscriptionFilter filter) {

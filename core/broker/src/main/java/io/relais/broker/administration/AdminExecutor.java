@@ -20,8 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
-/// Runs administrative requests on the applier or on the sessions' loops. The futures complete on
-/// this executor's thread or on a loop, so their callbacks must not block.
+/// Runs administrative requests on the store's apply thread or on the sessions' loops. The futures
+/// complete on this executor's thread or on a loop, so their callbacks must not block.
 ///
 /// Owner: the broker. Any thread may submit requests.
 public final class AdminExecutor implements AutoCloseable {
@@ -58,7 +58,8 @@ public final class AdminExecutor implements AutoCloseable {
     return result;
   }
 
-  /// Queries the state. In a cluster, the result may not reflect commands that are still pending.
+  /// Runs a query on the store's data. In a cluster, the result may not reflect commands that are
+  /// still pending.
   public <T> CompletableFuture<T> queryState(Function<KeptState, T> query) {
     var result = new CompletableFuture<T>();
     execute(

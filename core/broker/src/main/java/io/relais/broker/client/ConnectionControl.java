@@ -18,8 +18,8 @@ public interface ConnectionControl {
 
   ConnectionTrace trace();
 
-  /// The acknowledgement level for this client's messages, unless an acknowledgement rule
-  /// (`AckRule`) for the topic overrides it.
+  /// How safely this client's messages are stored before they are acknowledged, unless an `AckRule`
+  /// for the topic overrides it.
   AckLevel ackLevel();
 
   /// The largest payload that the listener accepts.

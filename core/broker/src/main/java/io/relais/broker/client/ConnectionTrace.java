@@ -13,9 +13,9 @@ import io.relais.protocol.ProtocolVersion;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Records a connection's activity for operators. The loop's [Timeline] gets events, and all
-/// packets except PUBLISH, its acknowledgements and pings. While an operator is tracing the client,
-/// every packet is recorded.
+/// Records a connection's activity for operators in the loop's [Timeline], a buffer of recent
+/// packets and events. PUBLISH, its acknowledgements and pings are normally left out. While an
+/// operator is tracing the client, every packet is recorded.
 ///
 /// Owner: the connection's loop.
 public final class ConnectionTrace {
@@ -52,7 +52,8 @@ public final class ConnectionTrace {
     refreshWatches();
   }
 
-  /// Starts or stops recording all packets, depending on whether somebody watches this client.
+  /// Starts or stops recording all packets, depending on whether an operator is tracing this
+  /// client.
   public void refreshWatches() {
     if (client == null || probe == null && watches.isEmpty()) {
       return;
@@ -67,15 +68,15 @@ public final class ConnectionTrace {
     outbox.watch(probe);
   }
 
-  /// Records a packet before it is handled, if somebody watches the client.
+  /// Records a packet before it is handled, if an operator is tracing the client.
   public void received(byte[] array, int at, int end) {
     if (probe != null) {
       probe.received(array, at, end);
     }
   }
 
-  /// Records a packet in the loop's timeline, unless it is a PUBLISH, the acknowledgement of a
-  /// PUBLISH, or a ping.
+  /// Records a packet in the loop's buffer of recent client activity, unless it is a PUBLISH, the
+  /// acknowledgement of a PUBLISH, or a ping.
   public void recordPacket(Direction direction, Packet packet, ProtocolVersion version, int bytes) {
     if (timeline.isOn() && Timeline.isControl(packet.type())) {
       timeline.packet(id(), username(), addressText(), direction, packet, version, bytes);

@@ -4,10 +4,10 @@ import io.relais.broker.access.ByteBudget;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 
-/// Limits the memory that a connection uses for unusually long names: the topic filters of a
-/// transient session, or the topics behind its topic aliases. Only the part of a name beyond
-/// [#USUAL_BYTES] bytes or [#USUAL_LEVELS] levels counts. Shorter names need no accounting, because
-/// other limits cap their number.
+/// Limits the memory that a connection uses for unusually long names: the topic filters of a clean
+/// session, or the topics behind its topic aliases. Only the part of a name beyond [#USUAL_BYTES]
+/// bytes or [#USUAL_LEVELS] levels counts. Shorter names need no accounting, because other limits
+/// cap their number.
 ///
 /// Owner: the connection's loop. Limits: one byte limit for the connection, and another for all
 /// connections of the node.

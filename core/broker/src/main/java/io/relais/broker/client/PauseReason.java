@@ -9,10 +9,12 @@ public enum PauseReason {
   POLICY,
   /// Too many messages of the client are unacknowledged.
   ACKS,
-  /// In a cluster, messages reach other nodes either directly or through the log. The client's next
-  /// message must wait, so that it does not overtake earlier messages on the other path.
+  /// In a cluster, messages reach other nodes either directly or through the replicated log. The
+  /// client's next message must wait, so that it does not overtake earlier messages on the other
+  /// path.
   ORDER,
-  /// The client's next message is waiting for its earlier messages to be written. See `WriteWait`.
+  /// The client's next message is waiting until its earlier messages with a higher QoS have been
+  /// written to the store, so that it does not overtake them. See `WriteWait`.
   WRITE,
   /// The store or another loop cannot keep up.
   RELIEF,

@@ -109,8 +109,8 @@ public final class SessionStatus {
     return !parts.others().isOpen();
   }
 
-  /// Returns the number that identifies the session's claim in the store, or 0 if the store has no
-  /// record of this session.
+  /// Returns the number that identifies this connection as the owner of the stored session, or 0 if
+  /// the store has no record of this session.
   public long epoch() {
     return epoch;
   }

@@ -1,7 +1,7 @@
-/// What the message path knows about a client: the status of its session, and the operations of its
-/// connection.
+/// What the code that receives and sends messages knows about a client: the status of its session,
+/// and the operations of its connection.
 ///
-/// This package is internal. It may use `loop`.
+/// This package is internal. It may use the `loop` package.
 @NullMarked
 package io.relais.broker.client;
 

@@ -42,9 +42,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Handles CONNECT, up to CONNACK. Read this class from top to bottom: it checks limits, then
-/// whether the client may connect ([Admission]), then its will, then claims its session
-/// ([SessionClaim]), and finally sends CONNACK. Each step starts the next one. Some steps are
-/// asynchronous.
+/// whether the client may connect ([Admission]), then its will, then makes the connection the owner
+/// of the client's session ([SessionClaim]), and finally sends CONNACK. Each step starts the next
+/// one. Some steps are asynchronous.
 ///
 /// Owner: the connection's loop, until CONNACK or the end of the connection.
 final class ConnectHandler {
@@ -352,11 +352,11 @@ final class ConnectHandler {
 
   // ---- the session
 
-  /// Creates the session and claims it for this connection.
+  /// Creates the session and makes this connection its owner.
   ///
   /// @param will the will to store, as changed by interceptors, or null if there is none. When the
-  ///   session later checks the will against the policy again, it uses the will from before these
-  ///   changes
+  ///   session later checks again whether the will is authorized, it uses the will from before
+  ///   these changes
   private void takeSession(Packet.@Nullable Will will) {
     if (store.silentMillis() >= Connection.CONNECT_STORE_MILLIS) {
       life.refuseForMaintenance(ReasonCode.SERVER_UNAVAILABLE, Connection.NO_MAJORITY);

@@ -186,7 +186,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
     loop.counters().add(Counter.BYTES_RECEIVED, bytes);
     reader.read(in);
     if (bytes >= LARGE_READ_BYTES) {
-      // Check for backpressure now, because more reads follow a large read in the same turn.
+      // Check for backpressure now, because a large read is followed by more reads in the same
+      // event loop iteration.
       onInputComplete();
     }
   }
@@ -343,7 +344,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
       replies.onConnect(connect);
       trace.onConnect(
           ConnectHandler.client(connect, connect.clientId(), peer()), connect.username());
-      // Trace the CONNECT now. The earlier call could not, because the client was still unknown.
+      // Trace the CONNECT now. The earlier call of `trace.received` could not trace it, because the
+      // client was still unknown.
       trace.received(array, at, end);
     }
     trace.recordPacket(Direction.IN, packet, replies.version(), end - at);
@@ -387,7 +389,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
         ReasonCode.PROTOCOL_ERROR, "Only a server may send " + packet.type());
   }
 
-  /// Creates an empty request. The connection must be open.
+  /// Creates a subscribe request that has no topic filters yet. The connection must be open.
   SubscribeRequest newSubscribeRequest() {
     return new SubscribeRequest(
         requireNonNull(claim.session()),
@@ -683,7 +685,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   /// Returns the session, or null if the client has not requested one yet. The session is not open
-  /// until [SessionClaim] has claimed it.
+  /// until [SessionClaim] has made this connection its owner.
   public @Nullable Session session() {
     return claim.session();
   }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// Closes the connection if the client does not act in time: it must send CONNECT, log in, send
 /// something within its keep-alive time, and close the connection at the end.
 ///
-/// Owner: the connection's loop. All times are log time.
+/// Owner: the connection's loop. All times are on the store's clock, which never runs backwards.
 final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   private static final Logger LOG = LoggerFactory.getLogger(Deadlines.class);
 
@@ -45,7 +45,8 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   private long lastActivityMillis; // the client's last activity
   private int bytesSinceActivity;
   private int keepAliveSeconds;
-  private long outputTakenBytes; // the outbox's `takenBytes` at the last call of `hasReadOutput`
+  // how many output bytes the client had accepted at the last call of `hasReadOutput`
+  private long outputTakenBytes;
 
   /// @param connectMillis the time that is left for CONNECT
   Deadlines(Loop loop, TimerWheel wheel, Connection connection, int connectMillis) {

@@ -339,7 +339,8 @@ public final class Lifecycle implements SessionConnection.Termination {
   /// Called when the client has connected to another node, and the store has given the session to
   /// that connection.
   ///
-  /// @param epoch identifies the session's previous claim
+  /// @param epoch identifies the connection that owned the session before. The call is ignored if
+  ///   that was not this connection
   @Override
   public void onSessionTaken(long epoch) {
     assert loop.inEventLoop();
@@ -392,8 +393,8 @@ public final class Lifecycle implements SessionConnection.Termination {
 
   // ---- maintenance: the client should reconnect, see MaintenanceReasonCodes
 
-  /// Disconnects the client because this node is draining. The client's will is published only if
-  /// the client does not reconnect in time.
+  /// Disconnects the client because this node is moving its clients to other nodes (draining). The
+  /// client's will is published only if the client does not reconnect in time.
   public void sendAway() {
     assert loop.inEventLoop();
     ClusterControl cluster = store.control();
@@ -421,7 +422,8 @@ public final class Lifecycle implements SessionConnection.Termination {
     if (phase == Phase.OPEN) {
       closeAfterRelease(ReasonCode.SERVER_SHUTTING_DOWN, null, Properties.builder());
     } else if (!isOver() || !store.isDraining()) {
-      // Leave a closing connection alone while the node drains, because sendAway is closing it.
+      // While the node moves its clients to other nodes, skip a connection that is already closing,
+      // because `sendAway` is closing it.
       closeNow(ReasonCode.SERVER_SHUTTING_DOWN, Command.Parting.BY_SERVER, -1);
     }
   }

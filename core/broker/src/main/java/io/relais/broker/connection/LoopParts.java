@@ -41,7 +41,7 @@ public record LoopParts(
     DeviceMemory devices,
     SessionRecheck.Queues rechecks)
     implements Session.LoopServices {
-  /// How long spare arrays are kept without being used.
+  /// How long unused buffers are kept for reuse before they are freed.
   private static final long TRIM_MILLIS = 3_000;
 
   /// @param connectionCount counts the connections of all loops

@@ -104,8 +104,8 @@ final class Replies {
 
   // ---- all packets
 
-  /// Sends a packet and records it in the client's trace, even if no operator is watching this
-  /// client.
+  /// Sends a packet and records it in the timeline of packets that operators can inspect, even if
+  /// no operator is tracing this client.
   ///
   /// @return false if the packet is larger than the client accepts
   boolean answer(Packet packet) {

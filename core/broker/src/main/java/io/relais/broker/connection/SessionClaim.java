@@ -28,13 +28,13 @@ final class SessionClaim {
   private enum Stage {
     /// The connection has not requested a session yet.
     NEW,
-    /// Waiting for the client's older connection to end, for the store to confirm the claim, or for
-    /// the policies to check the subscriptions of a resumed session.
+    /// Waiting for the client's older connection to end, for the store to confirm this connection
+    /// as the session's owner, or for the authorization of a resumed session's subscriptions.
     TAKING,
     /// The connection has the session.
     HELD,
-    /// The connection ended while it was waiting for its session. The session is released once the
-    /// claim completes.
+    /// The connection ended while it was waiting for its session. The session is released once that
+    /// wait is over.
     GIVEN_UP,
     ENDED
   }
@@ -69,8 +69,8 @@ final class SessionClaim {
 
   // ---- claiming
 
-  /// Claims a session. Then calls [ConnectHandler#onSession] or [ConnectHandler#onSessionRefused],
-  /// unless the connection ends first.
+  /// Makes this connection the owner of a session. Then calls [ConnectHandler#onSession] or
+  /// [ConnectHandler#onSessionRefused], unless the connection ends first.
   void take(Session newSession, Packet.Connect connect, ConnectHandler connectHandler) {
     session = newSession;
     stage = Stage.TAKING;
@@ -123,8 +123,8 @@ final class SessionClaim {
             outcome -> onAnswer(outcome, newSession, connectHandler));
   }
 
-  /// Handles the store's response to the claim. A resumed session opens only after the policies
-  /// have checked its subscriptions.
+  /// Handles the store's response to this connection's request to own the session. A resumed
+  /// session opens only after the authorization policies have checked its subscriptions.
   private void onAnswer(Outcome outcome, Session newSession, ConnectHandler connectHandler) {
     if (stage == Stage.TAKING
         && outcome instanceof Outcome.Claimed claimed
@@ -177,8 +177,8 @@ final class SessionClaim {
       newSession.open(claimed);
     }
     if (stage == Stage.GIVEN_UP) {
-      // The client never got a CONNACK, so its will is normally discarded. But if the claim
-      // cancelled the pending will of an earlier connection, the new will must be published
+      // The client never got a CONNACK, so its will is normally discarded. But if taking over the
+      // session cancelled the pending will of an earlier connection, the new will must be published
       // instead, to announce that the client is gone.
       if (!(outcome instanceof Outcome.Claimed claimed && claimed.droppedWill())) {
         parting = Command.Parting.GOODBYE;

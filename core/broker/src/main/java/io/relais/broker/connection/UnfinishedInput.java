@@ -23,7 +23,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
   private final LoopBudgets budgets;
   private final Connection connection;
   private HeldMemory memory;
-  private byte[] array = NONE; // borrowed from the loop
+  private byte[] array = NONE; // borrowed from the loop's BufferPool
   private int length;
   // the size of the first packet, or 0 if the size is unknown or the packet is complete
   private int needs;

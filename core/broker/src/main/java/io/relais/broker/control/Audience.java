@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param sessions the matching sessions. The list may be truncated, so `sessionCount` has the
 ///   total
-/// @param groups the filters of the matching shared groups
+/// @param groups the filters of the matching shared subscriptions
 /// @param missing the cluster nodes that did not respond, or null if all responded
 public record Audience(
     List<Subscriber> sessions,
@@ -62,7 +62,7 @@ public record Audience(
         null);
   }
 
-  /// Returns the number of recipients. Each shared group counts as one.
+  /// Returns the number of recipients. Each shared subscription counts as one.
   public int count() {
     return sessionCount + groups.size();
   }

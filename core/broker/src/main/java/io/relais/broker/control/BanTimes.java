@@ -6,17 +6,19 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Interprets the times of a stored ban. An end time that an operator has entered is calendar time,
-/// so the ban ends when the system clock shows that time. An automatic ban for flapping (connecting
-/// too often) lasts for a fixed duration, so its end time is log time. The creation time is always
-/// log time.
+/// Interprets the times of a stored ban, which refer to two clocks. An end time that an operator
+/// has entered refers to the system clock, so the ban ends when that clock shows the time. An
+/// automatic ban for flapping (connecting too often) lasts for a fixed duration, so its end time
+/// refers to the store's clock, which never runs backwards. The creation time always refers to the
+/// store's clock.
 record BanTimes(CalendarTime calendar) {
   static final String BY_FLAPPING = "flapping";
   static final String FLAPPING_REASON = "connected too often (limits.flapping)";
 
   private static final long KEPT_AFTER_END_MILLIS = Duration.ofDays(1).toMillis();
 
-  /// Returns the log time at which the ban ends, or `Long.MAX_VALUE` if it never ends.
+  /// Returns the time on the store's clock at which the ban ends, or `Long.MAX_VALUE` if it never
+  /// ends.
   long endMillis(Ban stored) {
     Instant until = stored.until();
     if (until == null) {
@@ -25,7 +27,8 @@ record BanTimes(CalendarTime calendar) {
     return isForFlapping(stored) ? until.toEpochMilli() : calendar.toLogTimeMillis(until);
   }
 
-  /// Returns the ban with its times converted to calendar time, as users see them.
+  /// Returns the ban with its times converted from the store's clock to the system clock, as users
+  /// see them.
   Ban inCalendarTime(Ban stored) {
     return new Ban(
         stored.id(),
@@ -47,9 +50,10 @@ record BanTimes(CalendarTime calendar) {
     return BY_FLAPPING.equals(stored.by()) && FLAPPING_REASON.equals(stored.reason());
   }
 
-  /// Returns the log time from which the ban may be deleted. A ban whose end time an operator
-  /// entered is kept for an extra day, because this node's clock may be ahead and end the ban too
-  /// early. The ban then applies again if the clock is set back during that day.
+  /// Returns the time on the store's clock from which the ban may be deleted. A ban whose end time
+  /// an operator entered is kept for an extra day, because this node's system clock may be ahead
+  /// and end the ban too early. The ban then applies again if the system clock is set back during
+  /// that day.
   long keptUntilMillis(Ban stored, long nowMillis) {
     long endMillis = endMillis(stored);
     return stored.until() == null || isForFlapping(stored)

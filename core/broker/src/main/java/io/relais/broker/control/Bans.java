@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Manages the bans, which are stored as documents and passed to the broker as a list. A background
-/// thread bans clients that reconnect too often, and removes expired bans. [BanTimes] determines
-/// when a ban ends.
+/// Manages the bans, which are stored as JSON documents and passed to the broker as a list. A
+/// background thread bans clients that reconnect too often, and removes expired bans. [BanTimes]
+/// determines when a ban ends.
 ///
 /// Owner: its lock. Limits: [#BANS_MAX] bans. Only [#COMPARED_MAX] of them can be address ranges or
 /// name patterns, because each new client is compared with every range and pattern.
@@ -44,7 +44,7 @@ public final class Bans implements AutoCloseable {
     }
   }
 
-  /// @param keptUntilMillis the log time from which the ban may be deleted
+  /// @param keptUntilMillis the time on the store's clock from which the ban may be deleted
   private record Entry(String id, io.relais.broker.access.Ban ban, long keptUntilMillis) {
     boolean isOver(long nowMillis) {
       return ban.untilMillis() <= nowMillis;

@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A collection of documents in the state. Each is a record, stored as JSON.
+/// A named collection of JSON documents in the store. Each document is a serialized Java record of
+/// type `T`.
 ///
 /// Owner: any thread.
 public final class DocumentCollection<T> {
@@ -100,7 +101,7 @@ public final class DocumentCollection<T> {
     var unused = store.submit(new Command.DropDocument(collection, id));
   }
 
-  /// Stores all documents together, so they need only one sync.
+  /// Stores all documents together, so that they need only one disk sync.
   public void putAll(Map<String, T> contents) {
     List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
     contents.forEach(
@@ -146,7 +147,8 @@ public final class DocumentCollection<T> {
     return BrokerAnswers.found(store.submit(new Command.DropDocument(collection, id)));
   }
 
-  /// Returns a command that the caller submits together with other commands.
+  /// Returns a command that stores or deletes a document, for the caller to submit together with
+  /// other commands.
   ///
   /// @param content the new content, or null to delete the document
   public Command change(String id, @Nullable T content) {
@@ -155,7 +157,8 @@ public final class DocumentCollection<T> {
         : new Command.PutDocument(collection, id, false, write(content));
   }
 
-  /// Like [#change], but for a document that must not exist yet.
+  /// Returns a command that creates a document. Unlike the command from [#change], it does not
+  /// replace an existing document.
   public Command creation(String id, T content) {
     return new Command.PutDocument(collection, id, true, write(content));
   }

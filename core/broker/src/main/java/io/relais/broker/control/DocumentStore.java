@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Provides the documents that all nodes share, and this node's role in the cluster. May be called
-/// from any thread.
+/// Provides the stored JSON documents that all nodes share, such as bans and configuration
+/// revisions, and this node's role in the cluster. May be called from any thread.
 public interface DocumentStore {
   /// The name of this node.
   String node();
@@ -20,14 +20,14 @@ public interface DocumentStore {
   /// Whether changes can be stored now.
   boolean hasQuorum();
 
-  /// Whether every node can read the data that was introduced in this version of the format that
-  /// nodes exchange. The versions are listed in `ClusterFormats`.
+  /// Whether every node can read data of this cluster format, which is the version number of the
+  /// data that nodes exchange. The versions are listed in `ClusterFormats`.
   boolean hasFormat(int format);
 
-  /// Returns the log time, on which all nodes agree. It never runs backwards.
+  /// Returns the time on the store's clock, on which all nodes agree. It never runs backwards.
   long logTimeMillis();
 
-  /// Converts a log time to the calendar time that users see.
+  /// Converts a time on the store's clock to the system clock time that users see.
   Instant toInstant(long logTimeMillis);
 
   /// Returns the documents of a collection as strings, keyed by ID.

@@ -141,9 +141,9 @@ public final class Explainer {
     };
   }
 
-  /// Adds a step that lists the client's groups. A hypothetical client has no token or certificate,
-  /// so it may have fewer groups than after a real login. The step shows which groups the
-  /// explanation assumes.
+  /// Adds a step to the explanation that lists the user groups of the client. A hypothetical client
+  /// has no token or certificate, so it may have fewer groups than after a real login. The step
+  /// shows which groups the explanation assumes.
   private static Client reportGroups(Client client, List<Step> steps) {
     Set<String> groups = client.groups();
     if (!groups.isEmpty()) {
@@ -308,7 +308,8 @@ public final class Explainer {
     return publish(request, audience, unused -> List.of());
   }
 
-  /// @param extraSteps returns steps that describe what else happens to a message on a topic
+  /// @param extraSteps returns additional steps for the explanation, which describe what else
+  ///   happens to a message on a topic
   public Explanation publish(
       ExplainPublish request,
       Function<String, Audience> audience,
@@ -389,7 +390,7 @@ public final class Explainer {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 
-  /// Adds a step for each recipient, and returns the overall outcome.
+  /// Adds a step to the explanation for each recipient, and returns the overall outcome.
   private static String deliver(
       Audience recipients, String topic, int qos, Client publisher, List<Step> steps) {
     if (recipients.count() == 0) {
@@ -476,7 +477,7 @@ public final class Explainer {
 
   // ---- SUBSCRIBE
 
-  /// @param extraSteps returns additional steps for a filter that is allowed
+  /// @param extraSteps returns additional steps for the explanation if the subscription is allowed
   public Explanation subscribe(ExplainSubscribe request, Function<String, List<Step>> extraSteps) {
     var check = new FieldCheck();
     String text = check.present("filter", request.filter(), "");

@@ -66,7 +66,7 @@ public final class Revisions {
     return ids.isEmpty() ? null : revisions.get(ids.first());
   }
 
-  /// The current values.
+  /// Returns the configuration values that are currently set through the API.
   public Map<String, JsonNode> values() {
     ConfigurationRevision newest = newest();
     return newest == null ? Map.of() : values(newest);

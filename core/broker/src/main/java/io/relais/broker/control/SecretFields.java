@@ -3,12 +3,12 @@ package io.relais.broker.control;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Identifies the fields of a document that contain secrets.
+/// Identifies the fields of a stored JSON document that contain secrets.
 public interface SecretFields<T> {
   /// Matches an encrypted secret. Group 1 is the ID of its encryption key.
   Pattern ENCRYPTED = Pattern.compile("\\$aes-gcm\\$(\\p{XDigit}{16})\\$[\\w-]{38,}");
 
-  /// Whether a secret is still encrypted after its document was read. The plain text is then
+  /// Whether a secret is still encrypted after it was read from the store. The plain text is then
   /// unavailable, so the value must not be used.
   static boolean isMissing(@Nullable String secret) {
     return secret != null && ENCRYPTED.matcher(secret).matches();

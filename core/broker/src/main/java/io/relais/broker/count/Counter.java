@@ -66,7 +66,7 @@ public enum Counter {
 
   private final String meaning;
 
-  /// Creates the counter for a drop reason.
+  /// Creates a counter for the messages that were dropped for one reason.
   Counter() {
     this("Messages that were not delivered");
   }

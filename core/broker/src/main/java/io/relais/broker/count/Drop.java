@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 /// A record of a dropped message.
 ///
 /// @param number the sequence number of the record, starting at 1 in each run of the node
-/// @param timeMillis the time of the drop, in log time
+/// @param timeMillis when the message was dropped, on the store's clock
 /// @param reason a counter for which [Counter#isDrop] is true
-/// @param clientId the client that did not receive the message, or the filter of a shared group, or
-///   null if the message was dropped for all subscribers
+/// @param clientId the client that did not receive the message, or the filter of a shared
+///   subscription, or null if the message was dropped for all subscribers
 /// @param publisher the client ID of the publisher, or null if the broker published the message
 /// @param qos the QoS of the delivery, or of the message if it was dropped for all subscribers
 public record Drop(

@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Partial information about a client ID. Each loop of each node may know a part, and [#with]
-/// merges the parts. Immutable. All times are log time.
+/// merges the parts. Immutable. All times are on the store's clock.
 ///
 /// @param visits the client's latest connections: the open connection first, then the others by end
 ///   time, newest first

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /// So the events stay in order even if the client reconnects on another loop.
 ///
 /// Owner: any loop. Limits: [#IN_TRANSIT_MAX] events that are not published yet. Further events are
-/// dropped and counted. Events are also dropped and counted if the publishing loop hands off
-/// messages faster than another loop can deliver them.
+/// dropped and counted. Events are also dropped and counted if the publishing loop passes messages
+/// to another loop faster than that loop can deliver them.
 public final class ClientEvents {
   static final int IN_TRANSIT_MAX = 100_000;
 

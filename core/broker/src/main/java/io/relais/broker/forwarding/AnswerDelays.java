@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Detects slow nodes, which keep the [Barrier] waiting after all other nodes have responded.
+/// Detects slow cluster nodes, which respond to a [Barrier] request long after all other nodes, and
+/// so keep this node's clients waiting.
 ///
 /// Owner: the lock of the barrier.
 final class AnswerDelays {

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Delivers messages to transient subscribers after the store has applied them. This covers wills,
-/// delayed messages, QoS 2 messages and REST API messages that are stored, and in a cluster
-/// everything that goes through the log. The first loop routes all of these messages, so
-/// subscribers on all nodes get them in log order.
+/// Delivers messages to subscribers without a persistent session, after the store has applied the
+/// messages. This covers wills, delayed messages, QoS 2 messages and REST API messages that are
+/// stored, and in a cluster everything that goes through the Raft log. The first loop routes all of
+/// these messages, so subscribers on all nodes get them in log order.
 ///
-/// Owner: the applier. Any loop may call [#append] and its variants. Limits: [LoopBackpressure]
-/// limits the bytes that are waiting for the first loop.
+/// Owner: the store's apply thread. Any loop may call [#append] and its variants. Limits:
+/// [LoopBackpressure] limits the bytes that are waiting for the first loop.
 public final class AppliedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedMessages.class);
 
@@ -33,11 +33,11 @@ public final class AppliedMessages {
   private List<Consumer<Distributor>> sends = new ArrayList<>();
   private Map<Loop, List<Runnable>> pendingCallbacks = new HashMap<>();
   private List<EarlyRetained.Applied> retained = new ArrayList<>();
-  // retained messages that are applied but not yet delivered
+  // the number of retained messages that the store has applied, but that are not delivered yet
   private final AtomicInteger lateRetained = new AtomicInteger();
   private long bytes;
 
-  /// @param distributor the first loop's distributor
+  /// @param distributor the first loop's distributor, which sends the messages to their subscribers
   public AppliedMessages(Distributor distributor, LoopBackpressure inflow) {
     this.distributor = distributor;
     this.inflow = inflow;
@@ -147,7 +147,8 @@ public final class AppliedMessages {
     }
   }
 
-  /// Called at the end of a batch.
+  /// Passes the collected messages to the first loop for delivery. Called after the store has
+  /// applied a batch of commands.
   public void flush() {
     if (sends.isEmpty() && retained.isEmpty()) {
       return;

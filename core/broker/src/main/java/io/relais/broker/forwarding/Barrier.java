@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Hides the propagation delay between nodes from clients. Before responding to a client, a node
 /// can send a request to all other nodes and wait for their responses: [#announce], [#catchUp] and
-/// [#takeOver]. Links preserve frame order, so a response proves that earlier frames have arrived,
-/// in both directions.
+/// [#takeOver]. Links between nodes preserve frame order, so a response proves that earlier frames
+/// have arrived, in both directions.
 ///
 /// Each response also grants a *lease*. This is a promise that, for half a second, the responding
 /// node sends no SUBACK for a subscription that the requesting node does not know yet. While a node
-/// holds leases from all others, it [#knowsAllSubscribers], and messages for transient subscribers
-/// can bypass the log. The lease that an unresponsive node holds has expired after one second, so
-/// no request has to wait longer for that node.
+/// holds leases from all others, it [#knowsAllSubscribers], and messages for subscribers without a
+/// persistent session can bypass the Raft log. The lease that an unresponsive node holds has
+/// expired after one second, so no request has to wait longer for that node.
 ///
 /// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers] and
 /// [#applied], which take no lock. Limits: a request is kept for a few seconds, and a connection
@@ -37,10 +37,13 @@ public final class Barrier {
 
   private static final Duration IDLE_TICK = Duration.ofMillis(300);
 
-  /// The lease duration as measured by the holder, starting when it sent its request.
+  /// How long a node may assume that it knows another node's subscriptions (a lease), measured from
+  /// when it sent the request that the other node responded to.
   private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// The lease duration as measured by the granting node. It is longer to allow for clock drift.
+  /// For this long after responding to another node, this node sends no SUBACK for a subscription
+  /// that the other node does not know yet. The other node relies on that only for [#LEASE_NANOS],
+  /// which is shorter to allow for clock drift.
   static final long GRANT_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
   static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -65,7 +68,8 @@ public final class Barrier {
   private static final class Other {
     final String name;
     @Nullable Link link;
-    // when this node last responded to the other node, and so granted it a lease
+    // When this node last responded to the other node. For a short time after each response, the
+    // other node may assume that it knows this node's subscriptions.
     long answeredNanos;
 
     Other(String name, long answeredNanos) {
@@ -78,19 +82,21 @@ public final class Barrier {
   private static final class Link {
     long openedNanos;
     long leaseEndNanos;
-    // A response whose lease does not count yet, because this node must first apply the log up to
-    // the position in the response.
+    // A response that does not prove yet that this node knows the other node's subscriptions,
+    // because this node must first apply the Raft log up to the position in the response.
     @Nullable Answer early;
-    // the timestamps that identify the other node's catch-up requests waiting for the next flush
+    // The other node's CATCH_UP requests, identified by their timestamps. They get a response after
+    // the next flush, which forwards and stores what this node's clients have sent.
     List<Long> catchingUp = new ArrayList<>();
     boolean flushing;
-    long flushNanos; // when the flush began
+    // when this node began to forward and store its clients' messages for a CATCH_UP request
+    long flushNanos;
   }
 
   /// A response from another node.
   ///
   /// @param stamp the time of the request, which also identifies the request
-  /// @param position the position of the last command that the other node had applied
+  /// @param position the Raft log position of the last command that the other node had applied
   private record Answer(long stamp, long position) {}
 
   /// A request that is waiting for responses.
@@ -125,10 +131,12 @@ public final class Barrier {
   private final AnswerDelays delays = new AnswerDelays();
   private long lastStamp;
   private long renewedNanos;
-  // whether this node has relied on its leases since it last renewed them
+  // whether this node has relied on knowing all subscribers since it last asked the other nodes to
+  // renew that guarantee (the leases)
   private volatile boolean isLeaseUsed;
   private volatile long applied;
-  // the log position that includes the latest durable subscription made by a client on this node
+  // the Raft log position that includes the latest subscription of a persistent session on this
+  // node
   private long subscribedHere;
   private long subscribedElsewhere;
   private volatile long knowsAllUntilNanos;
@@ -146,7 +154,7 @@ public final class Barrier {
     return now() < knowsAllUntilNanos;
   }
 
-  /// Whether this node sent the request with this timestamp less than a lease duration ago. If so,
+  /// Whether this node sent the request with this timestamp less than [#LEASE_NANOS] ago. If so,
   /// any frame that arrived after the response to that request is recent too, because it was sent
   /// after the request. Takes no lock.
   boolean isRecent(long stamp) {
@@ -166,9 +174,10 @@ public final class Barrier {
 
   // ---- requests. `onDone` runs with the lock held, so it must only pass a task to a loop.
 
-  /// Runs `onDone` once every other node knows this node's subscriptions or has lost its lease.
+  /// Runs `onDone` once every other node either knows this node's subscriptions or can no longer
+  /// assume that it does.
   ///
-  /// @param durable whether a subscription has changed in the state, in which case the other nodes
+  /// @param durable whether a subscription has changed in the store, in which case the other nodes
   ///   must apply that change
   synchronized void announce(boolean durable, Runnable onDone) {
     if (durable) {
@@ -215,15 +224,17 @@ public final class Barrier {
     }
   }
 
-  /// Returns the entry for another node, and creates it if necessary. This node may have granted
-  /// that node a lease just before restarting, so a new entry treats the node as holding a lease.
+  /// Returns the entry for another node, and creates it if necessary. A new entry treats that node
+  /// as still relying on a recent response from this node (a lease), because this node may have
+  /// responded just before restarting.
   private Other other(String name) {
     return others.computeIfAbsent(name, absent -> new Other(name, TIMEOUT_NANOS - GRANT_NANOS));
   }
 
-  /// Whether a request must wait for another node. A connected node is waited for unless it has
-  /// stopped renewing its lease, which means that it is unhealthy. A disconnected node delays only
-  /// announcements, and only while it may still hold a lease.
+  /// Whether a request must wait for another node's response. A connected node is waited for unless
+  /// it has stopped sending its periodic requests, which means that it is unhealthy. A disconnected
+  /// node delays only announcements of subscriptions, and only while it may still assume that it
+  /// knows this node's subscriptions.
   private boolean waitsFor(Request request, Other other) {
     long silentNanos = now() - other.answeredNanos;
     return other.link != null
@@ -289,8 +300,8 @@ public final class Barrier {
     request.onDone.run();
   }
 
-  /// Called when this node has applied all commands up to a position, and has passed their messages
-  /// to the loops.
+  /// Called when this node has applied all commands up to this Raft log position, and has passed
+  /// their messages to the loops.
   synchronized void onApplied(long position) {
     applied = position;
     updateLeases();
@@ -299,7 +310,7 @@ public final class Barrier {
     }
   }
 
-  /// The position of the last command that this node has applied. Takes no lock.
+  /// The Raft log position of the last command that this node has applied. Takes no lock.
   long applied() {
     return applied;
   }
@@ -314,8 +325,9 @@ public final class Barrier {
 
   // ---- time
 
-  /// Renews this node's leases and stops waiting for unresponsive nodes. If the leases have not
-  /// been used since their last renewal, they are renewed only after half of the lease duration.
+  /// Stops waiting for unresponsive nodes, and renews this node's leases. A lease is another node's
+  /// short-lived guarantee that this node knows its subscriptions. If the leases have not been used
+  /// since their last renewal, they are renewed only after half of their duration.
   ///
   /// @return the longest allowed pause before the next call
   synchronized Duration tick() {
@@ -389,9 +401,9 @@ public final class Barrier {
     }
   }
 
-  /// Called when the link to another node has closed, which ends the lease from that node. Must be
-  /// called before that node's subscribers are removed, or this node would still believe that it
-  /// knows all subscribers.
+  /// Called when the link to another node has closed, after which this node can no longer assume
+  /// that it knows that node's subscriptions. Must be called before that node's subscribers are
+  /// removed, or this node would still believe that it knows all subscribers.
   synchronized void closed(String node) {
     other(node).link = null;
     // forget its delays, because the node may have restarted by the time it reconnects
@@ -416,8 +428,8 @@ public final class Barrier {
       case CATCH_UP -> {
         if (link.flushing && now() - link.flushNanos > TIMEOUT_NANOS) {
           answer(
-              // This node's flush is overdue, so respond without it rather than slow down the other
-              // nodes.
+              // Forwarding and storing the messages of this node's clients is taking too long, so
+              // respond now rather than slow down the other nodes.
               other, link, stamp);
         } else {
           link.catchingUp.add(stamp);

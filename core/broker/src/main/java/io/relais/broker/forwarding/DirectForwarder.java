@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Forwards one loop's QoS 1 messages over the direct links when only transient sessions subscribe
-/// to them. Each receiving node gets one frame per turn and confirms it. Messages that are not
+/// Forwards one loop's QoS 1 messages directly to other nodes, bypassing the Raft log, when the
+/// store does not have to keep them for a persistent session or a message stream. Each receiving
+/// node gets one frame per event loop iteration (turn) and confirms it. Messages that are not
 /// confirmed in time are sent again through the log. If their frame arrives after that timeout, the
 /// receiving node ignores it, see [RemoteNode#accepts].
 ///
-/// Owner: the loop. Limits: at most [#BYTES_MAX] bytes and [#TURNS_MAX] turns may await
-/// confirmation.
+/// Owner: the loop. Limits: at most [#BYTES_MAX] bytes and the frames of [#TURNS_MAX] iterations
+/// may await confirmation.
 public final class DirectForwarder {
   private static final Logger LOG = LoggerFactory.getLogger(DirectForwarder.class);
 
@@ -41,7 +42,7 @@ public final class DirectForwarder {
 
   private record PendingForward(RemoteSubscriber[] nodes, Sender sender) {}
 
-  /// The messages of one turn.
+  /// The messages that were forwarded in one event loop iteration.
   private static final class Turn {
     final long number;
     final List<PendingForward> messages = new ArrayList<>();
@@ -71,15 +72,15 @@ public final class DirectForwarder {
 
   private final Loop loop;
   private final ArrayDeque<Turn> sent = new ArrayDeque<>(0);
-  // the frames of the current turn
+  // the frame for each target node, with the messages of the current event loop iteration
   private final Map<RemoteSubscriber, ByteWriter> frames = new HashMap<>();
   private @Nullable Turn current;
-  // The turn number. It starts from the clock, so that a confirmation of a frame from before a
-  // restart does not match a new turn.
+  // The sequence number for the frames of one event loop iteration. It starts from the clock, so
+  // that a confirmation of a frame from before a restart does not match a new frame.
   private long number = System.nanoTime();
   private long bytes;
   // Set after a confirmation has timed out, because the receiving node then also ignores the later
-  // frames. Forwarding stops until all pending turns are settled.
+  // frames. Forwarding stops until all pending frames are confirmed or have timed out.
   private boolean hasFailed;
   private boolean isCheckScheduled;
 
@@ -95,7 +96,7 @@ public final class DirectForwarder {
   }
 
   /// Adds the message that the loop is currently delivering to the frames for these nodes. The
-  /// frames are sent at the end of the turn.
+  /// frames are sent at the end of the event loop iteration.
   public void add(Delivery message, RemoteSubscriber[] nodes, Sender sender) {
     Turn turn = current;
     if (turn == null) {
@@ -118,10 +119,12 @@ public final class DirectForwarder {
     bytes += size;
   }
 
-  /// Returns the number of the last turn that the node has not confirmed, or 0 if there is none.
+  /// Returns the sequence number of the last frame that the node has not confirmed, or 0 if there
+  /// is none.
   private long unconfirmedBy(RemoteSubscriber node) {
     if (current != null && current.missing.containsKey(node.name())) {
-      return number; // the node already got a frame in this turn, on a link that has since broken
+      // this loop iteration already has a frame for the node, on a link that has since broken
+      return number;
     }
     for (Turn turn : sent.reversed()) {
       if (turn.missing.containsKey(node.name())) {
@@ -131,7 +134,7 @@ public final class DirectForwarder {
     return 0;
   }
 
-  /// Called at the end of a turn.
+  /// Sends the collected frames. Called at the end of an event loop iteration.
   void flush() {
     Turn turn = current;
     if (turn == null) {

@@ -10,17 +10,18 @@ enum Frame {
   /// Filters that have subscribers on the sending node.
   SUBSCRIBED,
   UNSUBSCRIBED,
-  /// A shared group, and its number of members on the sending node.
+  /// A shared subscription, and its number of members on the sending node.
   MEMBERS,
-  /// The sender has sent all its filters and groups on this link.
+  /// The sender has sent all its topic filters and shared subscriptions on this link.
   TOLD_ALL,
-  /// The messages from one turn of one loop.
+  /// The messages that one event loop has collected for the receiver in one iteration.
   MESSAGES,
   /// Makes the receiver wait until it has applied the log up to a given position, so that the
   /// messages after this frame do not overtake messages in the log.
   AFTER,
-  /// Confirms that the sender has received all messages for its shared group members up to a log
-  /// position, so the receiver can stop tracking them in [UnconfirmedMessages].
+  /// Confirms that the sender has received all messages for its members of shared subscriptions, up
+  /// to a Raft log position. The receiver can then stop tracking these messages in
+  /// [UnconfirmedMessages].
   REACHED,
   /// Requests confirmation that the receiver knows the sender's subscriptions, see
   /// [Barrier#announce].
@@ -36,7 +37,8 @@ enum Frame {
   RATES,
   /// The sender supports [#FORWARD] and [#FORWARD_CONFIRMED].
   CONFIRMS,
-  /// The QoS 1 messages from one turn of one loop, see [DirectForwarder].
+  /// The QoS 1 messages that one event loop forwards in one iteration, bypassing the Raft log. See
+  /// [DirectForwarder].
   FORWARD,
   /// Confirms that the sender has passed the messages of a [#FORWARD] frame to its subscribers.
   FORWARD_CONFIRMED;

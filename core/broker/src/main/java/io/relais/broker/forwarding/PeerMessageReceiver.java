@@ -36,9 +36,10 @@ final class PeerMessageReceiver {
     this.inflow = new LoopBackpressure(distributors.getFirst().loop().budgets().ofNode());
   }
 
-  /// Blocks the reading of a link for up to one second, until the log's messages up to `position`
-  /// are delivered, so that later messages on the link do not overtake them. If this node has not
-  /// even reached the position of the previous wait, it does not block again.
+  /// Blocks the reading of the link from another node for up to one second, until the messages in
+  /// the Raft log up to `position` are delivered, so that later messages on the link do not
+  /// overtake them. Does not block if this node has not even reached the log position that the link
+  /// last waited for.
   void awaitLog(RemoteNode from, long position) {
     if (position > from.awaited && barrier.applied() >= from.awaited) {
       from.awaited = position;
@@ -71,8 +72,8 @@ final class PeerMessageReceiver {
     }
   }
 
-  /// Routes forwarded QoS 1 messages on the first loop, to keep them in order with
-  /// [AppliedMessages].
+  /// Routes QoS 1 messages that another node has forwarded directly. This runs on the first loop,
+  /// to keep them in order with the messages from the Raft log ([AppliedMessages]).
   void onForwarded(RemoteNode from, byte[] frame) {
     Distributor to = distributors.getFirst();
     long stamp = from.answeredStamp;
@@ -91,8 +92,9 @@ final class PeerMessageReceiver {
       to.distributeFromNode(begin(frame, reader, to), true);
       to.delivery().end();
     }
-    // Confirm only after this turn has passed the messages on. The confirmation lets the other node
-    // send PUBACK, and nothing published after PUBACK may overtake these messages.
+    // Confirm only after this event loop iteration has passed the messages on. The confirmation
+    // lets the other node send PUBACK, and nothing published after PUBACK may overtake these
+    // messages.
     byte[] confirmation = Frame.FORWARD_CONFIRMED.begin().variable(loop).u8(turn).copy();
     to.loop().eventLoop().execute(() -> bus.send(from.name, confirmation, false));
   }
@@ -102,7 +104,8 @@ final class PeerMessageReceiver {
     to.loop().eventLoop().execute(() -> forwarders.get(to.loop().index()).onConfirmed(from, turn));
   }
 
-  /// Decodes the next message of a frame into the loop's `Delivery`, and returns its route.
+  /// Decodes the next message of a frame into the loop's reusable `Delivery` object, and returns
+  /// the subscribers of its topic.
   private static Route begin(byte[] frame, ByteReader reader, Distributor to) {
     String publisher = reader.string();
     int length = reader.variableInt();

@@ -12,8 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Sends another node of the cluster the messages that do not go through the log. Each loop
-/// collects the messages of its turn in a batch and sends them as one frame.
+/// Sends another node of the cluster the messages that do not go through the Raft log. Each event
+/// loop collects the messages of one iteration in a batch and sends them as one frame.
 ///
 /// Each instance represents one link to that node.
 ///
@@ -46,8 +46,8 @@ public final class RemoteNode implements RemoteSubscriber {
 
   private volatile long applied; // the log position that the node last reported as applied
   private volatile boolean confirms;
-  // For each loop of the other node, the turn number of the last FORWARD frame that was accepted.
-  // Used only by this node's first loop.
+  // For each loop of the other node, the sequence number of the last FORWARD frame that was
+  // accepted. Used only by this node's first loop.
   private final Map<Integer, Long> acceptedTurns = new HashMap<>();
   private final Bus bus;
   private final Batch[] batches;
@@ -87,12 +87,12 @@ public final class RemoteNode implements RemoteSubscriber {
   }
 
   /// Whether to deliver a [Frame#FORWARD] from the remote node. If a frame is skipped, the sender
-  /// gets no confirmation and resends the messages through the log. A frame is skipped if it may
-  /// have timed out, because it could then arrive after these resent copies. It is also skipped if
-  /// the previous frame was skipped, because it would overtake that frame's messages.
+  /// gets no confirmation and resends the messages through the Raft log. A frame is skipped if it
+  /// may have timed out, because it could then arrive after these resent copies. It is also skipped
+  /// if the previous frame was skipped, because it would overtake that frame's messages.
   ///
-  /// @param previous the turn number of the frame that must already have been delivered, or 0 if
-  ///   there is none
+  /// @param previous the sequence number of the frame that must already have been delivered, or 0
+  ///   if there is none
   /// @param isRecent whether the frame is too recent to have timed out on the sender
   boolean accepts(int loop, long turn, long previous, boolean isRecent) {
     boolean isAccepted =

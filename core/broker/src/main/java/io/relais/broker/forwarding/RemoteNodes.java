@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /// The broker's view of the other nodes of a cluster. Each node tells the others which filters its
 /// clients subscribe to, and gets only the QoS 0 messages that match. QoS 1 and 2 messages reach
-/// other nodes through the log or through [DirectForwarder]. If the node chosen for a shared group
-/// fails before it receives the message, another node is chosen.
+/// other nodes through the Raft log or through [DirectForwarder]. If the node chosen to deliver a
+/// message of a shared subscription fails before it receives the message, another node is chosen.
 ///
 /// Owner: the links of the [Bus]; each link updates the state of the node at its other end. Other
 /// threads may call the methods whose comments say so.
@@ -47,11 +47,12 @@ public final class RemoteNodes implements Bus.Receiver {
   /// they miss as dropped.
   private static final long FILTERS_KEPT_SECONDS = 10;
 
-  /// Is notified about the members of shared groups on other nodes. May be called from any thread.
+  /// Is notified about the members of shared subscriptions on other nodes. May be called from any
+  /// thread.
   public interface GroupObserver {
     void onMembers(SubscriptionFilter group);
 
-    /// Called when this node has learned of all group members on another node.
+    /// Called when this node has learned of all members of shared subscriptions on another node.
     void onNodeKnown();
   }
 
@@ -294,8 +295,8 @@ public final class RemoteNodes implements Bus.Receiver {
     return known.contains(node);
   }
 
-  /// Whether it is certain that no member of a shared group is connected to another node. May be
-  /// called from any thread.
+  /// Whether it is certain that no member of a shared subscription is connected to another node.
+  /// May be called from any thread.
   public boolean isWithoutMembers(SubscriptionFilter group) {
     return known.containsAll(bus.nodes()) && tree.elsewhere(group).isEmpty();
   }
@@ -307,10 +308,12 @@ public final class RemoteNodes implements Bus.Receiver {
     return shared;
   }
 
-  /// Whether a route contains every subscriber in the cluster.
+  /// Whether a topic's cached subscribers (`route`) include every matching subscriber in the
+  /// cluster.
   public boolean isComplete(Route route, Router router) {
-    // Check the route last. In the opposite order, a new subscription could arrive between the two
-    // checks, and an outdated route would count as complete.
+    // Check last whether the cached subscribers (`route`) are still valid. In the opposite order, a
+    // new subscription could arrive between the two checks, and outdated subscribers would count as
+    // complete.
     return barrier.knowsAllSubscribers() && router.isValid(route);
   }
 
@@ -322,7 +325,7 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// Runs a task on the loop once messages from all nodes can reach this node's subscribers.
   ///
-  /// @param durable whether a subscription has changed in the state
+  /// @param durable whether a subscription has changed in the store
   public void afterAllKnow(boolean durable, Loop loop, Runnable task) {
     if (shared) {
       requests.get(loop.index()).announce(durable, task);
@@ -368,9 +371,9 @@ public final class RemoteNodes implements Bus.Receiver {
 
   // ---- QoS 1 and 2 messages for members of shared groups; any thread
 
-  /// Tracks a shared group's message until the node that was chosen to deliver it confirms receipt.
-  /// A message assigned to this node is not tracked, because if this node fails, it cannot choose
-  /// another member anyway.
+  /// Tracks a shared subscription's message until the node that was chosen to deliver it confirms
+  /// receipt. A message assigned to this node is not tracked, because if this node fails, it cannot
+  /// choose another subscriber anyway.
   public void trackUnconfirmed(String node, UnconfirmedMessages.Entry entry) {
     if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
       return;
@@ -381,17 +384,17 @@ public final class RemoteNodes implements Bus.Receiver {
     }
   }
 
-  /// Reports to the other nodes that this node has received all shared group messages assigned to
-  /// it, up to `position`.
+  /// Reports to the other nodes that this node has received all shared subscription messages
+  /// assigned to it, up to this Raft log position.
   public void reportReached(long position) {
     for (String node : nodes.keySet()) {
       bus.send(node, Frame.REACHED.begin().u8(position).copy(), false);
     }
   }
 
-  /// Passes a shared group's message to another member, because the node that was chosen for it is
-  /// down. That node may already have delivered the message, so a QoS 2 message is dropped instead,
-  /// to avoid a duplicate.
+  /// Passes a shared subscription's message to another of its subscribers, because the node that
+  /// was chosen for the message is down. That node may already have delivered the message, so a QoS
+  /// 2 message is dropped instead, to avoid a duplicate.
   private void chooseAgain(UnconfirmedMessages.Entry entry) {
     Message message = entry.message();
     Distributor to =

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Batches the [Barrier] requests of one loop's clients during a turn. The clients share one
-/// request of each kind, so when many devices reconnect, they cost a few frames in total rather
-/// than a few frames each.
+/// Batches the requests to other nodes ([Barrier]) that one loop's clients cause during an event
+/// loop iteration. The clients share one request of each kind, so when many devices reconnect, they
+/// cost a few frames in total rather than a few frames each.
 ///
 /// Owner: the loop, which also runs the tasks. Limits: a connection has only a few pending
 /// requests.
@@ -42,7 +42,7 @@ final class TurnRequests {
 
   /// Runs `onDone` once the client's older connection on another node has released its session, see
   /// [Barrier#takeOver]. Takeovers do not share a request, because one slow connection would delay
-  /// the others by seconds. The requests of a turn are still sent together.
+  /// the others by seconds. The requests of one event loop iteration are still sent together.
   void takeOver(String clientId, Runnable onDone) {
     add(takeOvers, () -> barrier.takeOver(clientId, () -> loop.eventLoop().execute(onDone)));
   }

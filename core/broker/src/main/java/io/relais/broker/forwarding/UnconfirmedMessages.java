@@ -5,18 +5,18 @@ import io.relais.storage.Message;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Unconfirmed messages for shared group members on another node. The messages reach that node
-/// through the log, and are kept here until the node confirms receipt. If the node fails first,
-/// members on other nodes get the messages.
+/// Unconfirmed messages for the members of shared subscriptions on another node. The messages reach
+/// that node through the Raft log, and are kept here until the node confirms receipt. If the node
+/// fails first, members on other nodes get the messages.
 ///
 /// Owner: any thread. Limits: [#BYTES_MAX]. If the node falls further behind, the oldest messages
 /// are no longer tracked.
 public final class UnconfirmedMessages {
   private static final long BYTES_MAX = 16 << 20;
 
-  /// @param position the log position of the command that published the message, which is the same
-  ///   on all nodes
-  /// @param group the shared group, one of whose members gets the message
+  /// @param position the Raft log position of the command that published the message, which is the
+  ///   same on all nodes
+  /// @param group the shared subscription, one of whose members gets the message
   public record Entry(long position, Message message, SubscriptionFilter group) {}
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
@@ -26,8 +26,8 @@ public final class UnconfirmedMessages {
 
   /// Tracks a message until the other node confirms it.
   ///
-  /// @return false if the link to that node is closed. The caller must then choose another group
-  ///   member
+  /// @return false if the link to that node is closed. The caller must then choose another member
+  ///   of the shared subscription
   synchronized boolean add(Entry entry) {
     if (open && entry.position > reached) {
       entries.add(entry);

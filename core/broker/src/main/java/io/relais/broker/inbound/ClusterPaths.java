@@ -24,10 +24,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the messages of one publisher in order in a cluster. A message travels either through the
-/// log or directly to subscribers, and either path can be faster. So while messages are pending in
-/// the log, later messages of the same QoS also use the log. Conversely, a message enters the log
-/// only after earlier messages have been forwarded over the direct links. [DirectForwarder] does
-/// the forwarding at QoS 1.
+/// Raft log or directly to subscribers, and either path can be faster. So while messages are
+/// pending in the log, later messages of the same QoS also use the log. Conversely, a message
+/// enters the log only after earlier messages have been forwarded over the direct links between
+/// nodes. [DirectForwarder] does the forwarding at QoS 1.
 ///
 /// Owner: the publisher's loop.
 public final class ClusterPaths implements PublishPaths {
@@ -55,7 +55,7 @@ public final class ClusterPaths implements PublishPaths {
   // a log position that includes this publisher's last message that went through the log
   private long stored;
   private int unconfirmedForwards; // QoS 1 messages that other nodes have not confirmed yet
-  // whether the message being published takes a direct link instead of the log
+  // whether the message being published goes directly to other nodes, bypassing the Raft log
   private boolean forwardsCurrent;
   // Set when a forwarded message timed out and was resent through the log. The other unconfirmed
   // messages must then be resent too, to stay in order.
@@ -111,7 +111,8 @@ public final class ClusterPaths implements PublishPaths {
         && (!isDirect || route.hasOtherNodes());
   }
 
-  /// Whether the direct links can carry the loop's current message at QoS 1.
+  /// Whether the message being published can be sent directly to other nodes at QoS 1, bypassing
+  /// the Raft log.
   private boolean canForward(Route route) {
     for (RemoteSubscriber node : route.nodes()) {
       if (!node.confirms()) {
@@ -193,8 +194,8 @@ public final class ClusterPaths implements PublishPaths {
       followers[qos] = 0;
     } else if (!needsOtherNodes && inLog[qos] == 0
         || qos == 0 && store.silentMillis() >= Store.SILENCE_MILLIS_MAX) {
-      // Bypass the log. QoS 0 messages also do so while the cluster has no majority, so that they
-      // keep flowing.
+      // Bypass the Raft log. QoS 0 messages also bypass it while the cluster has no majority, so
+      // that they keep flowing.
       if (route.hasOtherNodes()) {
         forwardsUntilMillis = loop.nowMillis() + FORWARDING_MILLIS;
         distributor.sendBehind(stored);
@@ -246,8 +247,8 @@ public final class ClusterPaths implements PublishPaths {
         series,
         send,
         outcome -> {
-          // Other nodes must apply the log up to here before they deliver this publisher's later
-          // direct messages.
+          // Other nodes must apply the Raft log up to here before they deliver later messages from
+          // this publisher that bypass the log.
           stored = remote.applied();
           onOutcome.accept(outcome);
         },

@@ -58,11 +58,12 @@ public final class Inbound {
 
   // the acknowledgement level that the current PUBLISH requested
   private @Nullable AckLevel requestedLevel;
-  // the last authorized route; the next two fields hold the authorized QoS and retain flag
+  // The last topic on which publishing was authorized, together with its subscribers. The next two
+  // fields hold the authorized QoS and retain flag.
   private @Nullable Route allowed;
   private int allowedQos;
   private boolean allowedRetain;
-  // whether a feature that copies the current message (MessageCopier) may retain the copy
+  // whether a MessageCopier may store its copy of the message being published as a retained message
   private boolean mayRetain;
 
   private @Nullable PublishObserver observer;
@@ -112,7 +113,8 @@ public final class Inbound {
     allowed = null;
   }
 
-  /// Called when the rewrite rules or the client's name have changed.
+  /// Called when the topic rewrite rules have changed, or the client's user name may have changed.
+  /// The rules can insert that name into topics.
   public void onRewrites() {
     assert loop.inEventLoop();
     topics.onRewrites();
@@ -298,10 +300,11 @@ public final class Inbound {
 
   // ---- access rules
 
-  /// Checks whether the client may publish the message. The last allowed combination of route, QoS
+  /// Checks whether the client may publish the message. The last allowed combination of topic, QoS
   /// and retain flag is cached.
   ///
-  /// @return the policy's decision, or `LATER` if the policy will pass its decision to [#onVerdict]
+  /// @return the authorization policy's decision, or `LATER` if the policy will pass its decision
+  ///   to [#onVerdict]
   private Policy.Verdict authorize(Delivery delivery, Route route, int packetId) {
     Policy policy = session.policy();
     int qos = delivery.qos();
@@ -328,7 +331,8 @@ public final class Inbound {
       rememberAllowed(delivery, route);
     }
     if (verdict == Policy.Verdict.LATER) {
-      // Copy the message: its bytes are valid only in this loop turn, and the policy decides later.
+      // Copy the message: its bytes are valid only in this event loop iteration, and the
+      // authorization policy decides later.
       copy[0] = delivery.message();
     }
     return verdict;
@@ -363,7 +367,8 @@ public final class Inbound {
     if (isCurrent && verdict == Policy.Verdict.ALLOW) {
       rememberAllowed(delivery, route);
     }
-    // Refresh the route, because clients may have subscribed while the message was waiting.
+    // Refresh the topic's cached subscribers, because clients may have subscribed while the message
+    // was waiting.
     Route current =
         distributor.router().isValid(route) ? route : distributor.router().renewed(route);
     boolean waits = applyVerdict(currentVerdict, delivery, current, packetId);
@@ -431,11 +436,11 @@ public final class Inbound {
     connection.resume(PauseReason.POLICY);
   }
 
-  /// Publishes the message. If a feature stores a copy of it (`MessageCopier`), this first asks the
-  /// policy whether the client may retain messages on this topic, because only then may the copy be
-  /// retained.
+  /// Publishes the message. If a `MessageCopier` stores a copy of it, such as a Sparkplug birth
+  /// certificate, this first checks whether the client may publish retained messages on this topic,
+  /// because only then may the copy be retained.
   ///
-  /// @return whether the message waits for the policy's decision
+  /// @return whether the message waits for the authorization policy's decision
   private boolean publishOrCheckRetain(Delivery delivery, Route route, int packetId) {
     mayRetain = true;
     if (route.copier() == null || delivery.retain() || session.policy().isOpen()) {

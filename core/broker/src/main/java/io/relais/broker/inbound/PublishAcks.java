@@ -31,10 +31,10 @@ final class PublishAcks {
   ///
   /// @param ticket the acknowledgement's position in the [AckRing], or [#NO_TICKET] if it does not
   ///   wait for the store
-  /// @param requestedLevel the acknowledgement level that the client requested, or null if it
-  ///   requested none
-  /// @param survives whether the store keeps the message, rather than only its packet ID or its
-  ///   order
+  /// @param requestedLevel how safely the client asked for the message to be stored before it is
+  ///   acknowledged, or null if the client did not ask
+  /// @param survives whether the store keeps the message. If false, the message goes to the store
+  ///   only to record its packet ID or to stay in order
   /// @param sinceNanos when the client started to wait, or 0 if the wait is not measured
   /// @param trace the message's trace, or null if it is not traced
   record Owed(
@@ -186,8 +186,7 @@ final class PublishAcks {
 
   /// Creates the pending acknowledgement for a message that goes to the store.
   ///
-  /// @param required the acknowledgement level that the message must reach before it is
-  ///   acknowledged
+  /// @param required how safely the message must be stored before it is acknowledged
   Owed owe(
       int qos,
       int packetId,

@@ -83,9 +83,9 @@ final class PublishObserver {
     }
   }
 
-  /// Stores a copy of the message. For a tenant at its `stored-bytes` limit, the copy is neither
-  /// retained nor queued. As an exception, an empty message can still delete the retained copy of
-  /// an earlier message.
+  /// Stores a copy of the message. If the tenant has reached its `stored-bytes` limit, the copy is
+  /// neither stored as a retained message nor queued for subscribers. As an exception, an empty
+  /// message can still delete the retained copy of an earlier message.
   private void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
     Tenant tenant = session.tenant();
     if (tenant != null && tenant.isFull()) {
@@ -107,8 +107,8 @@ final class PublishObserver {
   /// @param route null if the topic is unknown
   void onTooLarge(TracedPublish publish, @Nullable Route route, String detail) {
     tracing.tooLarge(session, publish, route, detail);
-    // Record this refusal even if the client has used up its sample of one refusal per period,
-    // because this refusal ends the connection.
+    // Only one refusal per client is normally recorded in each sampling period. Record this refusal
+    // regardless, because it ends the connection.
     traffic.allowRefusal();
     onRefused(publish.topic(), ReasonCode.PACKET_TOO_LARGE, detail);
   }

@@ -26,10 +26,11 @@ public interface PublishPaths {
   /// @param onDone runs once none of the publisher's messages can still need the store
   void end(Runnable onDone);
 
-  /// Whether the message could overtake earlier messages that are still on the direct links to
+  /// Whether the message could overtake earlier messages that are still being sent directly to
   /// other nodes. If so, the caller must delay it with [#afterForwarding].
   ///
-  /// @param isComplete whether the route is known to contain all subscribers, see [#isComplete]
+  /// @param isComplete whether the topic's cached subscribers (`route`) are known to be complete,
+  ///   see [#isComplete]
   boolean wouldOvertake(Delivery message, Route route, boolean isComplete);
 
   /// Runs a task when other nodes have delivered the publisher's earlier messages of this QoS.
@@ -47,15 +48,18 @@ public interface PublishPaths {
   /// Sets the one observer that runs whenever [#hasWrites] may have become false.
   void observeWrites(Runnable observer);
 
-  /// Whether the route is known to contain all subscribers that a message of this QoS must reach.
-  /// In a cluster, this node may not know the latest subscriptions on other nodes.
+  /// Whether the topic's cached subscribers (`route`) are known to include all that a message of
+  /// this QoS must reach. In a cluster, this node may not know the latest subscriptions on other
+  /// nodes.
   boolean isComplete(int qos, Route route);
 
-  /// Chooses the path of the message being published. Returns true if the message must wait for the
-  /// store or for other nodes, in which case the caller must call [#append] next.
+  /// Chooses how the message being published reaches its subscribers: directly or through the
+  /// store. Returns true if the message must wait for the store or for other nodes, in which case
+  /// the caller must call [#append] next.
   ///
   /// @param mustStore whether the store has to keep the message or its packet ID
-  /// @param isComplete whether the route is known to contain all subscribers, see [#isComplete]
+  /// @param isComplete whether the topic's cached subscribers (`route`) are known to be complete,
+  ///   see [#isComplete]
   boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete);
 
   /// Submits the message being published to the store or to other nodes, and ensures that connected
@@ -73,6 +77,7 @@ public interface PublishPaths {
   /// Called when the cluster has had no majority for several seconds.
   void onSilentStore();
 
-  /// Returns the acknowledgement level that a message reaches if the store keeps it.
+  /// Returns how safely a message is stored once the store has kept it: in memory, on this node's
+  /// disk, or on a majority of the cluster.
   AckLevel storedLevel();
 }

@@ -17,8 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the route for each message of a client. It resolves topic aliases and applies rewrite
-/// rules.
+/// Finds the topic and its subscribers (`Route`) for each message that a client publishes. It
+/// resolves topic aliases and applies rewrite rules.
 ///
 /// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. Aliases for long
 /// topics count against the loop's memory budget for long names ([LongNames]), and may use up to
@@ -57,7 +57,8 @@ public final class PublishedTopics {
     longAliases.giveBackAll();
   }
 
-  /// Called when the rewrite rules or the client's name have changed.
+  /// Called when the topic rewrite rules have changed, or the client's user name may have changed.
+  /// The rules can insert that name into topics.
   void onRewrites() {
     Rewrites rules = rewrites.now();
     rewriter =

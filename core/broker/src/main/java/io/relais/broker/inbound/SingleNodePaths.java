@@ -55,9 +55,9 @@ public final class SingleNodePaths implements PublishPaths {
     if (inTransit[2] > 0) {
       return message.qos() < 2 && route.hasListeners();
     }
-    // Only persistent sessions get QoS 1 messages from the store, so only for them can a QoS 0
-    // message overtake. It cannot if it goes through the store too, because the store keeps the
-    // order.
+    // Only persistent sessions get QoS 1 messages from the store, so only they could receive a QoS
+    // 0 message before an earlier QoS 1 message. This cannot happen if the QoS 0 message goes
+    // through the store too, because the store keeps the order.
     return inTransit[1] > 0
         && message.qos() == 0
         && route.hasPersistents()

@@ -142,7 +142,7 @@ final class StoreSubmitter {
   }
 
   /// Whether the message deletes a retained message, and so is allowed even if the tenant has
-  /// reached its storage quota. If the deletion would also be queued for subscribers, it counts
+  /// reached its storage quota. A deletion that would also be queued for subscribers is allowed
   /// only while the tenant is below twice its quota, so that deletions cannot fill the queues.
   private static boolean isDeletion(Message message, Route route, Tenant tenant) {
     return message.retain()
@@ -174,7 +174,7 @@ final class StoreSubmitter {
 
   /// Handles the store's response.
   ///
-  /// @param unmatched whether the route had no subscribers
+  /// @param unmatched whether the topic had no subscribers
   private void onStored(Outcome outcome, Message message, boolean unmatched, Owed owed) {
     assert loop.inEventLoop();
     Tenant tenant = session.tenant();
@@ -224,8 +224,8 @@ final class StoreSubmitter {
     }
   }
 
-  /// Returns the properties that report which acknowledgement level was reached, if the client
-  /// requested a level.
+  /// Returns the properties for the acknowledgement that report how safely the message was stored
+  /// ([AckLevel]), if the client requested such a level.
   private Properties level(Owed owed, Outcome.Appended appended) {
     if (owed.requestedLevel() == null) {
       return Properties.NONE;

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class WriteWait {
   private static final long WAIT_MILLIS_MAX = 1_000;
 
-  /// Limits how long a publisher is paused. Pauses that hold up messages for the store may take at
-  /// most `1 / TIME_SHARE` of the elapsed time.
+  /// Limits how long a publisher is paused to keep its messages in order across QoS levels. Pauses
+  /// that delay its later messages to the store may take at most `1 / TIME_SHARE` of the elapsed
+  /// time.
   private static final long TIME_SHARE = 20;
 
   /// The burst allowance. A publisher that has not been paused for a while may be paused for this
@@ -70,7 +71,8 @@ final class WriteWait {
     loop.updateTime();
     long waitedMillis = Math.max(1, loop.nowMillis() - pending.sinceMillis);
     release();
-    // the pause held up further messages for the store, so it counts against TIME_SHARE
+    // the pause delayed later messages that go to the store, so charge it to the publisher's budget
+    // for pauses (TIME_SHARE)
     if (paths.hasWrites()) {
       shareUsedUntilMillis =
           Math.max(shareUsedUntilMillis, loop.nowMillis()) + waitedMillis * TIME_SHARE;

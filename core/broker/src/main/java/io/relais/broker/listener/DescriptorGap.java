@@ -29,7 +29,8 @@ final class DescriptorGap {
     try {
       FileDescriptor lowestFree = FileDescriptor.from("/dev/null");
       if (lowestFree.intValue() != descriptor) {
-        // not the descriptor that should be reserved, which may already be reserved or in use
+        // the system returned a different descriptor than the one to reserve, which may already be
+        // reserved or in use
         lowestFree.close();
       }
     } catch (IOException e) {

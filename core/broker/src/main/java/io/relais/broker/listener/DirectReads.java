@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// which costs more than handling a small packet. Everything else is left to the channel: TLS,
 /// WebSocket, handshakes, paused connections, errors and the end of the input.
 ///
-/// Owner: the event loop. Limits: [#READS_MAX] reads of up to [#READ_BYTES_MAX] per connection and
-/// turn, as in Netty.
+/// Owner: the event loop. Limits: [#READS_MAX] reads of up to [#READ_BYTES_MAX] per connection in
+/// each event loop iteration, as in Netty.
 public final class DirectReads implements IoHandler {
   private static final int READS_MAX = 16;
   private static final int READ_BYTES_MAX = 64 * 1024;

@@ -273,8 +273,8 @@ public final class Listener implements AutoCloseable {
     if (cause instanceof UnknownHostException) {
       reason = "the host name is unknown";
     } else if (message.contains("Address already in use")) {
-      // The address was in use although `Ports.isInUse` did not find that: it is a Unix socket, or
-      // the port has become free since.
+      // The address was in use, although `Ports.isInUse` reported otherwise. Either it is a Unix
+      // socket, or the port has become free since binding failed.
       return inUse(cause);
     } else if (message.contains("Permission denied")) {
       reason =

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param forwarded whether there is any sign that the connection came through a proxy, trusted or
 ///   not
 /// @param reportedName the user name that a trusted proxy has taken from the client's certificate
-/// @param relayed whether the dashboard's port carries the connection, see [RelayedClient]
+/// @param relayed whether the client is a browser whose connection is relayed through the
+///   dashboard's HTTP port, see [RelayedClient]
 public record Peer(
     SocketAddress address,
     SocketAddress socketAddress,

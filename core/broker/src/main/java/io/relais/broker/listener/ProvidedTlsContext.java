@@ -30,8 +30,8 @@ record ProvidedTlsContext(SslContext context) implements TlsContexts {
     try {
       return (X509Certificate) session.getPeerCertificates()[0];
     } catch (SSLPeerUnverifiedException e) {
-      // The client sent no certificate. That must be allowed here, or the handshake would have
-      // failed.
+      // The client sent no certificate. The TLS settings must allow that, or the handshake would
+      // already have failed.
       return null;
     }
   }

@@ -159,8 +159,8 @@ final class TlsIdentity implements TlsContexts {
       now.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
       return chain[0];
     } catch (SSLPeerUnverifiedException e) {
-      // The client sent no certificate. That must be allowed here, or the handshake would have
-      // failed.
+      // The client sent no certificate. The TLS settings must allow that, or the handshake would
+      // already have failed.
       return null;
     }
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Frees space in the memory budget for waiting messages by dropping messages from the largest
-/// backlogs.
+/// backlogs. A backlog holds the messages that wait in memory for a slow client.
 ///
 /// It works in rounds, each of which runs one task on every loop. The first round finds the size of
 /// the largest backlog. Each further round cuts all backlogs to a little less than that size, until
@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Owner: any loop.
 final class BacklogEviction {
-  /// Each round cuts `1 / STEPS` off the largest backlog.
+  /// Each round of eviction shrinks the largest backlog (the messages waiting in memory for one
+  /// client) by `1 / STEPS` of its size.
   private static final int STEPS = 16;
 
   private final List<MessageMemory> loops = new CopyOnWriteArrayList<>();

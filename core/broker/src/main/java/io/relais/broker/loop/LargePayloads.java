@@ -22,7 +22,8 @@ final class LargePayloads {
     final byte[] payload;
     final long checksum;
     int holders;
-    // how many of the holders are writing the payload to a socket, rather than just keeping it
+    // how many of the references counted in `holders` are being used to write the payload to a
+    // socket
     int senders;
 
     Entry(byte[] payload, long checksum) {

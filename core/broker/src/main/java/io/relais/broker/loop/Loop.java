@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An event loop: its thread, its time, its counters, and its lane to the store.
+/// An event loop: its thread, its time, its counters, and its channel to the store ([Lane]).
 ///
-/// In each turn, the loop reads from its sockets and handles all packets. Then [#turn] sends
+/// In each iteration, the loop reads from its sockets and handles all packets. Then [#turn] sends
 /// everything at once: commands to the store, messages to other loops, and bytes to clients.
 ///
 /// Owner: its event loop. Any thread may call [#waitsForRelief] and [#controlCharacters].
@@ -45,7 +45,7 @@ public final class Loop {
   /// loop again.
   private static final int RESUMED_AT_ONCE_MAX = 256;
 
-  /// Collects output of one client during a turn.
+  /// Collects the output of one client during an event loop iteration.
   public interface Buffered {
     void flush();
 
@@ -53,14 +53,14 @@ public final class Loop {
     void cutBecauseOf(RuntimeException error);
   }
 
-  /// Collects the messages for other loops and nodes during a turn.
+  /// Collects the messages for other loops and nodes during an event loop iteration.
   public interface HandOffs {
-    /// Hands off the pending retained messages to the other loops. Called just before this turn's
-    /// commands are sent to the store, so that subscribers and the store get retained messages in
-    /// the same order.
+    /// Passes the pending retained messages to the other loops. Called just before the commands of
+    /// this loop iteration are sent to the store, so that subscribers and the store get retained
+    /// messages in the same order.
     void sendRetained();
 
-    /// Delivers the messages that this loop has sent through its own inbox.
+    /// Delivers the messages that this loop has queued for its own subscribers.
     void deliverOwn();
 
     void endTurn();
@@ -97,7 +97,7 @@ public final class Loop {
   private long nowMillis;
 
   /// @param node the name of this node
-  /// @param clock returns the log time in milliseconds
+  /// @param clock returns the time on the store's clock, in milliseconds
   /// @param meterDrop receives the topic of each dropped message, and the index of the loop
   public Loop(
       int index,
@@ -154,8 +154,8 @@ public final class Loop {
     return lane;
   }
 
-  /// Sends this turn's commands to the store now. Use this method instead of [Lane#flush], because
-  /// it first hands off the pending retained messages to the other loops.
+  /// Sends the commands of this loop iteration to the store now. Use this method instead of
+  /// [Lane#flush], because it first passes the pending retained messages to the other loops.
   public void flushLane() {
     requireNonNull(handOffs).sendRetained();
     lane.flush();
@@ -174,7 +174,8 @@ public final class Loop {
     return counters;
   }
 
-  /// Adds a QoS 0 message to the matching streams. No client waits for this write.
+  /// Appends a QoS 0 message to the streams (stored message logs) that match its topic. No client
+  /// waits for this write.
   public void record(Message message) {
     Consumer<Outcome> stored =
         outcome -> {
@@ -187,7 +188,8 @@ public final class Loop {
     }
   }
 
-  /// Submits a feature's copy of a message to the store, without waiting for the result.
+  /// Lets `copier` create a copy of a message, and submits the copy to the store without waiting
+  /// for the result.
   ///
   /// @param mayRetain whether the publisher would have been allowed to retain the original
   public void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
@@ -281,7 +283,7 @@ public final class Loop {
     budgets.onTick(nowMillis);
   }
 
-  /// Makes sure that [#turn] runs after the current reads.
+  /// Schedules [#turn], which flushes all pending output, to run after the current socket reads.
   public void arm() {
     assert inEventLoop();
     if (!armed) {
@@ -290,8 +292,8 @@ public final class Loop {
     }
   }
 
-  /// Runs a task on this loop after the loop has read its sockets once more and has finished that
-  /// turn. May be called from any thread.
+  /// Runs a task on this loop after the loop has read its sockets once more and has flushed the
+  /// resulting output. May be called from any thread.
   public void afterTurn(Runnable task) {
     // Netty runs a scheduled task after its next socket reads. Queuing `task` only then puts it
     // behind the call of turn() that those reads have queued.
@@ -311,10 +313,10 @@ public final class Loop {
     }
   }
 
-  /// Announces that this loop is routing a retained message in this turn. Must be called before the
-  /// last check that the message's route is up to date. If another loop adds a subscription at the
-  /// same time, either that check sees the subscription, or the other loop waits in
-  /// [#afterRetainedSubmitted] and then finds the message in the store.
+  /// Announces that this loop is routing a retained message in the current iteration. Must be
+  /// called before the last check that the topic's cached subscribers are up to date. If another
+  /// loop adds a subscription at the same time, either that check sees the subscription, or the
+  /// other loop waits in [#afterRetainedSubmitted] and then finds the message in the store.
   public void onRetained() {
     if (!hasRetainedInTurn) {
       hasRetainedInTurn = true;
@@ -367,19 +369,19 @@ public final class Loop {
       requireNonNull(handOffs).deliverOwn();
       flush(acknowledging);
       flushLane();
-      // an unconditional volatile write would cost a memory fence in each turn
+      // an unconditional volatile write would cost a memory fence in each loop iteration
       if (hasRetainedInTurn) {
         hasRetainedInTurn = false;
       }
       requireNonNull(handOffs).endTurn();
-    } catch (RuntimeException e) { // a failure must not prevent the rest of the turn
+    } catch (RuntimeException e) { // a failure must not skip the rest of this method
       LOG.error("Messages from one event loop iteration were lost because of an internal error", e);
       failed = true;
     }
-    // reset before flushing the output, which may create work that needs another turn
+    // reset before flushing the output, which may create work that needs another call of `turn`
     armed = false;
     if (failed) {
-      arm(); // run another turn for the work that was not flushed
+      arm(); // run again for the work that was not flushed
     }
     flush(dirty);
   }
@@ -394,8 +396,8 @@ public final class Loop {
     }
   }
 
-  /// Whether the store or another loop cannot keep up, or backlogs are being cut to free memory. If
-  /// so, connections should stop reading from publishers.
+  /// Whether the store or another loop cannot keep up, or messages that wait for slow clients are
+  /// being dropped to free memory. If so, connections should stop reading from publishers.
   public boolean isOverloaded() {
     return lane.isCongested() || isAhead() || budgets.messages().isEvicting();
   }

@@ -63,8 +63,8 @@ public final class LoopBudgets {
     return unfinished;
   }
 
-  /// Memory for topic aliases and for the filters of transient sessions. Only unusually long topics
-  /// and filters are charged, see `LongNames`.
+  /// Memory for topic aliases and for the filters of non-persistent sessions. Only unusually long
+  /// topics and filters are charged, see `LongNames`.
   public ByteBudget longNames() {
     return node.longNames;
   }
@@ -79,7 +79,8 @@ public final class LoopBudgets {
     return messages;
   }
 
-  /// Memory for entries of shared queues that are cached until a member has room.
+  /// Memory for queued messages of shared subscriptions that are cached until a subscriber has room
+  /// for them.
   public Share readAhead() {
     return readAhead;
   }
@@ -88,7 +89,8 @@ public final class LoopBudgets {
     return directMemory;
   }
 
-  /// Memory for the arrays in which outboxes collect the packets of a turn.
+  /// Memory for the arrays that buffer each client's outgoing packets during an event loop
+  /// iteration.
   Share outputArrays() {
     return outputArrays;
   }
@@ -109,8 +111,8 @@ public final class LoopBudgets {
     windows.charge(bytes);
   }
 
-  /// Reserves memory for an object that a `Window` keeps for its next message. Returns false if
-  /// there is no room.
+  /// Reserves memory for a tracking object that a client's in-flight `Window` keeps to reuse for a
+  /// later message. Returns false if there is no room.
   public boolean takeSpare(int bytes) {
     return spareWindowEntries.tryCharge(bytes);
   }

@@ -57,7 +57,8 @@ public final class NodeBudgets {
   }
 
   /// Returns the maximum size of the messages that may be in transit between threads. The limit
-  /// applies separately to each path, such as from the applier to the loops, or between the loops.
+  /// applies separately to each path, such as from the store's apply thread to the loops, or
+  /// between the loops.
   public long transitBytesMax() {
     return transitBytesMax;
   }
@@ -68,8 +69,8 @@ public final class NodeBudgets {
     handOffBytes.addAndGet(bytes);
   }
 
-  /// @param unchargedBytes the bytes that the calling loop has collected in this turn but not yet
-  ///   charged
+  /// @param unchargedBytes the size of the messages that the calling loop has collected for other
+  ///   loops but not yet passed to [#chargeHandOff]
   public boolean areHandOffsFull(long unchargedBytes) {
     return handOffBytes.get() + unchargedBytes > transitBytesMax;
   }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Buffers the output for a client, and passes it to the [ChannelOutput] at the end of the loop's
-/// turn.
+/// Buffers the output for a client, and passes it to the [ChannelOutput] at the end of each event
+/// loop iteration.
 ///
 /// A large payload is not copied into the buffer. It is written from an array that all subscribers
 /// share, in slices, as fast as the socket accepts them. Later packets wait until the last slice
@@ -72,7 +72,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
 
   // bytes of the channel's unsent output that are charged to the direct memory budget
   private long chargedBytes;
-  private boolean isWaiting; // waiting for the channel to drain, or for the next turn
+  private boolean isWaiting; // waiting for the channel to drain, or for the next loop iteration
   private long waitingSinceMillis;
   private @Nullable Probe probe; // set while the connection is traced
 
@@ -102,7 +102,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     return array;
   }
 
-  /// Reserves `n` bytes for the caller to fill. The bytes are sent at the end of this turn.
+  /// Reserves `n` bytes for the caller to fill. The bytes are sent at the end of this event loop
+  /// iteration.
   ///
   /// @return the position of the reserved bytes in [#array()]
   public int room(int n) {
@@ -145,8 +146,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   }
 
   /// Called after a whole PUBLISH has been copied into the space that [#room] reserved. Sends the
-  /// PUBLISH at once if the budget for arrays is full, because a message can have more subscribers
-  /// than the node has memory for arrays.
+  /// PUBLISH at once if the memory budget for output buffers is full, because the node may not have
+  /// enough memory to buffer a message for each of its subscribers.
   public void onPublishCopied() {
     if (sendsAtOnce && !holding) {
       writePending();
@@ -389,8 +390,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     return sliced != null || wire.unsentBytes() > 0;
   }
 
-  /// Suspends sending at the end of each turn until [#resume] is called. A full buffer is still
-  /// sent.
+  /// Stops sending buffered packets at the end of each event loop iteration, until [#resume] is
+  /// called. A full buffer is still sent.
   public void hold() {
     holding = true;
   }
@@ -401,7 +402,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     flush();
   }
 
-  /// Called at the end of a turn.
+  /// Sends the buffered packets, unless [#hold] has suspended sending. Called at the end of an
+  /// event loop iteration.
   @Override
   public void flush() {
     assert loop.inEventLoop();

@@ -14,7 +14,7 @@ public final class TimerWheel {
 
   /// An object with a deadline. The deadline may change.
   public interface Timed {
-    /// Returns the deadline in log time, or `Long.MAX_VALUE` if there is no deadline.
+    /// Returns the deadline on the store's clock, or `Long.MAX_VALUE` if there is no deadline.
     long deadlineMillis();
 
     void onDeadline();

@@ -1,4 +1,4 @@
-/// The event loop: its turns, timers, memory budgets and buffers, and the outbox of each
+/// The event loop with its timers, memory budgets and buffers, and the output buffer of each
 /// connection.
 ///
 /// This package is internal. It uses none of the other layers of the broker.

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// An entry of a shared queue that is assigned to a member of the group. A QoS 1 entry for a member
-/// with a transient session stays in the store until the member acknowledges it or leaves. On a
-/// single node, the entry stays in the shared queue. In a cluster, a command has moved the entry
-/// into the session's queue, so that no other node sends it too.
+/// An entry in the queue of a shared subscription that is assigned to one subscriber, the `member`.
+/// If the member's session is not persistent, a QoS 1 entry stays in the store until the member
+/// acknowledges it or leaves. On a single node, the entry stays in the shared queue. In a cluster,
+/// a command has moved the entry into the session's queue, so that no other node sends it too.
 ///
-/// @param moved the entry's sequence in the session's queue, or [#NOT_MOVED] if the entry is still
-///   in the shared queue
+/// @param moved the entry's sequence number in the session's queue, or [#NOT_MOVED] if the entry is
+///   still in the shared queue
 record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, long moved) {
   static final long NOT_MOVED = -1;
 
@@ -29,9 +29,9 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     return member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE;
   }
 
-  /// Handles an entry that cannot be sent to the member although the member's session continues. An
-  /// entry of a named queue is returned to that queue. An entry of an ordinary shared subscription
-  /// is deleted. Called on the member's loop.
+  /// Handles a queue entry that cannot be sent to its assigned subscriber, although that
+  /// subscriber's session continues. An entry of a `$queue` subscription is returned to its queue.
+  /// An entry of an ordinary shared subscription is deleted. Called on the subscriber's loop.
   void onNotSent() {
     if (isNamed()) {
       GroupMember.of(member).returnLater(this);
@@ -40,9 +40,9 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     }
   }
 
-  /// Returns entries in one step, so that they keep their order. All entries must come from the
-  /// same shared queue and be assigned to the same member. Called on the loop of that member, whose
-  /// session continues.
+  /// Returns entries to the queue of their shared subscription all at once, so that they keep their
+  /// order. All entries must come from the same queue and be assigned to the same subscriber.
+  /// Called on the loop of that subscriber, whose session continues.
   static void returnTogether(List<AssignedEntry> entries) {
     AssignedEntry first = entries.getFirst();
     if (first.moved == NOT_MOVED) {
@@ -57,7 +57,8 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     var putBack = new Command.PutBack(first.member.stored.filter(), messages);
     Consumer<Outcome> onStored =
         outcome -> {
-          // the shared queue no longer exists, so give the messages directly to other members
+          // the shared subscription no longer has a queue, so give the messages directly to its
+          // other subscribers
           if (!first.isNamed() && !outcome.equals(new Outcome.Found(true))) {
             messages.forEach(
                 message ->
@@ -74,7 +75,8 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
         dispatcher, entry.sequence(), member, moved, mayLoseQueue ? entry.message() : null);
   }
 
-  /// The state kept for a sent entry until the member acknowledges it. Used on the member's loop.
+  /// Tracks a queue entry that was sent to a shared subscription member, until the member
+  /// acknowledges it. Used on the member's loop.
   ///
   /// @param message the message, or null (to save memory) if the store can requeue it
   record Ticket(
@@ -89,7 +91,7 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
       return message == null ? 0 : message.bytes();
     }
 
-    /// Deletes the entry, because the member has finished with it.
+    /// Deletes the queue entry, because the subscriber has finished with it.
     void acknowledge() {
       if (moved == NOT_MOVED) {
         dispatcher.onAcknowledged(sequence);
@@ -98,14 +100,15 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
       }
     }
 
-    /// Releases the entry after the member has left, so that another member can receive it.
+    /// Releases the queue entry after its subscriber has left, so that another member of the shared
+    /// subscription can receive it.
     void giveBack() {
       if (moved == NOT_MOVED) {
         dispatcher.onReturned(sequence);
         return;
       }
-      // The store requeues the entry when the session ends, but only if the shared queue still
-      // exists. Otherwise, give the message directly to another member.
+      // The store requeues the entry when the session ends, but only if the shared subscription
+      // still has a queue. Otherwise, give the message directly to another subscriber.
       SubscriptionFilter filter = member.stored.filter();
       Message heldMessage = message;
       if (heldMessage != null) {

@@ -18,27 +18,27 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Messages that wait in memory because the client's window or socket is full. A transient session
-/// keeps all its waiting messages here. A persistent session keeps only QoS 0 messages here, and
-/// its other messages wait in its queue in the store. The backlog also keeps the QoS 1 messages of
-/// shared groups that a transient member has not acknowledged yet, because these messages are in no
-/// queue.
+/// Messages that wait in memory because the client's in-flight window or socket is full. A
+/// non-persistent session keeps all its waiting messages here. A persistent session keeps only QoS
+/// 0 messages here, and its other messages wait in its queue in the store. The backlog also keeps
+/// the QoS 1 messages of shared subscriptions that a non-persistent session has not acknowledged
+/// yet, because these messages are in no queue.
 ///
 /// Owner: the session's loop. Limits: the message and byte limits in [BrokerSettings], and the
 /// node's [MessageMemory]. If there is no room, the oldest messages are dropped.
 final class Backlog implements MessageMemory.Backlog {
   private static final long ENTRY_BYTES = 48;
 
-  /// The initial value of `unacknowledged`. Most sessions are not in a shared group, so they all
+  /// The initial value of `unacknowledged`. Most sessions have no shared subscription, so they all
   /// use this empty map instead of allocating their own.
   private static final Map<Long, Waiting> NONE_KEPT = Collections.emptyMap();
 
   /// A waiting message.
   ///
-  /// @param member the chosen member of a shared group, or null if the message came through a
-  ///   normal subscription
-  /// @param given the shared queue entry that the message came from, or null
-  /// @param sinceMillis when the message started to wait, in log time
+  /// @param member the shared subscription member that was chosen for the message, or null if the
+  ///   message came through a normal subscription
+  /// @param given the entry in a shared subscription's queue that the message came from, or null
+  /// @param sinceMillis when the message started to wait, on the store's clock
   record Waiting(
       Message message,
       int qos,
@@ -142,9 +142,9 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   /// Frees memory until at most `bytesMax` bytes remain. Drops the copies kept for redelivery
-  /// first, then QoS 0 messages, then QoS 1 and 2 messages. An entry of a shared queue is not
-  /// dropped but returned to that queue. The shared queue entries directly behind it are returned
-  /// too, so that they keep their order.
+  /// first, then QoS 0 messages, then QoS 1 and 2 messages. A message from the queue of a shared
+  /// subscription is not dropped but returned to that queue. Any such messages directly behind it
+  /// are returned too, so that they keep their order.
   @Override
   public void cutTo(long bytesMax) {
     for (Iterator<Waiting> copies = unacknowledged.values().iterator();
@@ -160,9 +160,10 @@ final class Backlog implements MessageMemory.Backlog {
     }
   }
 
-  /// Returns the shared queue entries at the head of the backlog to their queues.
+  /// Returns messages from the head of the backlog to the shared subscription queues that they came
+  /// from.
   ///
-  /// @return false if the oldest message is not from a shared queue
+  /// @return false if the oldest message is not from such a queue
   private boolean returnAssigned(int qos) {
     int before = size();
     for (Waiting next; (next = oldest(qos)) != null && next.given != null; ) {
@@ -182,7 +183,7 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   private void countDrop(Waiting waiting, DropReason reason) {
-    // an entry of a named queue returns to that queue, so it does not count as a drop
+    // a message of a `$queue` subscription returns to its queue, so it does not count as dropped
     if (waiting.given == null || !waiting.given.isNamed()) {
       loop.dropped(reason, clientId, waiting.message, waiting.qos);
     }
@@ -218,8 +219,9 @@ final class Backlog implements MessageMemory.Backlog {
     return of(qos).peek();
   }
 
-  /// Keeps a message that was sent to a member of a shared group, for redelivery to another member.
-  /// If the backlog is full, the message is not kept, and is lost if this member leaves.
+  /// Keeps a message that was sent through a shared subscription, so that it can be redelivered to
+  /// another subscriber. If the backlog is full, the message is not kept, and is lost if this
+  /// client leaves.
   void keep(long sequence, Waiting sent) {
     if (hasBytesFor(sent) && !memory.isFull()) {
       if (unacknowledged == NONE_KEPT) {
@@ -238,7 +240,7 @@ final class Backlog implements MessageMemory.Backlog {
 
   /// Empties the backlog when the session ends.
   ///
-  /// @return for each shared group, the messages that other members should get, in order
+  /// @return for each shared subscription, the messages that its other members should get, in order
   Map<SubscriptionFilter, List<Message>> end() {
     Map<SubscriptionFilter, List<Message>> unsent = new LinkedHashMap<>(0);
     for (Collection<Waiting> queue : List.of(qos0Queue, unacknowledged.values(), qos1And2Queue)) {

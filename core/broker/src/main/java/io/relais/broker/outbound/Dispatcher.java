@@ -33,29 +33,30 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Distributes the messages in the queue of a shared group. Each entry goes to one connected member
-/// that has room for it. The group's policy chooses the member.
+/// Distributes the messages in the queue of a shared subscription. Each queue entry goes to one
+/// connected member (subscriber) that has room for it. The load-balancing policy chooses the
+/// member.
 ///
 /// If the member has a persistent session, a command moves the entry into that session's queue. If
 /// the member leaves without acknowledging a QoS 1 message, the entry returns to the shared queue.
 ///
-/// If the member has a transient session, a QoS 1 entry stays in the shared queue until the member
-/// acknowledges it. With QoS 0 and 2, the entry is removed before it is sent, so nobody can receive
-/// it twice.
+/// If the member has a non-persistent session, a QoS 1 entry stays in the shared queue until the
+/// member acknowledges it. With QoS 0 and 2, the entry is removed before it is sent, so nobody can
+/// receive it twice.
 ///
-/// A named queue gives stronger protection against loss. It treats QoS 2 entries for transient
-/// members like QoS 1 entries, and keeps entries that no connected member accepts.
+/// A `$queue` subscription gives stronger protection against loss. It treats QoS 2 entries for
+/// non-persistent sessions like QoS 1 entries, and keeps entries that no connected member accepts.
 ///
 /// In a cluster, each node has a dispatcher for its own members, and the store decides which node
-/// gets an entry. For that reason, a command also moves a QoS 1 entry into the session of a
-/// transient member. The nodes take turns claiming new entries. If an entry is still queued after a
-/// delay, every node tries to claim it.
+/// gets an entry. For that reason, a command moves a QoS 1 entry into the member's session even if
+/// that session is not persistent. The nodes take turns claiming new entries. If an entry is still
+/// queued after a delay, every node tries to claim it.
 ///
 /// When a member leaves, its loop and the store return its entries one by one. The dispatcher
 /// distributes nothing until all of them are back, so they keep their order and stay ahead of later
 /// entries.
 ///
-/// The dispatcher caches some entries in memory. Every entry with a sequence below `next` is
+/// The dispatcher caches some entries in memory. Every entry with a sequence number below `next` is
 /// cached, assigned to a member, or finished. While `behind` is set, the store has more entries,
 /// starting at `next`. The dispatcher can therefore evict the last cached entries at any time, and
 /// read them again later.
@@ -74,7 +75,8 @@ final class Dispatcher {
   private static final long PAGE_BYTES = CACHE_BYTES_MAX / 4;
   private static final long RETURN_MILLIS_MAX = 3_000;
 
-  /// A leaving member whose entries the dispatcher is waiting for.
+  /// A member that is leaving the shared subscription. The dispatcher waits until the member has
+  /// returned its queue entries.
   ///
   /// @param isReleased whether the member has returned all entries except those still in transit to
   ///   it
@@ -98,7 +100,7 @@ final class Dispatcher {
   private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
 
-  /// Whether entries are waiting because no member has room.
+  /// Whether queued messages are waiting because no subscriber has room for them.
   private volatile boolean starved;
 
   private final TreeMap<Long, QueueEntry> cache = new TreeMap<>(); // keyed by sequence
@@ -112,37 +114,41 @@ final class Dispatcher {
   private int evictedPayloadBytes = NOT_EVICTED;
 
   private final Set<Long> outstanding =
-      // sequences of entries that are assigned to a member, or about to be removed from the queue
+      // sequence numbers of the queue entries that are assigned to a subscriber, or about to be
+      // removed from the queue
       new HashSet<>();
   private long next;
   private boolean behind = true;
   private boolean reading;
   private boolean isRecheckScheduled;
-  private long othersFrom = NONE; // the first entry that was left to other nodes
-  private long deniedFrom = NONE; // the first entry that no member accepts
-  private long freshFrom; // other nodes have had time to claim the entries below this sequence
+  private long othersFrom = NONE; // the first queue entry that was left for other nodes to deliver
+  private long deniedFrom = NONE; // the first queue entry that no subscriber can receive
+  // other nodes have had time to take the queue entries below this sequence number
+  private long freshFrom;
   // the value of `next` when the recheck timer last fired; becomes `freshFrom` the next time
   private long nextAtLastRecheck;
-  // lowest sequence that `onOffered` has announced, but that was not cached, since the last page
-  // read began
+  // The lowest sequence number among the new queue entries that `onOffered` has announced since the
+  // last read from the store began. These entries were not cached.
   private long earliest;
   private long latest;
-  // The queue has lost its last persistent member. Entries below this sequence are deleted once the
-  // members of `orphanedGroup` have left too. 0 if there is nothing to delete.
+  // The last persistent session has left the shared subscription. Queue entries below this sequence
+  // number are deleted once the subscribers in `orphanedGroup` have left too. 0 if there is nothing
+  // to delete.
   private long orphanedBelow;
   private @Nullable SharedGroup orphanedGroup;
   private boolean ending;
   private boolean ended;
 
-  /// The members that have received entries, each with the subscription that received the latest
-  /// entry.
+  /// The subscribers that have received queue entries, each with the subscription that received the
+  /// latest entry.
   private final Map<GroupMember, Subscription> served = new HashMap<>();
 
-  /// The members from `served` whose sessions have ended. Each stays here until its entries have
-  /// been returned.
+  /// The subscribers from `served` whose sessions have ended. Each stays here until its messages
+  /// have been returned to the queue.
   private final Map<GroupMember, Departure> leaving = new HashMap<>();
 
-  // The entries that one call of `run` has given to members, which `submit` then handles together.
+  // The queue entries that one call of `run` has assigned to subscribers. `submit` then handles
+  // them together.
   private final List<AssignedEntry> assigning = new ArrayList<>();
   private final List<AssignedEntry> removing = new ArrayList<>();
   private final List<AssignedEntry> sending = new ArrayList<>();
@@ -190,7 +196,7 @@ final class Dispatcher {
     }
   }
 
-  /// Called when the members or their permissions have changed.
+  /// Called when the members of the shared subscription, or their permissions, have changed.
   void onMembers() {
     post(
         () -> {
@@ -201,10 +207,11 @@ final class Dispatcher {
         });
   }
 
-  /// Called when the last persistent member has left. The queue ends once the currently connected
-  /// members have left too. Members that join later do not get the queue's old messages.
+  /// Called when the last persistent session has left the shared subscription. The queue is deleted
+  /// once the currently connected subscribers have left too. Clients that subscribe later do not
+  /// get the queue's old messages.
   ///
-  /// @param below the sequence after the last old message
+  /// @param below the sequence number after the last old message
   void onOrphaned(long below) {
     SharedGroup currentGroup = tree.group(filter);
     post(
@@ -214,7 +221,8 @@ final class Dispatcher {
         });
   }
 
-  /// Called when a member's load has changed.
+  /// Called when the load (in-flight and waiting messages) of a client in this shared subscription
+  /// has changed.
   void onLoad() {
     if (starved) {
       starved = false;
@@ -233,8 +241,8 @@ final class Dispatcher {
     post(() -> markDone(sequence));
   }
 
-  /// Called when a member gives up entries that are still in the shared queue. The entries will be
-  /// read again.
+  /// Called when a subscriber gives up entries that were assigned to it and are still in the shared
+  /// subscription's queue. The entries will be read again.
   void onReturned(long... sequences) {
     post(
         () -> {
@@ -247,13 +255,15 @@ final class Dispatcher {
         });
   }
 
-  /// Called when a leaving member has stopped accepting entries and is about to return the entries
-  /// that it holds. Distribution pauses until they are back. Call [#onReleased] next.
+  /// Called when a client that is leaving the shared subscription has stopped accepting queue
+  /// entries and is about to return the entries that it holds. Distribution pauses until they are
+  /// back. Call [#onReleased] next.
   void onLeaving(GroupMember member) {
     post(() -> awaitEntriesOf(member));
   }
 
-  /// Called when the member and the store have returned all entries that had reached the member.
+  /// Called when all queue entries that had reached a leaving subscriber have been returned, either
+  /// by its session or by the store.
   void onReleased(GroupMember member) {
     post(() -> leaving.computeIfPresent(member, (unused, departure) -> departure.released()));
   }
@@ -315,7 +325,7 @@ final class Dispatcher {
     if (isNew && behind) {
       earliest = Math.min(earliest, entry.sequence());
       latest = Math.max(latest, entry.sequence());
-      return; // the cache is behind the store, so this entry will be read later as part of a page
+      return; // older entries are not cached yet, so this entry will be read from the store later
     }
     if (isNew) {
       takeNext(entry);
@@ -327,8 +337,8 @@ final class Dispatcher {
     }
   }
 
-  /// Advances `next` past an entry and caches the entry. In a cluster, a new entry that is meant
-  /// for a member on another node is skipped for now.
+  /// Advances `next` past a queue entry and caches the entry. In a cluster, a new entry that is
+  /// meant for a subscriber on another node is skipped for now.
   private void takeNext(QueueEntry entry) {
     next = entry.sequence() + 1;
     if (clustered && entry.sequence() >= freshFrom && isForOthers(entry)) {
@@ -338,8 +348,9 @@ final class Dispatcher {
     }
   }
 
-  /// Whether the group's policy assigns the entry to a member on another node. All nodes number the
-  /// members in the same order, so they agree on which member that is.
+  /// Whether the shared subscription's load-balancing policy assigns the queue entry to a
+  /// subscriber on another node. All nodes number the subscribers in the same order, so they agree
+  /// on the choice.
   private boolean isForOthers(QueueEntry entry) {
     SharedGroup group = tree.group(filter);
     int localMembers = group == null ? 0 : group.size();
@@ -401,7 +412,7 @@ final class Dispatcher {
         && remote.isWithoutMembers(filter)) {
       endOrphanedQueue();
     }
-    if (group == null || ending) { // the next member to connect wakes this dispatcher
+    if (group == null || ending) { // the next subscriber to connect wakes this dispatcher
       evictAll();
       return;
     }
@@ -409,9 +420,10 @@ final class Dispatcher {
       scheduleRecheck();
       return;
     }
-    starved = true; // set first, so that a member that gains room during the scan wakes us again
-    // A member can gain room at any time, but once it has been skipped for an entry, it must not
-    // get a later entry in this scan.
+    // set first, so that a subscriber that gains room during the scan wakes us again
+    starved = true;
+    // A subscriber can gain room at any time, but once it has been skipped for a queue entry, it
+    // must not get a later entry in this scan.
     Set<Subscription> skipped = new HashSet<>();
     Iterator<QueueEntry> waiting = cache.values().iterator();
     while (waiting.hasNext()) {
@@ -440,7 +452,7 @@ final class Dispatcher {
           // overtake it
           break;
         } else if (group.choosesByMessage() || eligible != all) {
-          continue; // later entries may go to other members, which may have room
+          continue; // later messages may go to other subscribers, which may have room
         } else {
           break;
         }
@@ -454,7 +466,7 @@ final class Dispatcher {
     if (!hasWaitingEntries()) {
       starved = false;
     }
-    chargeCache(); // before reading, so that no page is read only to be evicted
+    chargeCache(); // before reading, so that no entries are read only to be evicted
     read();
     scheduleRecheck();
   }
@@ -483,8 +495,8 @@ final class Dispatcher {
     return !cache.isEmpty() || evictedPayloadBytes != NOT_EVICTED;
   }
 
-  /// Returns the test for whether a member can take an entry. While memory is scarce, a large
-  /// message stays in the store unless a member's socket accepts it at once.
+  /// Returns a predicate that tests whether a subscriber can take a queued message. While memory is
+  /// scarce, a large message stays in the store unless a subscriber's socket accepts it at once.
   private Predicate<Subscription> canTake(int scarceBytes) {
     if (scarceBytes == 0) {
       return Dispatcher::hasRoom;
@@ -504,7 +516,8 @@ final class Dispatcher {
     return fits ? 0 : payloadBytes;
   }
 
-  /// The members that can receive a message. Returns the same array if all members can.
+  /// Returns the shared subscription members that can receive a message. Returns the same array if
+  /// all members can.
   private static Subscription[] accepting(Subscription[] members, Message message) {
     for (Subscription member : members) {
       if (!GroupMember.of(member).accepts(message, member.ids)) {
@@ -543,8 +556,8 @@ final class Dispatcher {
     GroupMember receiver = GroupMember.of(member);
     if (member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE
         && (!member.isAnswered || receiver.isBusy())) {
-      // a named queue skips a member that is busy or has no SUBACK yet, because another member may
-      // handle the entry sooner
+      // a `$queue` subscription skips a client that is busy or has no SUBACK yet, because another
+      // client may handle the message sooner
       return false;
     }
     return member.inTransit < receiver.credit();
@@ -567,8 +580,8 @@ final class Dispatcher {
   }
 
   private void markDone(long sequence) {
-    // The sequence stays in `outstanding` until the store has removed the entry, so that the entry
-    // is skipped if a page still contains it.
+    // The sequence number stays in `outstanding` until the store has removed the queue entry, so
+    // that the entry is skipped if a read from the store still returns it.
     outstanding.add(sequence);
     if (doneCount == done.length) {
       done = Arrays.copyOf(done, doneCount * 2);
@@ -648,7 +661,7 @@ final class Dispatcher {
     wake();
   }
 
-  /// Sends entries to their members, with one task per loop.
+  /// Sends queue entries to the subscribers that they were assigned to, with one task per loop.
   ///
   /// @param removed whether the entries have been removed from the queue. If not, they stay there
   ///   until they are acknowledged
@@ -675,7 +688,8 @@ final class Dispatcher {
         receiver.offerAssigned(assignedEntry);
       }
     }
-    // The members now count these entries in their own load, so stop counting them as in transit.
+    // The subscribers now count these messages as in flight or waiting, so stop counting them as in
+    // transit.
     post(() -> entries.forEach(transferred -> transferred.member().inTransit--));
   }
 
@@ -702,8 +716,9 @@ final class Dispatcher {
       }
     }
     sendToMembers(moved, false);
-    // A member counts these entries in its load only after its loop has handled the store's batch.
-    // So wait for a task on that loop before decrementing `inTransit`.
+    // A subscriber counts these messages as in flight or waiting only after its loop has handled
+    // the store's notification about them. So wait for a task on that loop before decrementing
+    // `inTransit`.
     taken.forEach(
         (to, members) ->
             to.eventLoop()

@@ -13,12 +13,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The dispatchers of this node, one for each shared queue.
+/// The dispatchers of this node. Each [Dispatcher] distributes the queued messages of one shared
+/// subscription.
 ///
-/// Owner: the applier adds and removes dispatchers, and any loop may look them up.
+/// Owner: the store's apply thread adds and removes dispatchers, and any loop may look them up.
 public final class Dispatchers implements RemoteNodes.GroupObserver {
   private final Map<SubscriptionFilter, Dispatcher> byFilter = new ConcurrentHashMap<>();
-  // the new entries that the applier's current batch has added, per dispatcher
+  // the queue entries that the store's current batch of commands has added, per dispatcher
   private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>();
   private final List<Loop> loops;
   private final SubscriptionTree tree;
@@ -68,7 +69,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// Called at the end of a batch.
+  /// Passes the new queue entries to their dispatchers. Called after the store has applied a batch
+  /// of commands.
   public void flush(LoopBackpressure inflow) {
     if (!offered.isEmpty()) {
       offered.forEach((dispatcher, entries) -> dispatcher.onOffered(entries, inflow));
@@ -81,8 +83,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     byFilter.values().forEach(Dispatcher::wake);
   }
 
-  /// Called when a member on any node has joined or left, or its permissions have changed. May be
-  /// called from any thread.
+  /// Called when a client on any node has joined or left a shared subscription, or the permissions
+  /// of such a client have changed. May be called from any thread.
   @Override
   public void onMembers(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.get(filter);
@@ -91,8 +93,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// Tells the dispatcher of a group that a member is leaving and is about to return its entries,
-  /// see [Dispatcher#onLeaving]. May be called from any loop.
+  /// Tells the dispatcher of a shared subscription that a member is leaving and is about to return
+  /// its queue entries, see [Dispatcher#onLeaving]. May be called from any loop.
   void onLeaving(SubscriptionFilter filter, GroupMember member) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {
@@ -100,8 +102,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// Tells the dispatcher of a group that the entries of a leaving member have been returned, see
-  /// [Dispatcher#onReleased]. May be called from any loop.
+  /// Tells the dispatcher of a shared subscription that the queue entries of a leaving member have
+  /// been returned, see [Dispatcher#onReleased]. May be called from any loop.
   void onReleased(SubscriptionFilter filter, GroupMember member) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {

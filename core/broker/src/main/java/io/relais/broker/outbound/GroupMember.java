@@ -19,16 +19,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A session in its role as a member of shared groups. It receives the groups' messages, returns
-/// the messages that the client does not acknowledge, and reports its load to the [Dispatcher] of
-/// each group.
+/// A session in its role as a member of shared subscriptions. It receives their messages, and
+/// returns the messages that the client does not acknowledge. It also reports its load (in-flight
+/// and waiting messages) to the [Dispatcher] of each shared subscription.
 ///
 /// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()],
 /// [#takesAtOnce], [#accepts] and [#onQueueDeleted]. Limits: [#WAITING_MAX] and
-/// [#WAITING_BYTES_MAX]. While the node is short of memory, messages wait in the shared queue
-/// instead.
+/// [#WAITING_BYTES_MAX]. While the node is short of memory, messages wait in the shared
+/// subscription's queue instead.
 public final class GroupMember {
-  /// This many messages from shared queues may wait for one member, in addition to those in flight.
+  /// This many messages from the queues of shared subscriptions may wait for one client, in
+  /// addition to those in flight.
   private static final int WAITING_MAX = 256;
 
   private static final long WAITING_BYTES_MAX = 1 << 20;
@@ -44,18 +45,18 @@ public final class GroupMember {
   private volatile int load;
   private volatile int credit;
   private volatile boolean isBusy;
-  // the shared groups that the session has joined, including those that it has since left
+  // the shared subscriptions that the session has joined, including those that it has since left
   private List<SubscriptionFilter> groups = List.of();
   private boolean hasEnded;
 
-  // Messages and entries that this member cannot take, collected until a task returns them
-  // together. The store puts each batch at the front of the queue, so returning them one by one
-  // would reverse their order.
+  // Messages and queue entries of shared subscriptions that this client cannot take, collected
+  // until a task returns them together. The store puts each returned batch at the front of the
+  // queue, so returning them one by one would reverse their order.
   private @Nullable Map<SubscriptionFilter, List<Message>> passing;
   private @Nullable Map<Dispatcher, List<AssignedEntry>> returning;
 
-  /// The shared queue entries that were sent to this member and are not acknowledged yet, keyed by
-  /// their sequence in the window.
+  /// The entries from shared subscription queues that were sent to this client and are not
+  /// acknowledged yet, keyed by their sequence number in the in-flight window.
   private @Nullable Map<Long, AssignedEntry.Ticket> tickets;
 
   GroupMember(
@@ -90,16 +91,16 @@ public final class GroupMember {
     return !outbound.holdsBack(message.topic()) && outbound.writer().fits(message, ids);
   }
 
-  /// Sends a message to this session as the chosen member of a shared group. If the session has
-  /// ended, another member is chosen. If the session is persistent and would receive the message at
-  /// QoS 1 or 2, the message goes into the group's queue instead. That queue exists by now, because
-  /// every group with a persistent member has one.
+  /// Sends a message to this session as the chosen member of a shared subscription. If the session
+  /// has ended, another member is chosen. If the session is persistent and would receive the
+  /// message at QoS 1 or 2, the message goes into the shared subscription's queue instead. That
+  /// queue exists by now, because every shared subscription with a persistent session has one.
   DeliveryOutcome offer(Delivery delivery, Subscription member) {
     assert loop.inEventLoop();
     boolean persistent = outbound.session().isPersistent();
     if (!outbound.session().isOpen() || persistent && member.qos > 0 && delivery.qos() > 0) {
-      // Pass the message on in a later task, because that needs the loop's `Delivery`, which is in
-      // use now.
+      // Pass the message to another subscriber in a later task, because that needs the loop's
+      // reusable `Delivery` object, which is in use now.
       passOnLater(delivery.message(), member.stored.filter());
       return DeliveryOutcome.QUEUED;
     }
@@ -126,7 +127,8 @@ public final class GroupMember {
     offer(outbound.deliveryOf(message), member);
   }
 
-  /// Sends a QoS 1 or 2 entry of a shared queue to this transient session.
+  /// Sends a QoS 1 or 2 message from the queue of a shared subscription to this non-persistent
+  /// session.
   void offerAssigned(AssignedEntry assigned) {
     assert loop.inEventLoop();
     if (!outbound.session().isOpen()) {
@@ -141,15 +143,16 @@ public final class GroupMember {
     if (mustReturn(assigned)
         || outbound.sendOrWait(delivery, qos, retain, member.ids, member, assigned)
             == DeliveryOutcome.DROPPED) {
-      // Update the load before returning the entry, so that the entry is not immediately reassigned
-      // to this member.
+      // Update this client's load before returning the message to the queue, so that the message is
+      // not immediately assigned to this client again.
       updateLoad();
       assigned.onNotSent();
     }
   }
 
-  /// Whether an entry must return to its named queue, because the access rules have changed or the
-  /// message has expired. The dispatcher then decides what to do with the entry.
+  /// Whether a message of a `$queue` subscription must return to its queue, because the access
+  /// rules have changed or the message has expired. The queue's [Dispatcher] then decides what to
+  /// do with it.
   boolean mustReturn(@Nullable AssignedEntry assigned) {
     if (assigned == null || !assigned.isNamed()) {
       return false;
@@ -158,7 +161,7 @@ public final class GroupMember {
     return outbound.holdsBack(message.topic()) || message.isExpired(loop.nowMillis());
   }
 
-  /// Schedules the return of an unsent entry to its shared queue.
+  /// Schedules the return of an unsent message to the queue of its shared subscription.
   void returnLater(AssignedEntry entry) {
     if (returning == null) {
       returning = new LinkedHashMap<>();
@@ -192,12 +195,13 @@ public final class GroupMember {
     }
   }
 
-  /// Stops accepting entries, and returns the unacknowledged entries to their queues. The
-  /// dispatchers then wait for [#onReleased].
+  /// Stops accepting messages from the queues of shared subscriptions, and returns the
+  /// unacknowledged messages to these queues. Delivery from the queues then pauses until
+  /// [#onReleased] is called.
   void end() {
     hasEnded = true;
-    // Set `credit` to 0 first, because a dispatcher on another loop can still find this member in
-    // the group, and must not assign it more entries.
+    // Set `credit` to 0 first, because a dispatcher on another loop can still find this client in
+    // the shared subscription, and must not assign it more messages.
     credit = 0;
     groups.forEach(filter -> dispatchers.onLeaving(filter, this));
     if (returning != null) {
@@ -215,21 +219,22 @@ public final class GroupMember {
     }
   }
 
-  /// Called when the session has ended and the store has returned the session's entries to their
-  /// shared queues.
+  /// Called when the session has ended and the store has returned the session's messages to the
+  /// queues of their shared subscriptions.
   public void onReleased() {
     groups.forEach(filter -> dispatchers.onReleased(filter, this));
   }
 
-  /// Gives a message of a shared group to another member, if the group no longer has a queue that
-  /// it could return to.
+  /// Gives a message to another member of a shared subscription, if that subscription no longer has
+  /// a queue that the message could return to.
   void passOnWithoutQueue(Message message, SubscriptionFilter filter) {
     if (!distributor.router().hasQueue(filter)) {
       loop.eventLoop().execute(() -> distributor.chooseAgain(message, filter));
     }
   }
 
-  /// Acknowledges an entry that was moved into the queue of this transient session.
+  /// Acknowledges a message that was moved from a shared subscription's queue into the queue of
+  /// this non-persistent session.
   void acknowledgeMoved(long sequence) {
     assert loop.inEventLoop();
     queue.acknowledge(sequence);
@@ -256,14 +261,14 @@ public final class GroupMember {
     return load;
   }
 
-  /// Returns how many more entries of shared queues this client can take. May be called from any
-  /// thread.
+  /// Returns how many more messages this client can take from the queues of shared subscriptions.
+  /// May be called from any thread.
   int credit() {
     return credit;
   }
 
-  /// Whether a QoS 1 or 2 message would have to wait. Kept up to date only for members of shared
-  /// groups. May be called from any thread.
+  /// Whether a QoS 1 or 2 message would have to wait. Kept up to date only for clients with a
+  /// shared subscription. May be called from any thread.
   boolean isBusy() {
     return isBusy;
   }
@@ -274,7 +279,7 @@ public final class GroupMember {
     return !isBusy && connection.outbox().socketRoomBytes() >= payloadBytes;
   }
 
-  /// Keeps [#load()] up to date from now on, because the session is a member of a shared group.
+  /// Keeps [#load()] up to date from now on, because the session has joined a shared subscription.
   public void startReportingLoad(SubscriptionFilter filter) {
     if (groups.isEmpty()) {
       groups = new ArrayList<>(1);

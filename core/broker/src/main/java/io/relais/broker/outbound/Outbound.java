@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends messages to a client. New messages arrive through the *offer* methods. [QueueSender] reads
 /// messages from the session's queue, and [RetainedSender] reads retained messages. All messages
-/// are written by the [PublishWriter]. If the window or the socket is full, messages wait in the
-/// [Backlog] or in the queue.
+/// are written by the [PublishWriter]. If the in-flight window or the socket is full, messages wait
+/// in the [Backlog] or in the queue.
 ///
 /// Persistent sessions get only QoS 0 messages through *offer*, because their QoS 1 and 2 messages
 /// come from their queue.
 ///
 /// [FlowControl] decides whether the window has room, [SubscriberAcks] frees window slots, and
-/// [GroupMember] handles shared groups.
+/// [GroupMember] handles shared subscriptions.
 ///
 /// Owner: the session's loop. Any thread may call [#load()] and [#holdsBack]. Limits: the client's
 /// Receive Maximum, and the limits of the types named above.
@@ -60,14 +60,14 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   private final Window window;
   private final FlowControl flow;
   private final SubscriberAcks acks;
-  private long nextSequence; // transient sessions only
+  private long nextSequence; // non-persistent sessions only
 
   private final Backlog backlog;
   private final QueueSender queue; // persistent sessions only
   private final RetainedSender retained;
   private final SendTimer timer;
   private final GroupMember groupMember;
-  private @Nullable Runnable wakeReplays; // null if the session has no replays
+  private @Nullable Runnable wakeReplays; // null if the session has no `$replay` subscriptions
 
   private boolean waitsForMemory; // waiting for memory to send a large payload
 
@@ -138,7 +138,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   /// Releases all messages that are waiting. Call [GroupMember#onReleased] when the store has
   /// released the session.
   ///
-  /// @return for each shared group, the messages that other members should get, in order
+  /// @return for each shared subscription, the messages that its other members should get, in order
   public Map<SubscriptionFilter, List<Message>> end() {
     budgets.messages().forget(this);
     groupMember.end();
@@ -309,13 +309,16 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     delivery.end();
   }
 
-  /// @param wake the callback to run whenever there may be room to send again, or null if the
-  ///   session has no replays
+  /// Sets the callback that resumes the session's `$replay` subscriptions, which read stored
+  /// messages.
+  ///
+  /// @param wake runs whenever there may be room to send again. Null if the session has no such
+  ///   subscriptions
   public void onReplays(@Nullable Runnable wake) {
     wakeReplays = wake;
   }
 
-  /// Whether a replay with this QoS may continue.
+  /// Whether a `$replay` subscription with this QoS may send more stored messages.
   boolean isReadyForReplay(int qos) {
     return isReadyFor(qos) && (qos == 0 || !queue.isFarAhead());
   }
@@ -363,7 +366,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     drain();
   }
 
-  /// Sends a replayed stream message directly, bypassing the session's queue.
+  /// Sends a stored message for a `$replay` subscription directly, bypassing the session's queue.
   void sendReplayed(Message message, int[] ids) {
     sendOrWait(deliveryOf(message), message.qos(), false, ids, null, null);
   }
@@ -381,8 +384,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   /// Sends a message now if possible, and otherwise adds it to the backlog.
   ///
-  /// @param member the chosen member of a shared group, or null
-  /// @param from the shared queue entry that the message came from, or null
+  /// @param member the shared subscription member that was chosen for the message, or null
+  /// @param from the entry in a shared subscription's queue that the message came from, or null
   DeliveryOutcome sendOrWait(
       Delivery delivery,
       int qos,
@@ -406,8 +409,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
           : sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
     }
     long now = loop.nowMillis();
-    // Pacing alone must not cause drops, so the backlog limit is raised by the number of window
-    // slots that pacing withholds.
+    // `InFlightPacer` may leave slots of the in-flight window unused. That alone must not cause
+    // drops, so the backlog limit is raised by the number of these slots.
     int extraSlots = persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
     if (!backlog.add(
         new Waiting(delivery.message(), qos, retain, ids, member, from, now), extraSlots)) {
@@ -514,7 +517,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   // ---- messages in flight
 
-  /// Sends a QoS 1 or 2 message to a transient session, and assigns its packet ID.
+  /// Sends a QoS 1 or 2 message to a non-persistent session, and assigns its packet ID.
   private DeliveryOutcome sendInWindow(
       Delivery delivery,
       int qos,
@@ -539,8 +542,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
       if (from != null) {
         groupMember.onSent(sequence, from);
       } else if (member != null && qos == 1) {
-        // keep a copy for another member, except at QoS 2, where redelivery to another member is
-        // forbidden [MQTT-4.8.2-5]
+        // keep a copy for another member of the shared subscription, except at QoS 2, where
+        // redelivery to another member is forbidden [MQTT-4.8.2-5]
         backlog.keep(
             sequence, new Waiting(delivery.message(), qos, retain, ids, member, null, sinceMillis));
       }

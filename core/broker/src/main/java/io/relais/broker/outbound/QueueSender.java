@@ -26,7 +26,7 @@ import java.util.List;
 /// and read again later, so no entries wait in memory.
 ///
 /// Owner: the session's loop. Limits: one page of at most [#PAGE_ENTRIES] entries and [#PAGE_BYTES]
-/// bytes, held only during a turn.
+/// bytes, held only during one event loop iteration.
 final class QueueSender implements Loop.Buffered {
   private static final int PAGE_ENTRIES = 128;
   // a larger page could make `Outbox.isBlocked` return true before the whole page is sent
@@ -43,16 +43,16 @@ final class QueueSender implements Loop.Buffered {
   private long next; // sequence of the entry that is sent next
   private long knownEnd; // one past the newest known entry
   private long sentBelow; // an earlier connection sent the entries below this sequence
-  // `wokenEpoch` and `wokenSequence` record entries that the store announced before it responded to
-  // the session claim
+  // `wokenEpoch` and `wokenSequence` record queue entries that the store announced before it
+  // confirmed that this connection owns the session
   private long wokenEpoch;
   private long wokenSequence;
   private boolean busy; // waiting for a page, a new packet ID or an authorization decision
   private int awaitedId; // the next entry needs this packet ID to be free; 0 if none
   private long inheritedBelow; // entries below this sequence were queued before this connection
   private long aheadBytes; // size of the entries in flight
-  // the window entries of the messages in `done`, whose packet IDs are freed once the store
-  // confirms
+  // the in-flight window's records of the messages in `done`. Their packet IDs are freed once the
+  // store confirms the acknowledgements
   private List<Sent> finished = List.of();
   private long[] done = {};
   private int doneCount;
@@ -113,15 +113,17 @@ final class QueueSender implements Loop.Buffered {
     return Math.max(0, knownEnd - next);
   }
 
-  /// Whether so many bytes are in flight that `$replay` subscriptions must pause. A replay copies
-  /// stream messages into the session's queue, and must leave room there for other messages.
+  /// Whether so many bytes are in flight that `$replay` subscriptions must pause. Such a
+  /// subscription copies stored messages into the session's queue, and must leave room there for
+  /// other messages.
   boolean isFarAhead() {
     return aheadBytes >= aheadBytesMax;
   }
 
   // ---- new entries
 
-  /// Called when the store has added an entry before the outcome of the session claim has arrived.
+  /// Called when the store announces a new queue entry before it has confirmed that this connection
+  /// owns the session.
   void onEarlyWake(long epoch, long sequence) {
     wokenEpoch = epoch;
     wokenSequence = sequence + 1;
@@ -296,8 +298,8 @@ final class QueueSender implements Loop.Buffered {
     acknowledge(sent.sequence);
   }
 
-  /// Records that the client has finished with an entry. The store is notified at the end of the
-  /// turn.
+  /// Records that the client has finished with a queue entry. The store is notified at the end of
+  /// the event loop iteration.
   void acknowledge(long sequence) {
     if (doneCount == 0) {
       loop.markAcknowledging(this);
@@ -308,7 +310,7 @@ final class QueueSender implements Loop.Buffered {
     done[doneCount++] = sequence;
   }
 
-  /// Reports the finished entries to the store. Called at the end of a turn.
+  /// Reports the finished queue entries to the store. Called at the end of an event loop iteration.
   @Override
   public void flush() {
     if (doneCount == 0) {

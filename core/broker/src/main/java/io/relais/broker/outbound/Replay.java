@@ -21,15 +21,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A `$replay` subscription of a connected client. The replay reads a stream as fast as the client
-/// receives the messages. New messages also come through the stream, so there is no gap between old
-/// and new messages.
+/// A `$replay` subscription of a connected client. The replay reads a stream (a stored message log)
+/// as fast as the client receives the messages. New messages also come through the stream, so there
+/// is no gap between old and new messages.
 ///
 /// A persistent session gets QoS 1 and 2 messages through its queue. A single command adds the
 /// messages to the queue and stores the replay's position.
 ///
 /// Owner: the session's loop. Limits: each call of [#step] scans at most [#STEP_ENTRIES] messages
-/// and sends about [Replays#PAGE_BYTES] bytes. No messages are kept between steps.
+/// and sends about [Replays#PAGE_BYTES] bytes. No messages are kept between these calls.
 public final class Replay {
   private static final int STEP_ENTRIES = 256;
 
@@ -51,7 +51,8 @@ public final class Replay {
   private final SubscriptionFilter filter;
   private Subscription subscriber;
   private ReplayPosition position = NO_POSITION;
-  // the stream's filter, as of the last time it was found to cover all topics of the replay
+  // the topic filter of the stream being replayed, as last verified to cover all topics of this
+  // subscription
   private String covering = "";
   private long storedOffset;
   private boolean storing;
@@ -126,8 +127,8 @@ public final class Replay {
     return position.sinceMillis() != 0 || position.offset() < stream.next();
   }
 
-  /// Whether the stream still covers all topics of the replay. An operator can change the filter of
-  /// a stream.
+  /// Whether the stream (a stored message log) still records all topics of this `$replay`
+  /// subscription. An operator can change the topic filter of a stream.
   private boolean hasTopics(StreamState stream) {
     if (!stream.filter().equals(covering) && Topics.covers(stream.filter(), filter.filter())) {
       covering = stream.filter();

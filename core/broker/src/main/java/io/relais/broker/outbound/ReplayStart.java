@@ -15,16 +15,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the stream and the position at which a `$replay/<from>/<filter>` subscription starts
-/// reading.
+/// Finds the stream (a stored message log) and the position in it at which a
+/// `$replay/<from>/<filter>` subscription starts reading.
 public final class ReplayStart {
   private static final Pattern OFFSET = Pattern.compile("[0-9]{1,18}");
   private static final Pattern AGE = Pattern.compile("([0-9]{1,9})([smhd])");
 
   private ReplayStart() {}
 
-  /// Returns the narrowest stream that covers all topics of a replay's filter, or null if there is
-  /// none. Ties go to the first stream by name.
+  /// Returns the stream (a stored message log) with the narrowest topic filter that covers all
+  /// topics of a `$replay` subscription, or null if there is none. Ties go to the first stream by
+  /// name.
   public static @Nullable StreamState stream(Streams streams, SubscriptionFilter replay) {
     return streams.all().stream()
         .filter(

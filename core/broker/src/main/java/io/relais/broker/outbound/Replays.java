@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Schedules the replays of a loop. They take turns and share a cache of pages read from the
-/// streams, so the applier's work and the memory use do not grow with the number of replays.
+/// Schedules the replays (`$replay` subscriptions) of a loop. They take turns and share a cache of
+/// pages of stored messages, so the store's work and the memory use do not grow with the number of
+/// replays.
 ///
 /// Owner: the loop. Any thread may call [#onStreamsChanged]. Limits: one read at a time. The cache
 /// holds at most [#PAGES_MAX] pages with a total of [#BYTES_MAX] bytes. The same byte limit applies
@@ -71,12 +72,14 @@ public final class Replays {
     }
   }
 
-  /// The ID of the stream of each replay.
+  /// Returns, for each `$replay` subscription, the ID of the stream (a stored message log) that it
+  /// reads.
   public List<Long> streams() {
     return all.stream().map(Replay::stream).toList();
   }
 
-  /// Wakes all replays, because the streams have changed. May be called from any thread.
+  /// Wakes all `$replay` subscriptions, because the stored message streams that they read have
+  /// changed. May be called from any thread.
   public void onStreamsChanged() {
     if (isUsed && changed.compareAndSet(false, true)) {
       loop.eventLoop()
@@ -101,7 +104,7 @@ public final class Replays {
     }
   }
 
-  /// Schedules a step of a replay, behind the replays that are already waiting.
+  /// Schedules a call of [Replay#step], behind the replays that are already waiting.
   public void wake(Replay replay) {
     if (all.contains(replay) && replay.canStep()) {
       ready.add(replay);
@@ -176,8 +179,8 @@ public final class Replays {
     if (entries.isEmpty()) {
       return false;
     }
-    // Only the last message can be larger than `BYTES_MAX`, because such a message always ends its
-    // stream block and its page.
+    // Only the last message can be larger than `BYTES_MAX`, because such a message is always the
+    // last in its `StreamBlock` and in the page that was read.
     StreamBlock.Entry last = entries.getLast();
     boolean endsWithHuge = last.message().payload().length > BYTES_MAX;
     if (endsWithHuge) {

@@ -9,14 +9,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a subscriber from ending up with an outdated retained value. QoS 0 messages do not wait
-/// for the window, so they overtake waiting QoS 1 and 2 messages. This class remembers each
-/// overtaking retained message until the overtaken messages have been sent.
+/// for room in the in-flight window, so they overtake waiting QoS 1 and 2 messages. This class
+/// remembers each overtaking retained message until the overtaken messages have been sent.
 ///
 /// An overtaken retained message with the same topic is outdated. If it is a *snapshot* (the copy
 /// that a new subscription gets), the sender skips it. Any other message must still be delivered,
 /// so the sender repeats the newer value after it.
 ///
-/// A *position* is the sequence of a waiting message in the session's queue or in its [Backlog].
+/// A *position* is the sequence number of a waiting message in the session's queue or in its
+/// [Backlog].
 ///
 /// Owner: the session's loop. Limits: [#SNAPSHOT_RANGES_MAX], and a memory budget for the newer
 /// messages. At either limit, the oldest entries are evicted.
@@ -51,7 +52,8 @@ final class RetainedOrder {
     }
   }
 
-  /// Records that a retained message overtakes all waiting messages before position `end`.
+  /// Records that a retained QoS 0 message overtakes all waiting QoS 1 and 2 messages whose
+  /// position in the queue is before `end`.
   void onOvertaking(Message message, long end) {
     Newer replaced = newerByTopic.remove(message.topic());
     if (replaced != null) {

@@ -287,7 +287,7 @@ public final class RetainedSender {
   private void continueWith(List<Scan> unfinished) {
     reading = false;
     putBack(unfinished);
-    outbound.drain(); // other subscriptions may wait for their retained messages
+    outbound.drain(); // other subscriptions may be waiting for their retained messages
   }
 
   /// Sends a page of retained messages for one subscription, as far as the client and the memory

@@ -15,7 +15,7 @@ final class SendTimer {
   private final SlowSubscribers slow;
   private long sequence = NONE;
   private long sinceMillis;
-  // how long the measured message must have been waiting before it is reported next
+  // the waiting time at which the measured message is next reported as slow
   private long nextReportMillis;
   private String topic = "";
   // messages are waiting for the client, and `SlowSubscribers` has been notified

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the QoS 1 and 2 messages that were sent to a client and still hold their packet IDs. The
-/// messages themselves are in the session's queue in the store. For transient sessions, the
+/// messages themselves are in the session's queue in the store. For non-persistent sessions, the
 /// messages are not kept.
 ///
 /// Once the hash table has grown to [#BUSY_SLOTS] slots, the [Sent] object of a finished message
@@ -39,7 +39,9 @@ final class Window {
     int packetId; // 0 marks a spare object that is kept for reuse
     long millis;
     int payloadBytes;
-    @Nullable String topic; // null for a queue entry, or if memory for windows was short
+    // null for a message from the session's queue, or if the memory for in-flight messages was
+    // short
+    @Nullable String topic;
     int storedBytes; // the size of the message in the session's queue; set by `QueueSender`
     // for `InFlightPacer`: the messages (`number`) and bytes (`bytesSoFar`) sent up to and
     // including this message

@@ -23,7 +23,7 @@ public final class Flapping {
   private volatile Watching watching; // read once for each connection
   private volatile BiConsumer<String, Duration> banCallback = (unused, unused2) -> {};
 
-  /// @param clock log time in milliseconds
+  /// @param clock returns the time on the store's clock, in milliseconds
   public Flapping(FlappingLimits limits, List<? extends Executor> loops, LongSupplier clock) {
     this.loops = loops;
     this.clock = clock;

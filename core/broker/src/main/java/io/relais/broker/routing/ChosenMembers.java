@@ -5,11 +5,13 @@ import io.relais.storage.Command;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The members of shared groups that get a message: one member per group, on this node or on
-/// another node.
+/// The members of shared subscriptions that get a message: one member per shared subscription, on
+/// this node or on another node.
 ///
-/// @param elsewhere groups for which another node chooses one of its local members
-/// @param queued groups that get the message through their queue, and choose a member later
+/// @param elsewhere the shared subscriptions for which another node chooses one of its local
+///   members
+/// @param queued the shared subscriptions that get the message through their queue, and choose a
+///   member later
 public record ChosenMembers(
     List<Subscription> here, List<Elsewhere> elsewhere, List<SubscriptionFilter> queued) {
   static final ChosenMembers NOBODY = onlyHere(List.of());
@@ -20,8 +22,8 @@ public record ChosenMembers(
     return new ChosenMembers(members, List.of(), List.of());
   }
 
-  /// Returns which node or queue serves each group. The other nodes need this list so that each
-  /// group gets the message only once.
+  /// Returns which node or queue delivers the message for each shared subscription. The other nodes
+  /// need this list so that each shared subscription gets the message only once.
   ///
   /// @param localNode the name of this node
   public List<Command.Served> served(String localNode) {

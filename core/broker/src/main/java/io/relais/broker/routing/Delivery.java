@@ -52,7 +52,8 @@ public final class Delivery {
   private boolean retain;
   private long expiresAtMillis;
   private @Nullable String publisher;
-  // the route from which `topic` and `meters` were taken; null if the message began as a `Message`
+  // the topic's cached `Route`, from which `topic` and `meters` were taken; null if `begin` was
+  // called with a `Message`
   private @Nullable Route route;
   private @Nullable PublishView frame; // the last received packet
   // `frame` holds the current message, and can be forwarded as it was received
@@ -64,7 +65,8 @@ public final class Delivery {
   private @Nullable Delivery unmounted;
   private @Nullable Mount unmountedFrom;
 
-  // The encoded packets, one per form: for both MQTT versions, with and without a packet ID.
+  // The encoded packets, one for each of the four variants: both MQTT versions, each with and
+  // without a packet ID.
   private final byte[][] frames = {NONE, NONE, NONE, NONE};
   private final byte[][] scratch = {NONE, NONE, NONE, NONE};
   private final int[] frameStart = new int[FORMS];
@@ -102,8 +104,8 @@ public final class Delivery {
 
   /// Sets the current message from a received PUBLISH, without copying it out of its input array.
   ///
-  /// @param namesTopic whether the packet contains the topic of the route. If not, the topic was
-  ///   rewritten or is given by an alias
+  /// @param namesTopic whether the topic in the packet is the topic of `route`. If not, the topic
+  ///   was rewritten or is given by an alias
   public void begin(
       PublishView view,
       boolean namesTopic,
@@ -148,8 +150,8 @@ public final class Delivery {
     }
     if (namesTopic && !aliased) {
       forwardsFrame = true;
-      // The received bytes can be reused for subscribers with the same MQTT version and packet
-      // form.
+      // The received bytes can be reused for subscribers with the same MQTT version, if both
+      // packets have a packet ID or neither has.
       int form = form(view.version().isV5(), qos > 0);
       if (frames[form] != array) {
         frames[form] = array;
@@ -160,7 +162,7 @@ public final class Delivery {
     }
   }
 
-  /// Makes a message from the store or a backlog the current message.
+  /// Loads a message that was stored, or was waiting in memory, into this reusable object.
   public void begin(Message message, long nowMillis) {
     end();
     this.route = null;

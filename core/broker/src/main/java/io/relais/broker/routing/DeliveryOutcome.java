@@ -4,7 +4,7 @@ package io.relais.broker.routing;
 /// counted.
 public enum DeliveryOutcome {
   SENT,
-  /// The message is waiting, because the window or the socket is full.
+  /// The message is waiting, because the client's in-flight window or socket is full.
   QUEUED,
   DROPPED
 }

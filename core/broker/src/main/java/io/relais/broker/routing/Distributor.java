@@ -25,15 +25,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the loop's current message to connected subscribers: directly if they are on the same
-/// loop, otherwise through a [HandOff].
+/// Sends the message that the loop is routing to connected subscribers: directly if they are on the
+/// same loop, otherwise through a [HandOff].
 ///
-/// At the end of a turn, each loop puts its batches of messages into the inboxes of the target
-/// loops. It holds a lock that all loops share, so all loops receive batches in the same order. If
-/// the turn had retained messages, the loop also submits its store commands under that lock, and
-/// its own subscribers get these messages through its inbox. Every subscriber therefore sees
-/// retained messages in the order in which the store applies them, without waiting for the store.
-/// [EarlyRetained] handles races with messages that do wait for the store.
+/// At the end of an iteration, each loop puts its batches of messages into the inboxes of the
+/// target loops. It holds a lock that all loops share, so all loops receive batches in the same
+/// order. If the iteration had retained messages, the loop also submits its store commands under
+/// that lock, and its own subscribers get these messages through its inbox. Every subscriber
+/// therefore sees retained messages in the order in which the store applies them, without waiting
+/// for the store. [EarlyRetained] handles races with messages that do wait for the store.
 ///
 /// Owner: the loop.
 public final class Distributor implements Loop.HandOffs {
@@ -89,7 +89,8 @@ public final class Distributor implements Loop.HandOffs {
     return routes;
   }
 
-  /// Lets cluster forwarding send its own batches with each [#flush]. Call this before [#start].
+  /// Sets an action that runs after each [#flush], so that the code that forwards messages to other
+  /// nodes can send its batches too. Call this before [#start].
   public void afterFlush(Runnable action) {
     afterFlush = action;
   }
@@ -118,7 +119,8 @@ public final class Distributor implements Loop.HandOffs {
     flush();
   }
 
-  /// Sends the collected batches to the other loops and nodes. Called at the end of a turn.
+  /// Sends the collected batches of messages to the other loops and nodes. Called at the end of an
+  /// event loop iteration.
   public void flush() {
     assert loop.inEventLoop();
     post();
@@ -138,8 +140,9 @@ public final class Distributor implements Loop.HandOffs {
       if (!unpostedRetained.isEmpty()) {
         unpostedRetained.forEach(first.earlyRetained::onPosted);
         unpostedRetained.clear();
-        // Submit the retained messages to the store before the hand-off. Otherwise, a client could
-        // receive the new value, subscribe again, and read the older value from the store.
+        // Submit the retained messages to the store before passing them to the subscribers' loops.
+        // Otherwise, a client could receive the new value, subscribe again, and read the older
+        // value from the store.
         loop.lane().flush();
       }
       for (HandOff handOff : handOffs) {
@@ -180,8 +183,8 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Delivers the messages that this loop has handed off to itself. Must not be called in the
-  /// middle of a delivery.
+  /// Delivers the messages that this loop has queued for its own subscribers. Must not be called in
+  /// the middle of a delivery.
   @Override
   public void deliverOwn() {
     if (handOffs[loop.index()].hasMessages()) {
@@ -202,8 +205,8 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Makes other nodes deliver the log's messages up to `position` before any message that this
-  /// loop sends them from now on.
+  /// Makes other nodes deliver the messages in the cluster's replicated log, up to `position`,
+  /// before any message that this loop sends them directly from now on.
   public void sendBehind(long position) {
     logPosition = Math.max(logPosition, position);
   }
@@ -213,7 +216,7 @@ public final class Distributor implements Loop.HandOffs {
   /// Sends a message that was published on this node to its subscribers on all nodes.
   ///
   /// @param stored whether the message goes through the store. If so, persistent sessions get it
-  ///   from their queues, and other nodes get it through the log
+  ///   from their queues, and other nodes get it through the cluster's replicated log
   public void distribute(Route route, ChosenMembers chosen, boolean stored) {
     assert loop.inEventLoop();
     distributeHere(route, chosen, stored, true);
@@ -268,8 +271,9 @@ public final class Distributor implements Loop.HandOffs {
     sendToLoops(route, stored);
   }
 
-  /// Sends the current message to a member of a shared group on this node. If the group has no
-  /// local members left, forwards the message to another node that has a member.
+  /// Sends the current message to a member of a shared subscription on this node. If the shared
+  /// subscription has no local members left, forwards the message to another node that has a
+  /// member.
   public void distributeToMember(SubscriptionFilter filter, Route route) {
     SharedGroup group = router.group(filter);
     Subscription member =
@@ -299,8 +303,8 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// @param group the shared group in which one member gets the message, or null to send it to all
-  ///   subscribers
+  /// @param group the shared subscription of which one member gets the message, or null to send it
+  ///   to all subscribers
   private void send(RemoteSubscriber node, @Nullable SubscriptionFilter group) {
     if (node.add(loop, logPosition, delivery, group)) {
       sentTo.add(node);
@@ -330,7 +334,7 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Sends the message to the chosen member of a shared group.
+  /// Sends the message to the chosen member of a shared subscription.
   void distributeToMember(Subscription member, Route route) {
     Loop owner = member.session().loop();
     if (owner == loop && (handOffs.length == 1 || mayDeliverDirectly())) {
@@ -340,27 +344,30 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Whether the current message may be delivered to this loop's subscribers immediately. That is
-  /// not allowed while earlier messages are waiting in the loop's inbox, so the message then queues
-  /// behind them. Delivering the inbox first would cost more, because the acknowledgements of this
-  /// turn have not freed the subscribers' windows yet.
+  /// Whether the current message may be delivered to this loop's subscribers immediately. If
+  /// earlier messages are waiting in the loop's inbox, the message must queue behind them instead.
+  /// Delivering the inbox first would cost more, because the acknowledgements of this loop
+  /// iteration have not yet freed room in the subscribers' in-flight windows.
   private boolean mayDeliverDirectly() {
     return !handOffs[loop.index()].hasMessages() && !loop.inbox().hasEarlierMessages();
   }
 
   // ---- shared groups
 
-  /// Chooses a member of each shared group. For groups with a queue, the member is chosen later.
+  /// Chooses a member of each matching shared subscription. For shared subscriptions with a queue,
+  /// the member is chosen later.
   public ChosenMembers choose(Route route) {
     if (route.groups().length == 0 && route.remoteGroups().length == 0) {
       return ChosenMembers.NOBODY;
     }
-    // Take the groups with a queue from the route, and do not look them up again. A queue may have
-    // been created or removed since, and its group would then get the message twice or not at all.
+    // Use the list of shared subscriptions with a queue that `route` has cached, and do not look
+    // them up again. A queue may have been created or removed since, and its subscription would
+    // then get the message twice or not at all.
     return choose(route, route.queued());
   }
 
-  /// Chooses shared group members for a message that is not yet the loop's current message.
+  /// Chooses shared subscription members for a message that is not yet loaded into the loop's
+  /// [Delivery].
   public ChosenMembers choose(Message message, Route route) {
     delivery.begin(message, loop.nowMillis());
     ChosenMembers chosen = choose(route);
@@ -396,8 +403,8 @@ public final class Distributor implements Loop.HandOffs {
     return new ChosenMembers(here, elsewhere, queued);
   }
 
-  /// @return the chosen member, or null if the group has no members left, which is counted as a
-  ///   drop
+  /// @return the chosen member, or null if the shared subscription has no members left, in which
+  ///   case the message is counted as dropped
   private @Nullable Subscription choose(SharedGroup group) {
     Subscription member = group.choose(delivery.publisher(), delivery.topic());
     if (member == null) {
@@ -435,9 +442,9 @@ public final class Distributor implements Loop.HandOffs {
 
   /// Publishes a will or a delayed message. In a cluster, every node calls this method.
   ///
-  /// @param queued the shared groups that already have the message in their queue
+  /// @param queued the shared subscriptions that already have the message in their queue
   /// @param once whether this node performs the actions that must happen only once per cluster,
-  ///   such as choosing the members of shared groups
+  ///   such as choosing the members of shared subscriptions
   public void publishFromState(Message message, List<SubscriptionFilter> queued, boolean once) {
     Route route = begin(message, true, once);
     ChosenMembers chosen = once ? choose(route, queued) : ChosenMembers.NOBODY;
@@ -448,9 +455,9 @@ public final class Distributor implements Loop.HandOffs {
 
   /// Publishes a message that another node has stored.
   ///
-  /// @param chosen the shared groups for which the publishing node has chosen this node
-  /// @param unknown tests whether the publishing node was unaware of a group, in which case a local
-  ///   member gets the message
+  /// @param chosen the shared subscriptions for which the publishing node has chosen this node
+  /// @param unknown tests whether the publishing node was unaware of a shared subscription, in
+  ///   which case a subscriber on this node gets the message
   public void publishFromNode(
       Message stored, List<SubscriptionFilter> chosen, Predicate<SubscriptionFilter> unknown) {
     Route route = begin(stored, true, false);
@@ -469,9 +476,9 @@ public final class Distributor implements Loop.HandOffs {
     chosen.forEach(group -> chooseAgain(stored, group));
   }
 
-  /// Whether this node's name sorts first among the nodes with members of a group. If the
-  /// publishing node chose no node for the group, only this first node delivers a QoS 2 message, so
-  /// that the group does not get duplicates.
+  /// Whether this node's name sorts first among the nodes with members of a shared subscription. If
+  /// the publishing node chose no node for that subscription, only this first node delivers a QoS 2
+  /// message, which prevents duplicates.
   private boolean isFirst(SharedGroup group, Route route) {
     return Arrays.stream(route.remoteGroups())
         .filter(remote -> remote.filter().equals(group.filter))
@@ -479,7 +486,7 @@ public final class Distributor implements Loop.HandOffs {
         .allMatch(members -> loop.node().compareTo(members.node().name()) < 0);
   }
 
-  /// Makes a message the loop's current message, and returns its route.
+  /// Loads a message into the loop's [Delivery], and returns the subscribers of its topic.
   ///
   /// @param once true if this node starts the message's trace, which happens only once per cluster;
   ///   false to continue another node's trace
@@ -493,8 +500,8 @@ public final class Distributor implements Loop.HandOffs {
     return route;
   }
 
-  /// Sends messages to other members of a shared group, because the chosen member did not get them.
-  /// If the group has a queue, the QoS 1 and 2 messages go into that queue.
+  /// Sends messages to other members of a shared subscription, because the chosen member did not
+  /// get them. If the shared subscription has a queue, the QoS 1 and 2 messages go into that queue.
   public void passOn(List<Message> messages, SubscriptionFilter filter) {
     assert loop.inEventLoop();
     if (!router.hasQueue(filter)) {
@@ -517,9 +524,9 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Handles shared groups that were meant to get a message through their queue, but whose queue
-  /// was removed before the store received the message. Sends the message directly to a member of
-  /// each such group.
+  /// Handles shared subscriptions that were meant to get a message through their queue, but whose
+  /// queue was removed before the store received the message. Sends the message directly to a
+  /// member of each such subscription.
   public void chooseWhereQueueEnded(
       Message message, ChosenMembers chosen, Outcome.Appended stored) {
     for (int i = 0; i < chosen.queued().size(); i++) {
@@ -530,7 +537,7 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Sends a message to any member of a shared group.
+  /// Sends a message to any member of a shared subscription.
   public void chooseAgain(Message message, SubscriptionFilter filter) {
     assert loop.inEventLoop();
     loop.updateTime();
@@ -628,7 +635,7 @@ public final class Distributor implements Loop.HandOffs {
     touched.clear();
   }
 
-  /// Sends the message to the chosen member of a shared group.
+  /// Sends the message to the chosen member of a shared subscription.
   void deliverToMember(Subscription member) {
     Subscriber to = member.subscriber;
     DeliveryOutcome outcome = to.offerToMember(delivery, member);
@@ -650,7 +657,7 @@ public final class Distributor implements Loop.HandOffs {
     return subscription.noLocal && subscription.session().clientId().equals(delivery.publisher());
   }
 
-  /// The sessions of this loop that match a route, with their subscriptions.
+  /// Returns this loop's subscriptions that match the topic of `route`, keyed by client ID.
   public Map<String, List<StoredSubscription>> matching(Route route) {
     assert loop.inEventLoop();
     SubscriptionList[] lists = route.byLoop()[loop.index()];

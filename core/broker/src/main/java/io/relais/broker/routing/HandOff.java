@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends messages from one loop to another. The messages of a turn are collected in a batch and
-/// sent with a single task. Small messages are copied into the batch as bytes. Large messages are
-/// passed as objects that the loops share.
+/// Sends messages from one loop to another. The messages of one event loop iteration are collected
+/// in a batch and sent with a single task. Small messages are copied into the batch as bytes. Large
+/// messages are passed as objects that the loops share.
 ///
 /// Owner: the source loop collects a batch, and the target loop delivers it. Limits: if too many
 /// bytes are in flight between all loops, the loops stop reading from their publishers. At most one
@@ -31,7 +31,7 @@ final class HandOff {
   /// A message that is being traced.
   private record TracedMessage(Message message, MessageTrace trace) {}
 
-  /// The messages of one turn.
+  /// The messages that the source loop collects for the target loop during one iteration.
   private final class Batch implements Runnable {
     byte[] bytes;
     int used;
@@ -39,7 +39,7 @@ final class HandOff {
     long charged;
     @Nullable Object[] objects; // a Message, a TracedMessage, or null if copied as bytes
     Route[] routes;
-    @Nullable Subscription[] members; // the chosen member of a shared group, or null
+    @Nullable Subscription[] members; // the chosen shared subscription member, or null
     @Nullable String[] publishers;
     int[] ends;
     byte[] flags;
@@ -146,8 +146,8 @@ final class HandOff {
     this.to = to;
   }
 
-  /// Whether a loop's hand-off to itself has undelivered messages, which a direct delivery would
-  /// overtake.
+  /// Whether messages that a loop has queued for its own subscribers are still undelivered. A
+  /// direct delivery would overtake them.
   boolean hasMessages() {
     return undelivered > 0;
   }
@@ -155,8 +155,8 @@ final class HandOff {
   /// Adds a message to the current batch. Called on the source loop.
   ///
   /// @param stored whether persistent sessions get the message from their queues
-  /// @param member the chosen member of a shared group, or null for all subscribers on the target
-  ///   loop
+  /// @param member the chosen member of a shared subscription, or null for all subscribers on the
+  ///   target loop
   /// @param isForSeveral whether other loops get the message too
   /// @return the number of bytes that the message adds to the batch
   int add(

@@ -181,7 +181,7 @@ public final class PublishTracing {
             rule.action() == Rule.Action.CONNECT ? "" : " '" + rule.filter() + "'");
   }
 
-  /// Records that a shared group has no member for the message.
+  /// Records that a shared subscription has no subscriber for the message.
   static void noMember(@Nullable MessageTrace trace, SubscriptionFilter group) {
     if (trace != null) {
       trace.add("shared-group", "dropped", "no member of '" + group.text() + "'");

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// A shared group with members on other nodes. Immutable.
+/// A shared subscription with subscribers (members) on other nodes. Immutable.
 ///
 /// @param elsewhere the member counts of the other nodes, sorted by node name
 /// @param tree the subscription tree, which contains the members on this node
 record RemoteGroup(
     SubscriptionFilter filter, List<RemoteMembers> elsewhere, SubscriptionTree tree) {
-  /// Chooses the node whose member gets a message. A node with more members is chosen more often.
-  /// All nodes number the members in the same order, so a hash selects the same member on every
-  /// node.
+  /// Chooses the node that delivers a message for this shared subscription. A node with more
+  /// subscribers is chosen more often. All nodes number the subscribers in the same order, so a
+  /// hash selects the same subscriber on every node.
   ///
   /// @param localNode the name of this node
   /// @return the chosen node, or null for this node

@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
 public interface RemoteSubscriber {
   String name();
 
-  /// Adds the loop's current message to the loop's batch for this node.
+  /// Adds a message to the loop's batch for this node.
   ///
   /// @param logPosition the other node must deliver the messages of the cluster log up to this
   ///   position before this message, see [Distributor#sendBehind]
-  /// @param group the shared group in which one member gets the message, or null for all
+  /// @param group the shared subscription of which one member gets the message, or null for all
   ///   subscribers
-  /// @return whether the message starts a new batch, which must be flushed at the end of the turn
+  /// @return whether the message starts a new batch, which must be flushed at the end of the event
+  ///   loop iteration
   boolean add(Loop loop, long logPosition, Delivery message, @Nullable SubscriptionFilter group);
 
   void flush(Loop loop, long logPosition);

@@ -14,28 +14,29 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The subscribers of a topic. A route is valid until the connected subscriptions or the durable
-/// subscriptions change. Immutable.
+/// The subscribers of a topic. A route is valid until the subscriptions of connected clients or of
+/// persistent sessions change. Immutable.
 ///
 /// @param topicBytes the topic in UTF-8, for comparison with the next PUBLISH
 /// @param byLoop the matching subscriptions, indexed by loop. The element is null if a loop has
 ///   none
 /// @param transientByLoop like `byLoop`, but without persistent sessions
-/// @param groups the matching shared groups with connected members
-/// @param queued the matching groups, with members on any node, that have a queue for QoS 1 and 2
+/// @param groups the matching shared subscriptions with connected members
+/// @param queued the matching shared subscriptions, with members on any node, that have a queue for
+///   QoS 1 and 2
 /// @param taps the parts of the broker that listen to this topic
 /// @param meters the counters for this topic, or null if there are none
 /// @param watches the operators' requests to trace messages on this topic
 /// @param nodes the other cluster nodes that have subscribers
-/// @param remoteGroups the matching shared groups with members on other nodes
-/// @param durableQosMax the highest QoS of the matching durable subscriptions, or -1 if there are
-///   none
-/// @param recorded whether a stream in the store matches
+/// @param remoteGroups the matching shared subscriptions with members on other nodes
+/// @param durableQosMax the highest QoS of the matching subscriptions of persistent sessions, or -1
+///   if there are none
+/// @param recorded whether a stream (a stored message log) records this topic
 /// @param copier the feature that copies the topic's messages, or null if there is none
 /// @param delayed the parsed topic if it starts with `$delayed/`, otherwise null
 /// @param refusal why clients may not publish to this topic, or null if they may
-/// @param ackLevel the acknowledgement level that an `AckRule` sets for this topic, or null if the
-///   listener's level applies
+/// @param ackLevel how far a message is processed before it is acknowledged, as an `AckRule` sets
+///   it for this topic, or null if the listener's setting applies
 /// @param isPortable whether the topic has no control characters
 public record Route(
     String topic,
@@ -75,8 +76,8 @@ public record Route(
     return stored ? transientByLoop : byLoop;
   }
 
-  /// Whether the route includes connected persistent sessions, not counting members of shared
-  /// groups.
+  /// Whether the subscribers include connected persistent sessions, not counting shared
+  /// subscriptions.
   public boolean hasPersistents() {
     return byLoop != transientByLoop;
   }
@@ -87,8 +88,8 @@ public record Route(
     return qos > 0 && (durableQosMax > 0 || recorded);
   }
 
-  /// Returns the current time as the arrival timestamp for streams. If no stream matches, returns 0
-  /// without reading the clock.
+  /// Returns the current time as a message's arrival timestamp, if a stream (a stored message log)
+  /// records this topic. Otherwise, returns 0 without reading the clock.
   public long arrivalMillis() {
     return recorded ? System.currentTimeMillis() : 0;
   }
@@ -98,7 +99,7 @@ public record Route(
     return nodes.length > 0 || remoteGroups.length > 0;
   }
 
-  /// Whether all subscribers are transient sessions outside of shared groups.
+  /// Whether the topic has no subscribers with persistent sessions, and no shared subscriptions.
   public boolean isPlain() {
     return durableQosMax < 0 && groups.length == 0 && remoteGroups.length == 0;
   }

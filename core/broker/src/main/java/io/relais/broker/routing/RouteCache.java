@@ -2,8 +2,8 @@ package io.relais.broker.routing;
 
 import org.jspecify.annotations.Nullable;
 
-/// Caches the routes of recently used topics. For a cached topic, the broker need not validate its
-/// UTF-8, create a string or search the subscription trees.
+/// Caches the routes (matching subscribers) of recently used topics. For a cached topic, the broker
+/// need not validate its UTF-8, create a string or search the subscription trees.
 ///
 /// A topic is cached only on its second cache miss, and only if no other topic has missed in the
 /// same slot since the first. So if clients publish to 100,000 random topics, almost nothing is

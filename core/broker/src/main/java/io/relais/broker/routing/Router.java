@@ -58,18 +58,19 @@ public final class Router {
   }
 
   /// Returns how many times the store may write the payload of a message: once for all queues and
-  /// the retained message together, plus once for each stream.
+  /// the retained message together, plus once for each stream (a stored message log) that records
+  /// the topic.
   public int storedCopies(Route route, boolean retain) {
     String topic = route.delayed() == null ? route.topic() : route.delayed().topic();
     return durable.countStreams(topic) + (retain || durable.qosMax(topic) > 0 ? 1 : 0);
   }
 
-  /// Returns the connected members of a shared group, or null if there are none.
+  /// Returns the connected members of a shared subscription, or null if there are none.
   @Nullable SharedGroup group(SubscriptionFilter shared) {
     return connected.group(shared);
   }
 
-  /// Whether a shared group has a queue for QoS 1 and 2.
+  /// Whether a shared subscription has a queue for QoS 1 and 2 messages.
   public boolean hasQueue(SubscriptionFilter shared) {
     return durable.hasQueue(shared);
   }
@@ -105,9 +106,9 @@ public final class Router {
     List<SharedGroup> groups = groups(leaves);
     RemoteGroup[] remoteGroups = remoteGroups(leaves);
     List<SubscriptionFilter> queued = queued(groups, remoteGroups);
-    // If a matching shared group has a queue, send the message to the store, even if that queue has
-    // just been removed. The store then reports that the queue is missing, and a member of the
-    // group gets the message directly.
+    // If a matching shared subscription has a queue, send the message to the store, even if that
+    // queue has just been removed. The store then reports that the queue is missing, and one of the
+    // subscribers gets the message directly.
     int durableQosMax = queued.isEmpty() ? durable.qosMax(topic) : 2;
     return new Route(
         topic,

@@ -33,7 +33,7 @@ public final class SharedGroup {
     this.policy = policy;
   }
 
-  /// The number of members with transient sessions.
+  /// The number of subscribers whose sessions are not persistent.
   public int transientMembers() {
     int count = 0;
     for (Subscription member : members()) {
@@ -158,13 +158,14 @@ public final class SharedGroup {
     };
   }
 
-  /// Returns the number of messages that are waiting or unacknowledged for a member, including
-  /// entries that a dispatcher has just sent to it.
+  /// Returns the number of messages that are waiting or unacknowledged for a subscriber, including
+  /// messages that are still in transit to it from the shared subscription's queue.
   private static int load(Subscription member) {
     return member.subscriber.load() + member.inTransit;
   }
 
-  /// Chooses among all members in a cluster, and returns the index of the chosen member.
+  /// Chooses among the members of a shared subscription on all cluster nodes, and returns the index
+  /// of the chosen member.
   ///
   /// @param turn a counter that selects the member, unless the policy sends related messages to the
   ///   same member

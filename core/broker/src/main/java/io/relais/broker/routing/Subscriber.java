@@ -25,9 +25,9 @@ public interface Subscriber {
   /// Sends a message for all subscriptions that [#merge] has collected.
   DeliveryOutcome offerMerged(Delivery delivery);
 
-  /// Sends a message to this session as the chosen member of a shared group.
+  /// Sends a message to this session as the chosen member of a shared subscription.
   DeliveryOutcome offerToMember(Delivery delivery, Subscription member);
 
-  /// The number of waiting and unacknowledged messages, if the session is in a shared group.
+  /// The number of waiting and unacknowledged messages, if the session has a shared subscription.
   int load();
 }

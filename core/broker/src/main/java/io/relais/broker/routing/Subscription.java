@@ -15,8 +15,7 @@ public final class Subscription {
   public final boolean retainAsPublished;
   public final int[] ids;
 
-  /// Whether the SUBACK has been sent. A named queue delivers nothing to this subscription until
-  /// then.
+  /// Whether the SUBACK has been sent. A `$queue` subscription receives nothing until then.
   public volatile boolean isAnswered;
 
   /// Whether this subscription is currently a member of its [SharedGroup].
@@ -26,9 +25,9 @@ public final class Subscription {
   /// list or group.
   int index;
 
-  /// The number of shared queue entries that a `Dispatcher` has assigned to this subscription, but
-  /// that [Subscriber#load] does not include yet. Only the dispatcher's loop writes this field.
-  /// Other threads read an estimate.
+  /// The number of messages that a `Dispatcher` has assigned to this subscriber from a shared
+  /// subscription's queue, but that [Subscriber#load] does not include yet. Only the dispatcher's
+  /// loop writes this field. Other threads read an estimate.
   public int inTransit;
 
   public Subscription(Subscriber subscriber, StoredSubscription stored) {

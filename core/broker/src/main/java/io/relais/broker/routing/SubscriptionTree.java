@@ -13,11 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The subscriptions of all connected sessions. For each filter, the tree holds one list for each
-/// loop that has subscribers. It also holds the filter's shared groups, its [Tap]s (internal
+/// loop that has subscribers. It also holds the filter's shared subscriptions, its [Tap]s (internal
 /// listeners without a session), and the other nodes that have subscribers.
 ///
 /// Each loop changes its own lists without changing the tree. So 10,000 subscribers of a filter
-/// need only one tree entry per loop, and routes stay valid when subscribers come and go.
+/// need only one tree entry per loop, and cached lookups stay valid when subscribers come and go.
 /// Persistent sessions have separate lists, so that a message that goes into their queues need not
 /// also be handed to their loops.
 ///
@@ -31,7 +31,7 @@ public final class SubscriptionTree {
 
   /// Observes which filters have subscribers on this node. Called with the tree's lock held.
   public interface Follower {
-    /// @param filters the filters that have subscribers, not counting shared groups
+    /// @param filters the filters that have subscribers, not counting shared subscriptions
     void onAll(List<String> filters, List<SharedGroup> groups);
 
     void onChange(String filter, boolean hasSubscribers);
@@ -41,8 +41,8 @@ public final class SubscriptionTree {
 
   /// Everything that is registered for one filter. Immutable: a change replaces the leaf.
   ///
-  /// @param transients the subscribers with transient sessions, indexed by loop. The element is
-  ///   null if a loop has none
+  /// @param transients the subscribers with non-persistent sessions, indexed by loop. The element
+  ///   is null if a loop has none
   /// @param persistents like `transients`, but for persistent sessions
   public record Leaf(
       @Nullable SubscriptionList[] transients,
@@ -85,7 +85,7 @@ public final class SubscriptionTree {
           : new Leaf(changed, persistents, groups, taps, meters, nodes, remoteMembers);
     }
 
-    /// Whether the filter has subscribers, not counting shared groups.
+    /// Whether the filter has subscribers, not counting shared subscriptions.
     public boolean isSubscribed() {
       return hasAny(transients) || hasAny(persistents);
     }
@@ -99,8 +99,9 @@ public final class SubscriptionTree {
       return false;
     }
 
-    /// Whether other nodes must forward all matching messages to this node, because it has a
-    /// subscriber, or a [Tap] that is not limited to one node of the cluster.
+    /// Whether other nodes must forward all matching messages to this node. That is the case if
+    /// this node has a subscriber, or an internal listener ([Tap]) that also needs the messages
+    /// published on other nodes.
     private boolean wantsMessages() {
       for (Tap tap : taps) {
         if (!tap.isOncePerCluster()) {
@@ -140,7 +141,8 @@ public final class SubscriptionTree {
     return tree.version();
   }
 
-  /// Adds a tap. This method and [#remove(String, Tap)] may be called from any thread.
+  /// Adds an internal listener for the messages that match a filter. This method and
+  /// [#remove(String, Tap)] may be called from any thread.
   public synchronized void add(String filter, Tap tap) {
     Leaf existing = tree.get(filter);
     Leaf leaf = existing == null ? empty : existing;
@@ -252,8 +254,8 @@ public final class SubscriptionTree {
     }
   }
 
-  /// Returns the connected members of a shared group, or null if there are none. May be called from
-  /// any thread.
+  /// Returns the connected members of a shared subscription, or null if there are none. May be
+  /// called from any thread.
   public @Nullable SharedGroup group(SubscriptionFilter shared) {
     Leaf leaf = tree.get(shared.filter());
     if (leaf != null) {
@@ -266,7 +268,7 @@ public final class SubscriptionTree {
     return null;
   }
 
-  /// Returns the members of a shared group on other nodes. May be called from any thread.
+  /// Returns the members of a shared subscription on other nodes. May be called from any thread.
   public List<RemoteMembers> elsewhere(SubscriptionFilter shared) {
     Leaf leaf = tree.get(shared.filter());
     return leaf == null || leaf.remoteMembers.length == 0
@@ -334,7 +336,7 @@ public final class SubscriptionTree {
     }
   }
 
-  /// Updates the number of members that another node has in a shared group.
+  /// Updates how many members of a shared subscription are connected to another node.
   public synchronized void set(RemoteMembers members) {
     String filter = members.group().filter();
     Leaf existing = tree.get(filter);
@@ -360,7 +362,7 @@ public final class SubscriptionTree {
     filters.forEach(filter -> remove(filter, node));
   }
 
-  /// Removes another node's members from all shared groups.
+  /// Removes another node's clients from all shared subscriptions.
   public void removeMembers(RemoteSubscriber node) {
     List<RemoteMembers> members = new ArrayList<>();
     tree.forEach(
@@ -377,7 +379,7 @@ public final class SubscriptionTree {
   /// Counts a dropped message in each [TopicMeter] whose filter matches the topic.
   ///
   /// @param row the calling thread's row of counters: the index of its loop, or the last row for
-  ///   the applier
+  ///   the store's apply thread
   public void meterDrop(String topic, int row) {
     if (meterCount > 0) {
       match(

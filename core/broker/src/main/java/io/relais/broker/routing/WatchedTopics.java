@@ -4,8 +4,9 @@ import io.relais.broker.Tap;
 import io.relais.broker.trace.Watch;
 import io.relais.storage.Message;
 
-/// Wraps a [Watch], an operator's request to trace certain topics, as a [Tap]. Taps can be added to
-/// the subscription tree, so the watch then appears in the routes of matching topics.
+/// Wraps an operator's request to trace certain topics ([Watch]) as an internal message listener.
+/// Such a listener, a [Tap], can be added to the subscription tree, so that looking up a topic's
+/// subscribers also finds the request.
 public record WatchedTopics(Watch watch) implements Tap {
   /// Does nothing, because the `MessageTrace` of the message already records everything.
   @Override

@@ -25,7 +25,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a session's subscriptions to their message sources: the [SubscriptionTree], shared
-/// groups and replays. Also applies changed permissions to existing subscriptions.
+/// subscriptions, and the stored messages that `$replay` subscriptions read. Also applies changed
+/// permissions to existing subscriptions.
 ///
 /// Owner: the session's loop. Limits: see [SessionSubscriptions].
 final class ActiveSubscriptions {
@@ -140,7 +141,8 @@ final class ActiveSubscriptions {
     }
   }
 
-  /// Determines the start position of each new replay, one replay at a time.
+  /// Determines where each new `$replay` subscription starts reading stored messages, one
+  /// subscription at a time.
   void placeReplays(Runnable onPlaced) {
     for (Replay replay : replays.values()) {
       if (replay.place(() -> placeReplays(onPlaced))) {
@@ -150,7 +152,8 @@ final class ActiveSubscriptions {
     onPlaced.run();
   }
 
-  /// Starts delivery from a named queue or a stream, now that the client has its SUBACK or CONNACK.
+  /// Starts delivery for a `$queue` or `$replay` subscription, now that the client has its SUBACK
+  /// or CONNACK.
   void begin(StoredSubscription subscription) {
     SubscriptionFilter filter = subscription.filter();
     Subscription subscriber = byFilter.get(filter);
@@ -168,7 +171,7 @@ final class ActiveSubscriptions {
     }
   }
 
-  /// Wakes the replays, because the client may have room for more messages.
+  /// Wakes the `$replay` subscriptions, because the client may have room for more messages.
   private void wakeReplays() {
     if (!replays.isEmpty()) {
       replays.values().forEach(replaysOfLoop::wake);
@@ -221,20 +224,21 @@ final class ActiveSubscriptions {
     updateGroups();
   }
 
-  /// Joins or leaves shared groups, according to the current permissions.
+  /// Joins or leaves shared subscriptions, according to the current permissions.
   void updateGroups() {
     byFilter.values().forEach(this::joinOrLeave);
   }
 
-  /// Joins or leaves a shared group, according to the current permissions. An unauthorized member
-  /// must leave, because it would otherwise take messages from the group and then drop them.
+  /// Joins or leaves a shared subscription, according to the current permissions. An unauthorized
+  /// client must leave, because it would otherwise take messages away from the other subscribers
+  /// and then drop them.
   private void joinOrLeave(Subscription member) {
     SubscriptionFilter filter = member.stored.filter();
     if (!filter.isShared()) {
       return;
     }
-    // The access rules need no check for a named queue, which gives each member only the messages
-    // that it may read.
+    // The access rules need no check for a `$queue` subscription, which gives each client only the
+    // messages that it may read.
     boolean joins =
         !outbound.rights().refuses(filter)
             && (filter.kind() == SubscriptionFilter.Kind.QUEUE || rulesAllow(filter));

@@ -11,7 +11,8 @@ import java.util.function.BooleanSupplier;
 ///
 /// Owner: none, immutable. May be called from any thread.
 ///
-/// @param isDrained whether the node is draining and no message is waiting for the store
+/// @param isDrained whether the node is sending its clients to other nodes (draining), and no
+///   message is waiting for the store
 public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSupplier isDrained)
     implements Barrier.Duties {
   public LocalClients(Loop loop, SessionRegistry sessionRegistry, Store store) {
@@ -50,7 +51,8 @@ public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSu
             () -> {
               if (connection.isClaimingSession()) {
                 // The client is connecting to two nodes at once. If each connection closed the
-                // other, neither would survive, so let the later claim in the log win.
+                // other, neither would survive. So the connection whose request for the session
+                // comes later in the cluster log wins.
                 onReleased.run();
               } else {
                 connection.life().yieldSession(onReleased);

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A *transient* session ends with its connection, and its subscriptions exist only in memory. In a
 /// cluster, or if the client has a will, the store still keeps a record of the session. Through
-/// this record, a transient member of a shared group can get entries from the group's queue.
+/// this record, a transient session can get messages from the queue of a shared subscription.
 ///
 /// A disconnected client has no `Session` object. Its session exists only in the store.
 ///
@@ -209,8 +209,8 @@ public final class Session {
     return expirySeconds;
   }
 
-  /// Returns the epoch, which identifies this session's claim in the store, or 0 if the store has
-  /// no record of this session.
+  /// Returns the number that identifies this connection as the owner of the stored session, or 0 if
+  /// the store has no record of this session.
   public long epoch() {
     return status.epoch();
   }
@@ -300,7 +300,7 @@ public final class Session {
   }
 
   /// Records in the [DeviceMemory] why the client left. No reason is recorded if the broker
-  /// generated the client ID and the session is transient, because that ID will never be used
+  /// generated the client ID and the session is not persistent, because that ID will never be used
   /// again.
   public void onLeft(DeviceMemory devices, long nowMillis, String reason) {
     if (unnamed && !status.isPersistent()) {
@@ -315,7 +315,8 @@ public final class Session {
   /// Checks the stored subscriptions against the policies, see [ReadRights#review]. Call this
   /// before [#open].
   public void review(Outcome.Claimed claimed, Runnable onReviewed) {
-    // set the epoch now, so that a takeover is detected while the subscriptions are being checked
+    // record now that this connection owns the session, so that a takeover is detected while the
+    // subscriptions are being checked
     status.onClaimed(claimed.epoch());
     outbound
         .rights()
@@ -367,8 +368,8 @@ public final class Session {
     }
     Map<SubscriptionFilter, List<Message>> unsent = outbound.end();
     subscriptions.end();
-    // Give the undelivered messages of shared groups to other members. Do this only after the
-    // subscriptions have ended, so that a group cannot choose this session again.
+    // Give the undelivered messages of shared subscriptions to other subscribers. Do this only
+    // after this session has unsubscribed, so that it cannot be chosen again.
     unsent.forEach((filter, messages) -> distributor.passOn(messages, filter));
     Command.Parting effectiveParting = withoutWill ? Command.Parting.GOODBYE : parting;
     Runnable released =

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// change in the store first, and then in [ActiveSubscriptions].
 ///
 /// Owner: the session's loop. Limits: the subscription count in [BrokerSettings]. The long filters
-/// of a transient session may use at most [#LONG_FILTERS_BYTES_MAX] bytes in total.
+/// of a non-persistent session may use at most [#LONG_FILTERS_BYTES_MAX] bytes in total.
 public final class SessionSubscriptions {
   private static final long LONG_FILTERS_BYTES_MAX = 4 << 20;
 
@@ -49,9 +49,9 @@ public final class SessionSubscriptions {
   private final SessionStatus session;
   private final Loop loop;
   private final ActiveSubscriptions active;
-  // accounts for the memory of unusually long filters; used only for transient sessions
+  // accounts for the memory of unusually long filters; used only for non-persistent sessions
   private final LongNames longFilters;
-  // the `$exclusive` filters that a transient session holds or has requested
+  // the `$exclusive` filters that a non-persistent session holds or has requested
   private Set<String> exclusives = Set.of();
 
   SessionSubscriptions(
@@ -105,7 +105,7 @@ public final class SessionSubscriptions {
     active.onPolicy();
   }
 
-  /// Joins or leaves shared groups, according to the current permissions.
+  /// Joins or leaves shared subscriptions, according to the current permissions.
   void updateGroups() {
     active.updateGroups();
   }
@@ -115,7 +115,7 @@ public final class SessionSubscriptions {
     longFilters.giveBackAll();
   }
 
-  /// Releases the exclusive subscriptions of a transient session.
+  /// Releases the exclusive subscriptions of a non-persistent session.
   ///
   /// @param dropped the callback to run once other clients can subscribe to these filters
   /// @return false if there are no exclusive subscriptions, in which case `dropped` does not run
@@ -248,9 +248,9 @@ public final class SessionSubscriptions {
             });
   }
 
-  /// Adds subscriptions to a transient session. Only the store knows whether an exclusive filter is
-  /// free, and whether there is room for a named queue, so this method submits the requests for all
-  /// such filters at once and finishes after the last response.
+  /// Adds subscriptions to a non-persistent session. Only the store knows whether an `$exclusive`
+  /// filter is free, and whether there is room for the queue of a `$queue` filter. So this method
+  /// submits the requests for all such filters at once, and finishes after the last response.
   private void addToTransient(
       List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
     List<ReasonCode> reasons = new ArrayList<>(requested.size());
@@ -481,8 +481,8 @@ public final class SessionSubscriptions {
 
   // ---- memory for filters
 
-  /// Reserves memory for a filter of a transient session, and returns whether the filter fits. For
-  /// persistent sessions, the store does this accounting.
+  /// Reserves memory for a filter of a non-persistent session, and returns whether the filter fits.
+  /// For persistent sessions, the store does this accounting.
   private boolean hasRoom(SubscriptionFilter filter) {
     return !isCounted(filter) || has(filter) || longFilters.take(LongNames.bytesOf(filter));
   }

@@ -60,7 +60,7 @@ public final class UnsubscribeRequest {
   }
 
   /// Sends the UNSUBACK once the other nodes know about the change. After the UNSUBACK, no other
-  /// node routes a message here for a shared group member that has left.
+  /// node routes a message here for a client that has left a shared subscription.
   private void respond(List<Boolean> existed, Consumer<Packet> done) {
     remote.afterAllKnow(
         session.isPersistent(),

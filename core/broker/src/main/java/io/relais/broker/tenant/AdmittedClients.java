@@ -23,7 +23,7 @@ public final class AdmittedClients {
   private final Map<String, Client> lastWithoutTenant = new ConcurrentHashMap<>();
   private final Map<Ban, Client> missedByBan = new ConcurrentHashMap<>();
 
-  /// @param nowMillis the current log time
+  /// @param nowMillis the current time on the store's clock
   void add(Client client, BanList bans, long nowMillis) {
     if (client.mount() == null) {
       lastWithoutTenant.put(client.listener(), client);
@@ -47,7 +47,7 @@ public final class AdmittedClients {
   /// Returns the bans that have no effect on a tenant's client because they name its client ID
   /// without the tenant prefix. Each ban is mapped to one such client.
   ///
-  /// @param nowMillis the current log time
+  /// @param nowMillis the current time on the store's clock
   public Map<Ban, Client> missedBy(BanList bans, long nowMillis) {
     missedByBan
         .entrySet()

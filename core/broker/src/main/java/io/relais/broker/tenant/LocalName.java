@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tenant the tenant, or null if the name belongs to no tenant, in which case `name` is the
 ///   whole name
 public record LocalName(@Nullable TenantSettings tenant, String name) {
-  /// Returns the tenant's mount point, or an empty string if there is no tenant.
+  /// Returns the tenant's topic prefix, or an empty string if there is no tenant.
   public String mountPoint() {
     return tenant == null ? "" : tenant.mount().prefix();
   }

@@ -16,13 +16,13 @@ import java.util.function.UnaryOperator;
 public final class MountedMessages {
   private MountedMessages() {}
 
-  /// Returns the message as the tenant's clients receive it, without the mount point.
+  /// Returns the message as the tenant's clients receive it, without the tenant's topic prefix.
   public static Message unmounted(Message message, Mount mount) {
     return with(message, mount.unmounted(message.topic()), mount::unmounted);
   }
 
-  /// Adds the mount point to the Response Topic, so that a response from a client outside the
-  /// tenant reaches the tenant.
+  /// Adds the tenant's topic prefix to the Response Topic, so that a response from a client outside
+  /// the tenant reaches the tenant.
   public static Message withMountedResponse(Message message, Mount mount) {
     return with(message, message.topic(), mount::mounted);
   }

@@ -44,16 +44,17 @@ public final class Tenancy {
   public interface RecordedMembers {
     RecordedMembers NONE = unused -> null;
 
-    /// Returns the name of the member's last tenant, or null. Called on event loops, so it must not
-    /// block.
+    /// Returns the name of the tenant that a user, group or listener last belonged to, or null.
+    /// Called on event loops, so it must not block.
     @Nullable String tenantOf(TenantMember member);
 
-    /// Returns true only if [#tenantOf] returns null for every member.
+    /// Returns true only if [#tenantOf] returns null for every user, group and listener.
     default boolean isEmpty() {
       return false;
     }
 
-    /// Whether the recorded members include a user or a group.
+    /// Whether any user or user group is recorded as having belonged to a tenant. Listeners do not
+    /// count.
     default boolean includeLogins() {
       return false;
     }
@@ -93,8 +94,8 @@ public final class Tenancy {
     }
   }
 
-  /// Returns a new instance for changed settings. A tenant whose mount point is unchanged keeps its
-  /// counters.
+  /// Returns a new instance for changed settings. A tenant whose topic prefix is unchanged keeps
+  /// its counters.
   public Tenancy changed(Settings next, String node) {
     return new Tenancy(next, byPrefix, node);
   }
@@ -113,7 +114,7 @@ public final class Tenancy {
     return admitted;
   }
 
-  /// @param nowMillis the current log time
+  /// @param nowMillis the current time on the store's clock
   public void onAdmitted(Client client, BanList bans, long nowMillis) {
     if (!byPrefix.isEmpty()) {
       admitted.add(client, bans, nowMillis);
@@ -136,10 +137,10 @@ public final class Tenancy {
         : place(client.named(name, null));
   }
 
-  /// Refuses a client whose user name may belong to a tenant but cannot be verified. A node without
-  /// users ignores user names. Without this check, removing the last user or user source would
-  /// therefore turn the clients of tenants into anonymous clients, which can see the topics of all
-  /// tenants.
+  /// Refuses a client whose user name may belong to a tenant but cannot be verified. A node that
+  /// has no users configured ignores user names. Without this check, removing the last user or
+  /// authentication source would therefore turn the clients of tenants into anonymous clients,
+  /// which can see the topics of all tenants.
   ///
   /// @param result the result of [#admit] or [#assume]
   /// @param sourcesOf returns the authentication sources for a listener name

@@ -135,8 +135,8 @@ public final class Tenant {
     }
   }
 
-  /// Counts a new named queue against the tenant's limit while the store creates it, until
-  /// [#onQueueOpened] is called.
+  /// Counts the new queue of a `$queue` filter against the tenant's limit while the store creates
+  /// it, until [#onQueueOpened] is called.
   ///
   /// @return the reason if the limit refuses the queue, otherwise null
   public synchronized @Nullable String openQueue(String filter) {
@@ -189,9 +189,9 @@ public final class Tenant {
   public @Nullable String submit(int bytes, boolean isExempt) {
     long limit = settings.storedBytes();
     submittedBytes.addAndGet(bytes);
-    // Messages of offline sessions that could be evicted do not count toward the limit here. If
-    // another loop has taken the room that an eviction freed for this message, the limit is
-    // exceeded until the next message, whose eviction makes up for it.
+    // Messages of offline sessions that could be evicted do not count toward the limit here.
+    // Another loop may have taken the space that an eviction freed for this message. In that case,
+    // the limit is exceeded until the next message triggers another eviction.
     if (limit > 0 && !isExempt && submittedBytes.get() + unevictableBytes() > limit) {
       onStored(bytes);
       return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");

@@ -4,7 +4,8 @@ import java.util.Locale;
 
 /// A user, group or listener whose clients belong to a tenant.
 public record TenantMember(Kind kind, String name) {
-  /// The kind of member, which corresponds to the tenant setting that lists it.
+  /// Whether a user, a group or a listener is assigned to the tenant. Each kind corresponds to one
+  /// list in the tenant's settings.
   public enum Kind {
     USER,
     GROUP,
@@ -27,7 +28,7 @@ public record TenantMember(Kind kind, String name) {
     return new TenantMember(Kind.LISTENER, name);
   }
 
-  /// Returns a description for use in messages, such as `the group 'acme'`.
+  /// Returns a description for error messages, such as `the group 'acme'`.
   @Override
   public String toString() {
     return "the " + kind.label() + " '" + name + "'";

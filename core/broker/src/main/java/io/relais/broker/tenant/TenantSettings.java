@@ -4,7 +4,8 @@ import io.relais.broker.rate.RateLimits;
 import io.relais.protocol.Mount;
 import java.util.List;
 
-/// The members and limits of a tenant. A limit of 0 means unlimited.
+/// The listeners, users and groups that belong to a tenant, and the tenant's limits. A limit of 0
+/// means unlimited.
 ///
 /// @param evicts whether messages of the tenant's offline sessions are dropped when `storedBytes`
 ///   is reached

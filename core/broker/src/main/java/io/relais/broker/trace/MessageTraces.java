@@ -63,7 +63,8 @@ public final class MessageTraces {
   }
 
   /// Creates a trace for a message that was published on another node. That node keeps the trace,
-  /// so this node only reports the steps to `watches` and keeps nothing.
+  /// so this node keeps nothing, and only reports what happens to the operators' trace requests in
+  /// `watches`.
   public MessageTrace resume(TracedPublish publish, Watch[] watches) {
     return new MessageTrace(timeline, publish, watches);
   }

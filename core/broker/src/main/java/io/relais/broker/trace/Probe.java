@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// connections have no probe.
 ///
 /// Owner: the connection's loop. Limits: decodes one packet at a time, and copies only as much of
-/// the payload as the watches request. Large outgoing payloads are sent in slices that bypass the
-/// outbox's buffer, so they are not recorded.
+/// the payload as the operators have requested. Large outgoing payloads bypass the connection's
+/// output buffer, so they are not recorded.
 public final class Probe {
   private final Timeline timeline;
   private final String clientId;

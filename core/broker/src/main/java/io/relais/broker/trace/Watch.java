@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /// or what happens to the messages on certain topics. One of the first four parameters selects the
 /// clients or topics.
 ///
-/// @param filter a filter for the topics to watch
+/// @param filter a filter for the topics to trace
 /// @param payloadBytesMax how many bytes of each payload to record, or 0 for none
-/// @param told receives the entries. It is called on event loops, so it must not block. Payloads
-///   may be longer than requested
+/// @param told receives each traced packet or event. It is called on event loops, so it must not
+///   block. Payloads may be longer than requested
 public record Watch(
     @Nullable String clientId,
     @Nullable String username,

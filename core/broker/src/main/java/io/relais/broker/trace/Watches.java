@@ -30,7 +30,7 @@ public final class Watches {
     return current.length == 0;
   }
 
-  /// The watches that include this client.
+  /// Returns the trace requests that match this client.
   public Watch[] of(String clientId, @Nullable String username, SocketAddress address) {
     List<Watch> found = new ArrayList<>(1);
     for (Watch watch : current) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param address the client's address. The address, the version and the listener are null if the
 ///   client is offline
 /// @param node the node that the client is connected to, or null if it is offline
-/// @param connectedAtMillis when the client connected, in log time, or 0 if it is offline
+/// @param connectedAtMillis when the client connected, on the store's clock, or 0 if it is offline
 /// @param persistent whether the session outlives the connection
 /// @param sessionExpirySeconds the session expiry, or [io.relais.storage.Command#NEVER] if the
 ///   session never expires

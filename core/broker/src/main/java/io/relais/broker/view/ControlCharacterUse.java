@@ -4,5 +4,5 @@ package io.relais.broker.view;
 ///
 /// @param topic the topic of the message or will. If the topic has no control characters, they were
 ///   in a property
-/// @param millis when this happened, in log time
+/// @param millis when this happened, on the store's clock
 public record ControlCharacterUse(String clientId, String topic, long millis) {}

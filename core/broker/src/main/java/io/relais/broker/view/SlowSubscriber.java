@@ -2,17 +2,17 @@ package io.relais.broker.view;
 
 import org.jspecify.annotations.Nullable;
 
-/// A subscriber that was slow within the time window.
+/// A subscriber that was recently slow to receive its messages.
 ///
 /// @param latencyMillis the longest time until a message was acknowledged (at QoS 0, until it was
-///   written), or 0 if no message reached the threshold
+///   written), or 0 if no message reached the latency threshold
 /// @param topic the topic of the slowest message
-/// @param times how often the threshold was reached
+/// @param times how often the latency threshold was reached
 /// @param waitingMessages the number of waiting messages, excluding messages in flight
 /// @param waitingInMemory how many of the waiting messages are in memory rather than in the store
 /// @param growth by how many messages the backlog grew in `growthMillis`, or a negative number if
 ///   it shrank
-/// @param atMillis the log time of the last measurement
+/// @param atMillis the time of the last measurement, on the store's clock
 public record SlowSubscriber(
     String clientId,
     long latencyMillis,

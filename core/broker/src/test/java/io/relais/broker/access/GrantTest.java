@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GrantTest {
   private static final long UNIX = 1_800_000_000_000L;
 
-  /// Log time continues steadily when the wall clock is adjusted, so the two can differ, for
-  /// example on a machine whose clock started in 1970 or was a day ahead.
+  /// The store's clock ("log time") continues steadily when the wall clock is adjusted, so the two
+  /// can differ, for example on a machine whose clock started in 1970 or was a day ahead.
   @ParameterizedTest
   @ValueSource(longs = {0, UNIX - 86_400_000, UNIX, UNIX + 86_400_000})
   void a_connection_lasts_as_long_as_its_token_whatever_log_time_is(long log) {

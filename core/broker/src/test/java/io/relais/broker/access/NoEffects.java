@@ -7,7 +7,8 @@ import io.relais.storage.Message;
 import io.relais.storage.QueueEntry;
 import java.util.List;
 
-/// Ignores all effects. Used by tests that need a state only for its users.
+/// Ignores all callbacks that the store makes after applying commands. For tests that need a
+/// `State` only to look up users.
 public final class NoEffects implements Effects {
   @Override
   public void queued(String clientId, long epoch, QueueEntry entry) {}

@@ -142,7 +142,7 @@ class QuickLoginsTest {
     users.limitWrongPasswords(1);
     occupySlowThread();
     CompletableFuture<Answer> first = send("ann", "secret");
-    // checked after ann's login, so hers is now waiting
+    // bob's login is checked after ann's, so its success proves that ann's login is now waiting
     assertThat(logIn("bob", quick.password())).isEqualTo(ReasonCode.SUCCESS);
 
     first.cancel(false);

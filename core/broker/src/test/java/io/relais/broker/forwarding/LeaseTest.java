@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the leases between the `Barrier` instances of two nodes. The test advances the clock and
-/// passes the frames between the nodes.
+/// Tests the leases between the `Barrier` instances of two nodes. A lease is a node's short-lived
+/// promise to send no SUBACK for a subscription that the other node does not know yet. The test
+/// advances the clock and passes the frames between the nodes.
 class LeaseTest {
   private final class Node implements Bus, Barrier.Duties {
     final ArrayDeque<byte[]> sent = new ArrayDeque<>();

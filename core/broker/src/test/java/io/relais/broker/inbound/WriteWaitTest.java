@@ -17,7 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A publisher sends a message that goes to the store, and then a message that does not.
+/// Tests when, and for how long, a message that is not stored must wait for the store to write an
+/// earlier message of the same publisher.
 class WriteWaitTest {
   private static final Outcome STORED = new Outcome.Appended(0, false, List.of());
 

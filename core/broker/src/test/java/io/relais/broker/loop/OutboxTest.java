@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests payloads that are too large to be sent within one turn.
+/// Tests payloads that are too large to be sent in one event loop iteration.
 class OutboxTest {
   private final OneLoop node = new OneLoop();
   private final OneLoop.Connected client = node.connect("c");

@@ -49,7 +49,7 @@ class DispatcherTest {
     settle();
   }
 
-  /// Runs the dispatcher until it has no more pending reads.
+  /// Answers the dispatcher's reads of the shared subscription's queue, until no read is pending.
   private void settle() {
     node.runTasks();
     while (node.lane.hasReads()) {
@@ -58,7 +58,8 @@ class DispatcherTest {
     }
   }
 
-  /// Returns the sequence numbers of the entries in the pending removal commands.
+  /// Returns the sequence numbers of the queued messages that the pending `RemoveShared` commands
+  /// would remove.
   private List<Long> removing() {
     return node.lane.commands().stream()
         .flatMapToLong(command -> Arrays.stream(((Command.RemoveShared) command).sequences()))
@@ -352,7 +353,8 @@ class DispatcherTest {
     queue.add(OneLoop.entry(1, OneLoop.message("b", 1, node.nowMillis + 1)));
     begin(NAMED);
 
-    // expire both entries, which is handled like a member losing its permission
+    // expire both messages, which is handled as if the subscriber had lost its permission to
+    // receive them
     node.nowMillis += 10;
     node.lane.answer(new Outcome.SharedAssigned(List.of(0L, 1L)));
     node.runTasks();
@@ -360,7 +362,7 @@ class DispatcherTest {
     assertThat(putBack()).containsExactly("a", "b");
   }
 
-  /// Simulates the store adding an entry to the named queue.
+  /// Simulates the store adding a message to the queue of the [#NAMED] filter.
   private void offer(long sequence, String payload) throws MalformedPacket {
     node.dispatchers.offered(
         SubscriptionFilter.parse(NAMED), OneLoop.entry(sequence, OneLoop.message(payload, 1, 0)));

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests a subscriber with room for only one unacknowledged message, so that QoS 0 overtakes QoS 1.
-/// Each test runs with a transient and a persistent session. The first letter of each payload is
-/// its topic.
+/// Each test runs with a clean and a persistent session. The first letter of each payload is its
+/// topic.
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 class RetainedOrderTest {

@@ -66,7 +66,8 @@ class WindowTest {
     window.end();
     assertThat(budgets.hasWindowRoom()).isTrue();
 
-    // simulates a store response that frees the message after the window has ended
+    // simulates a late store response, which frees the message after `end()` has already released
+    // its memory
     window.free(sent);
     send(1);
     assertThat(budgets.hasWindowRoom()).isFalse();

@@ -196,7 +196,8 @@ class ReadRightsTest {
 
   @Test
   void an_urgent_recheck_and_a_retry_do_not_wait_for_the_recheck_of_all_clients() {
-    queues.bulk().add(_ -> {}); // never finishes, so it occupies the bulk queue's only slot
+    // this task never finishes, so it blocks the queue that is used for rechecking all clients
+    queues.bulk().add(_ -> {});
     SessionRecheck recheck = recheck("a");
     recheck.request(false);
     assertThat(pendingChecks).isEmpty();

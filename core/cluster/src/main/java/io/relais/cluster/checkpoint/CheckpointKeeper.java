@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates the checkpoints of a running node, which are copies of its tables, and fetches a
+/// Creates the checkpoints of a running node, which are snapshots of its database, and fetches a
 /// checkpoint from another node if this node is too far behind. Writing and syncing happen on a
-/// separate thread, so the applier only has to link the table files into the checkpoint.
+/// separate thread, so the store's apply thread only has to link the database files into the
+/// checkpoint.
 ///
-/// Owner: the applier, unless a method says otherwise.
+/// Owner: the store's apply thread, unless a method says otherwise.
 public final class CheckpointKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointKeeper.class);
 
@@ -39,7 +40,7 @@ public final class CheckpointKeeper implements AutoCloseable {
   private final Runnable wake;
   private final ExecutorService thread;
   private final AtomicBoolean isCreating = new AtomicBoolean();
-  // whether the applier can now link the table files into the checkpoint
+  // whether the store's apply thread can now link the database files into the checkpoint
   private volatile boolean isPrepared;
   private volatile @Nullable Exception failure;
   private volatile boolean hasFetched;
@@ -48,7 +49,7 @@ public final class CheckpointKeeper implements AutoCloseable {
   private long createdNanos;
   private int renewals;
 
-  /// @param wake makes the applier call [#poll] soon
+  /// @param wake wakes the store's apply thread, so that it calls [#poll] soon
   /// @param thread the executor for writing and syncing, which [#close] shuts down
   public CheckpointKeeper(
       CheckpointStorage checkpoints,
@@ -67,7 +68,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     this.thread = thread;
   }
 
-  /// Returns the position of the newest checkpoint. May be called from any thread.
+  /// Returns the log position of the newest checkpoint. May be called from any thread.
   public Position newest() {
     return checkpoints.newest();
   }
@@ -81,8 +82,8 @@ public final class CheckpointKeeper implements AutoCloseable {
   }
 
   /// Requests two new checkpoints after a compaction. The compaction has removed deleted data from
-  /// the tables, but the checkpoints and the log still contain that data. A node keeps its last two
-  /// checkpoints, so it takes two new ones to get rid of the data.
+  /// the database, but the checkpoints and the log still contain that data. A node keeps its last
+  /// two checkpoints, so it takes two new ones to get rid of the data.
   public void renewAll() {
     renewals = 2;
   }
@@ -132,7 +133,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     }
   }
 
-  /// Continues a pending checkpoint. The applier calls this between two entries.
+  /// Continues a pending checkpoint. The store's apply thread calls this between two log entries.
   ///
   /// @throws StoreException if a checkpoint cannot be created
   public void poll(Position last) {
@@ -169,8 +170,8 @@ public final class CheckpointKeeper implements AutoCloseable {
   }
 
   /// Downloads a checkpoint from the leader, or from another node if the leader's copy is damaged.
-  /// The checkpoint is used when the state is next opened. The log calls this method repeatedly
-  /// until the download succeeds. May be called from any thread.
+  /// The checkpoint is used when the store is next opened. The replicated log calls this method
+  /// repeatedly until the download succeeds. May be called from any thread.
   public void fetch(String leader) throws IOException {
     String from = hasFetched ? null : sources.choose(leader, others.get());
     String name = from == null ? "" : download(from, from.equals(leader));

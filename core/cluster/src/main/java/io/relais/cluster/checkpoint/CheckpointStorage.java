@@ -18,11 +18,12 @@ public interface CheckpointStorage {
     }
   }
 
-  /// Returns the position of the newest checkpoint, or [Position#NONE] if there is no checkpoint.
+  /// Returns the log position of the newest checkpoint, or [Position#NONE] if there is no
+  /// checkpoint.
   Position newest();
 
-  /// Begins a checkpoint by copying the tables, which must not change during the call. The copy is
-  /// quick.
+  /// Begins a checkpoint by copying the store's database, which must not change during the call.
+  /// The copy is quick.
   void begin(Tables tables) throws IOException;
 
   /// Makes the copy from [#begin] durable.
@@ -44,6 +45,6 @@ public interface CheckpointStorage {
   /// @throws DamagedCopyException if the verification fails
   String download(String from, Position after) throws IOException;
 
-  /// Accepts the downloaded checkpoint, so that it is used when the state is next opened.
+  /// Accepts the downloaded checkpoint, so that it is used when the store is next opened.
   void accept(String name) throws IOException;
 }

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Copies of a node's tables, each taken after a specific log entry. The log continues after the
-/// newest checkpoint, and other nodes download that checkpoint. A node also starts from it if the
-/// log position of its own tables is unknown, for example after a power cut.
+/// Snapshots of a node's database, each taken after a specific log entry. The log continues after
+/// the newest checkpoint, and other nodes download that checkpoint. A node also starts from it if
+/// the log position of its own database is unknown, for example after a power cut.
 ///
 /// Two checkpoints are kept, so one always exists while the next is being created. Each checkpoint
 /// is a folder that is named after its log entry.
@@ -48,7 +48,8 @@ public final class Checkpoints {
     refreshNewest();
   }
 
-  /// Returns the position of the newest checkpoint, or [Position#NONE] if there is no checkpoint.
+  /// Returns the log position of the newest checkpoint, or [Position#NONE] if there is no
+  /// checkpoint.
   public Position newest() {
     return newest;
   }
@@ -81,16 +82,16 @@ public final class Checkpoints {
     release(doomed);
   }
 
-  /// Creates a checkpoint of the tables.
+  /// Creates a checkpoint of the store's database.
   ///
-  /// @param at the last entry that the tables contain
+  /// @param at the last log entry that was applied to the database
   public void make(Tables tables, Position at) throws IOException {
     begin(tables);
     finish(at);
   }
 
-  /// Performs the quick first part of [#make], during which the tables must not change. Only one
-  /// checkpoint may be in progress at a time.
+  /// Copies the database, which must not change during the call. This is the quick first part of
+  /// [#make]. Only one checkpoint may be in progress at a time.
   void begin(Tables tables) throws IOException {
     DataDirectory.delete(unfinished);
     tables.checkpoint(unfinished);
@@ -207,7 +208,8 @@ public final class Checkpoints {
     }
   }
 
-  /// Returns the folder for a position. The folder names sort in the same order as the positions.
+  /// Returns the folder of the checkpoint at a log position. The folder names sort in the same
+  /// order as the positions.
   private Path path(Position at) {
     return folder.resolve("%019d-%d".formatted(at.index(), at.term()));
   }
@@ -216,7 +218,7 @@ public final class Checkpoints {
     return position(checkpoint.getFileName().toString());
   }
 
-  /// Parses the position in a checkpoint's name.
+  /// Parses the log position (index and term) in a checkpoint's name.
   ///
   /// @param folderName the name of the folder that [#hold] returned
   public static Position position(String folderName) {

@@ -35,7 +35,8 @@ final class CopySources {
             .map(Presence::node)
             .sorted()
             .collect(Collectors.toCollection(ArrayList::new));
-    // A damaged leader is still tried last, because the damaged file may not be in its checkpoint.
+    // A leader with a damaged store is still tried last, because the damaged file may not be in its
+    // checkpoint.
     candidates.add(isLeaderDamaged ? candidates.size() : 0, leader);
     candidates.removeAll(unusableNanos.keySet());
     return candidates.isEmpty() ? null : candidates.getFirst();

@@ -1,5 +1,5 @@
-/// Creates checkpoints, which are copies of the tables at one log entry, and transfers them between
-/// nodes. Start with `CheckpointKeeper`.
+/// Creates checkpoints, which are snapshots of a node's database after a specific log entry, and
+/// transfers them between nodes. Start with `CheckpointKeeper`.
 ///
 /// This package is internal.
 @NullMarked

@@ -64,8 +64,9 @@ public final class HealthMonitor {
 
   /// Checks whether this node must stop.
   ///
-  /// @param voters the members that currently have a vote in the log
-  /// @param original the address of the real member if this node is a clone of it, otherwise null
+  /// @param voters the nodes that are currently Raft voters
+  /// @param original the address of another running process with this node's identity if this node
+  ///   is the duplicate, otherwise null
   /// @param damage the known damage to this node's store, or null if there is none
   /// @throws IOException if the node must stop now. The message gives the reason
   public void step(
@@ -95,8 +96,8 @@ public final class HealthMonitor {
       return new NodeRemovedException(data);
     }
     if (original != null) {
-      // Record on disk that this node is a clone. Otherwise, a supervisor would keep restarting it,
-      // and it would join as soon as the real node is down.
+      // Record on disk that this process is a duplicate of another node. Otherwise, a supervisor
+      // would keep restarting it, and it would join as soon as the real node is down.
       members.enter(Membership.Phase.CLONE);
       return new IOException(
           "The node '%s' is still running at %s. %s"

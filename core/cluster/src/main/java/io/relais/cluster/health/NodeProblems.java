@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Collects the problems of the members from their [Presence]. An unhealthy node often stops, so
-/// its problem is remembered until the node is seen without the problem, or is removed.
+/// Collects the problems of the cluster's nodes from the status that each node reports
+/// ([Presence]). An unhealthy node often stops, so its problem is remembered until the node is seen
+/// without the problem, or is removed.
 ///
 /// Owner: the thread of the [HealthMonitor]. Any thread may call [#all].
 public final class NodeProblems {
@@ -23,7 +24,7 @@ public final class NodeProblems {
   public static final Duration SHOWN_AFTERWARDS = Duration.ofMinutes(10);
 
   /// How long a disk must be full before it is reported. This is longer than a node with a full
-  /// disk needs to leave the log (see [StepAside]).
+  /// disk needs to pause its log replication (see [StepAside]).
   static final Duration FULL_FOR = Duration.ofSeconds(4);
 
   static final int SLOW_DISK_MILLIS = 200;
@@ -50,7 +51,8 @@ public final class NodeProblems {
   /// Updates the list of problems.
   ///
   /// @param nodes the reachable nodes, including this one
-  /// @param clones the duplicates of running members that were refused, keyed by member name
+  /// @param clones the processes that were refused because they use the identity of a running node,
+  ///   keyed by node name
   public void update(Presence self, List<Presence> nodes, Map<String, AddressClaims.Clone> clones) {
     long now = clock.nanos();
     List<NodeProblem> found = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all table files periodically, to find damage before a client needs the data, and while
+/// Reads all database files periodically, to find damage before a client needs the data, and while
 /// other nodes or a recent backup still have an intact copy. The scrubber stops at the first
 /// corrupt file, but retries after a read error.
 ///
@@ -85,8 +85,8 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /// Waits until the current file has been read, because the tables must not be closed while the
-  /// scrubber uses them.
+  /// Waits until the current file has been read, because the database must not be closed while the
+  /// scrubber uses it.
   @Override
   public void close() {
     closed.countDown();

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 /// One unhealthy node must not stop the cluster. So messages are delayed by at most [#HOLD_MAX],
 /// and are never delayed for a node that is starting, is unreachable, or makes no progress.
 ///
-/// Owner: the applier. Any thread may call [#names]. Limits: remembers for at most [#MARKS_MAX]
-/// entries when they were applied.
+/// Owner: the store's apply thread. Any thread may call [#names]. Limits: keeps the apply times of
+/// at most [#MARKS_MAX] log entries.
 public final class SlowNodes {
   static final Duration LAG_MAX = Duration.ofSeconds(20);
   static final long LAG_BYTES_MAX = 64 << 20;
@@ -26,10 +26,12 @@ public final class SlowNodes {
   private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
   private static final int MARKS_MAX = 1_000;
 
-  /// When this node applied an entry, and how many bytes it had applied before.
+  /// The time at which this node applied a log entry, and the total size of the entries that it had
+  /// applied before.
   private record Mark(long nanos, long bytes) {}
 
-  /// The index that another node has applied, and when that index was first seen.
+  /// The index of the last log entry that another node has applied, and when that index was first
+  /// seen.
   private record Seen(long applied, long nanos) {}
 
   private final Supplier<Collection<Presence>> others;
@@ -87,9 +89,9 @@ public final class SlowNodes {
             || bytes - missing.getValue().bytes > LAG_BYTES_MAX);
   }
 
-  /// Whether this node should delay its next entry because another node is slow.
+  /// Whether this node should delay its next log entry because another node is slow.
   ///
-  /// @param sinceNanos the time since this node sent its last entry
+  /// @param sinceNanos the time since this node sent its last log entry
   public boolean holdsBack(long sinceNanos) {
     return !names.isEmpty() && sinceNanos < HOLD_MAX.toNanos();
   }

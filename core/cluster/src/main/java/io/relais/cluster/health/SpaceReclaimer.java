@@ -7,20 +7,20 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Reclaims the disk space of deleted data. The tables compact their files only while new data
-/// arrives, so an idle node would otherwise never free that space.
+/// Reclaims the disk space of deleted data. The store's database compacts its files only while new
+/// data arrives, so an idle node would otherwise never free that space.
 ///
 /// The files are rewritten when they are more than twice as large as their live data. A rewrite
 /// then writes fewer bytes than it frees. The amount of live data is an estimate that can be too
 /// low, so any excess that remains after a rewrite counts as live, and does not trigger another
 /// rewrite.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 public final class SpaceReclaimer {
   static final long CHECK_INTERVAL_MILLIS = 20_000;
 
-  /// How much wasted disk space is tolerated without rewriting the table files. This is larger than
-  /// a write buffer, because the tables free that much space by themselves.
+  /// How much wasted disk space is tolerated without rewriting the database files. This is larger
+  /// than the database's write buffer, because the database frees that much space by itself.
   static final long TOLERATED_BYTES = 80 << 20;
 
   private static final int QUEUE_ENTRY_BYTES = 40;
@@ -51,7 +51,7 @@ public final class SpaceReclaimer {
             .sum();
   }
 
-  /// Rewrites the table files if they waste too much space. Called between batches.
+  /// Rewrites the database files if they waste too much space. Called between batches of commands.
   ///
   /// @return whether a rewrite has ended since the last call
   public boolean poll(long nowMillis) {

@@ -6,27 +6,28 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a node with a nearly full disk stop taking part in the log, so that the other nodes can
-/// accept messages again. To the other nodes it then looks like a node that is down: it remains a
-/// member, and catches up when it returns.
+/// Lets a node with a nearly full disk pause log replication and voting, so that the other nodes
+/// can accept messages again. To the other nodes it then looks like a node that is down: it remains
+/// a cluster member, and catches up when it returns.
 ///
-/// Disks tend to fill up at the same time. So a node steps aside only with the leader's consent,
-/// and returns when the other voters with free space no longer form a majority. Messages are then
-/// refused, but consumers can still drain their queues.
+/// Disks tend to fill up at the same time. So a node pauses only with the leader's consent, and
+/// returns when the other voters with free space no longer form a majority. Messages are then
+/// refused, but subscribers can still drain their queues.
 ///
 /// Owner: the thread of the [HealthMonitor]. Any thread may call [#isAside] and [#refusesClients].
 public final class StepAside {
   private static final Logger LOG = LoggerFactory.getLogger(StepAside.class);
 
-  /// How long the node waits before it pauses the log, so that the last commands of the
-  /// disconnected clients can complete.
+  /// How long the node waits between disconnecting its clients and pausing log replication, so that
+  /// the last commands of those clients can complete.
   static final Duration LEAVING = Duration.ofSeconds(1);
 
-  /// How long the other voters with free disk space may lack a majority before this node rejoins
-  /// the log despite its full disk. This is longer than an election takes.
+  /// How long the other voters with free disk space may lack a majority before this node resumes
+  /// log replication despite its full disk. This is longer than an election takes.
   static final Duration GRACE = Duration.ofSeconds(3);
 
-  /// The node that steps aside.
+  /// The actions with which a node whose disk is full stops serving clients and pauses log
+  /// replication.
   public interface Node {
     /// Hands over the leadership, and sends the clients to other nodes.
     void handOver();
@@ -49,7 +50,8 @@ public final class StepAside {
   private final Clock clock;
   private volatile Phase phase = Phase.VOTING;
   private long leftNanos;
-  private long target; // the index that a returning node must reach; negative if not yet known
+  // the log index that the node must reach after it resumes replication; negative if not yet known
+  private long target;
   private long sparedNanos; // when the other voters with free space last had a majority
 
   public StepAside(Node node, LeaderRequest consent, Clock clock) {

@@ -26,8 +26,8 @@ public interface Consensus {
   /// @param cluster the ID of the cluster. Messages from nodes of other clusters are ignored
   /// @param node the name of this node
   /// @param folder where the log is stored
-  /// @param bind the address of the log's separate port. This node listens there only while a
-  ///   member runs an older version without [LogLinks]
+  /// @param bind the address of the separate port that older versions use for log replication. This
+  ///   node listens there only while another node runs such a version, which lacks [LogLinks]
   /// @param addresses the addresses of that separate port on all nodes that can be members,
   ///   including this one
   /// @param votes tests whether a member should be a voter
@@ -51,8 +51,8 @@ public interface Consensus {
       BiFunction<String, byte[], Receipt> courier,
       LogLinks links) {}
 
-  /// The log of a member. The node also uses this interface to report changes in the reachability
-  /// of other nodes.
+  /// One node's copy of the replicated log. The node also uses this interface to report changes in
+  /// the reachability of other nodes.
   interface Log extends ReplicatedLog {
     /// Adds an entry.
     ///

@@ -66,8 +66,8 @@ public final class ExternalLog implements ReplicatedLog {
   private volatile long readIndex;
   private volatile boolean closed;
 
-  // Used only by the reader.
-  // the last entry passed to the replica; initially, the checkpoint's last entry
+  // Used only by the reader thread. The last log entry that was passed on to be applied; initially,
+  // the checkpoint's last entry.
   private Position lastApplied;
   // The known gaps in the record indexes after `lastApplied`. Maps the index before each gap to the
   // index after it.
@@ -76,8 +76,8 @@ public final class ExternalLog implements ReplicatedLog {
   private Position lastReported = Position.NONE;
   private long reportedNanos;
 
-  /// Starts to pass the entries after the newest checkpoint to the replica. A checkpoint must
-  /// exist.
+  /// Starts to read the log entries after the newest checkpoint, and passes them to `replica`,
+  /// which applies them. A checkpoint must exist.
   ///
   /// @param failed called if the server no longer has an entry that this node has applied or needs
   ///   next

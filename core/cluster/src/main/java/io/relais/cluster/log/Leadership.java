@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Determines from the records of an [ExternalLog] which nodes are alive, and which node is the
-/// leader. The server orders the entries, so the leader only performs the tasks that one node does
-/// for the whole cluster. Two simultaneous leaders therefore cannot damage the state.
+/// leader. The external server orders the log entries, so the leader only performs the tasks that
+/// one node does for the whole cluster. Two simultaneous leaders therefore cannot damage the stored
+/// data.
 ///
 /// A [Claim] names a leader and its term. Each record contains the highest claim that its writer
 /// knows, so all nodes soon agree. If the leader is silent, a node claims the next term for itself.
@@ -48,7 +49,8 @@ final class Leadership {
   private boolean hadContact;
   private long contactSinceNanos;
   private long readBackNanos; // when this node last read a record of its own
-  private long knownUntilNanos; // when this node sent the last record that it has read back
+  // the send time of the newest own record that this node has read back from the log server
+  private long knownUntilNanos;
 
   Leadership(String node, Supplier<Set<String>> members) {
     this.node = node;

@@ -7,7 +7,7 @@ import java.util.List;
 /// A server outside of Relais that stores the records of an [ExternalLog] in a single order, like a
 /// Kafka topic. The server may lose its newest records, and reuse their indexes.
 ///
-/// `toString` returns the location of the log, for use in messages.
+/// `toString` returns the location of the log, for use in error and log messages.
 public interface LogServer {
   /// The `cluster.log` settings for one type of server.
   interface Settings {

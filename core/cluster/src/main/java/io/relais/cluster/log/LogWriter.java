@@ -35,7 +35,8 @@ final class LogWriter implements AutoCloseable {
   // the next entry to write: null if there is none, NO_ENTRY for a heartbeat
   private byte @Nullable [] waiting = LogRecord.NO_ENTRY;
   private byte @Nullable [] writing;
-  // the last entry that the server has confirmed, or null if it has lost that entry
+  // the last log entry that the server has confirmed, or null if the server has since lost that
+  // entry
   private byte @Nullable [] written;
   private @Nullable LogRecord confirmed; // the last record that the server has confirmed
   // the stamp (record ID) of the last entry that the server has confirmed
@@ -58,8 +59,8 @@ final class LogWriter implements AutoCloseable {
     thread.start();
   }
 
-  /// Queues an entry without blocking. An entry that is offered repeatedly is written only once, so
-  /// that a slow server or reader does not get more work.
+  /// Queues a log entry for writing, without blocking. If the same entry is passed repeatedly, it
+  /// is written only once, so that a slow server or reader does not get more work.
   synchronized void offer(byte[] entry) {
     if (entry != writing && entry != written) {
       waiting = entry;
@@ -75,9 +76,9 @@ final class LogWriter implements AutoCloseable {
     }
   }
 
-  /// Called when this node has read one of its own records back from the server. If reading has
-  /// skipped the last entry that the server confirmed, the server has lost that entry, so [#offer]
-  /// accepts it again.
+  /// Called when this node has read one of its own records back from the server. If the last log
+  /// entry that the server confirmed was written before this record but was never read back, the
+  /// server has lost that entry. [#offer] then allows it to be written again.
   synchronized void onReadBack(long stamp) {
     if (readBack < confirmedEntry && confirmedEntry < stamp) {
       written = null;

@@ -9,8 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A log that all nodes of a cluster share. All nodes receive its entries in the same order. An
-/// entry appears in the log when it is safe: with a [Consensus], when a majority of the nodes has
-/// it on disk, and with an [ExternalLog], when the server has it.
+/// entry appears in the log when it is safe. If the nodes replicate the log themselves
+/// ([Consensus]), a majority must have the entry on disk. If an external server stores the log
+/// ([ExternalLog]), that server must have it.
 ///
 /// A proposed entry can get lost, or can appear twice. So the sender must recognize its own
 /// entries, and resend an entry that does not appear.
@@ -75,7 +76,7 @@ public interface ReplicatedLog extends AutoCloseable {
 
   /// The status of a log that is stored on a server outside of Relais.
   ///
-  /// @param address the location of the log, for use in messages
+  /// @param address the location of the log, for use in error and log messages
   /// @param isReplicated see [LogServer#isReplicated]
   /// @param problem why this node currently cannot use the log, or null
   /// @param loss describes what the log had lost when this node started, or null

@@ -17,12 +17,12 @@ import org.slf4j.LoggerFactory;
 /// Releases the sessions and the exclusive subscriptions held by nodes that have stopped responding
 /// or were removed. Only the leader does this.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 public final class AbsentNodes {
   private static final Logger LOG = LoggerFactory.getLogger(AbsentNodes.class);
 
-  /// A node loses its sessions if the leader receives nothing from it for this long. Its clients
-  /// may have moved to other nodes, and their wills are due.
+  /// If the leader receives nothing from a node for this long, that node's clients are treated as
+  /// disconnected. They may have moved to other nodes, and their wills are due.
   public static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -36,8 +36,8 @@ public final class AbsentNodes {
   private final @Nullable KnownMembers members;
   private final Interval checks;
   private final ArrayDeque<Command> pendingCommands = new ArrayDeque<>(); // still to be sent
-  // Whether a session may belong to a node that has no incarnation in the state. Finding such nodes
-  // reads every session, so it is done only while this is true.
+  // Whether a session may belong to a node that the store does not list as started. Finding such
+  // nodes reads every session, so it is done only while this is true.
   private boolean mayHaveUnknownOwners = true;
 
   public AbsentNodes(
@@ -50,8 +50,8 @@ public final class AbsentNodes {
     this.members = members;
   }
 
-  /// Called when a removed node has been deleted from the state. That node may have claimed a
-  /// session just before, so the session owners must be checked again.
+  /// Called when the store has deleted its record of a removed node. That node may have taken over
+  /// a session just before, so the session owners must be checked again.
   public void onNodeGone() {
     mayHaveUnknownOwners = true;
   }
@@ -90,10 +90,10 @@ public final class AbsentNodes {
   }
 
   /// Returns the first commands that release an absent node's sessions, and queues the rest. The
-  /// node first gets a new incarnation, so that the other nodes ignore its commands if it is still
-  /// alive.
+  /// first command increments the number of that node's current run (its incarnation), so that the
+  /// other nodes ignore its commands if it is still alive.
   ///
-  /// @param before the sessions of all incarnations below this number are released
+  /// @param before only the sessions of runs with a lower number are released
   private List<Command> release(String absent, long before, List<String> clients) {
     long next = state.incarnation(absent) + 1;
     pendingCommands.addAll(disown(absent, before, clients));

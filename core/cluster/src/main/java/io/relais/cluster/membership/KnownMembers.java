@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /// and from other nodes, and keeps the newest version of the member list, the [Roster], in its
 /// [Membership].
 ///
-/// In the state, each version of the roster is a document. Only one change can create the next
-/// version, so concurrent changes cannot overwrite each other.
+/// The store keeps each version of the member list as a separate record. Only one change can create
+/// the next version, so concurrent changes cannot overwrite each other.
 ///
 /// Owner: any thread. Changes are made while holding this object's monitor.
 public final class KnownMembers {
@@ -57,7 +57,7 @@ public final class KnownMembers {
     this.membership = stored;
   }
 
-  /// Sets the listener that receives the roster now, and after each change.
+  /// Sets the listener that receives the member list now, and after each change.
   public synchronized void setListener(Consumer<Roster> next) {
     listener = next;
     next.accept(roster());
@@ -68,7 +68,7 @@ public final class KnownMembers {
     return membership;
   }
 
-  /// Returns the current roster, or the configured nodes if this node has no cluster yet.
+  /// Returns the current member list, or the configured nodes if this node has no cluster yet.
   public Roster roster() {
     Membership current = membership;
     return current == null ? settings.configured() : current.roster();
@@ -97,8 +97,8 @@ public final class KnownMembers {
   }
 
   /// Prepares the next start of a node that exits because of a store failure. After corruption, the
-  /// node's data is marked as damaged, so that the next start replaces it. After a read error it is
-  /// not, because the error may be temporary, and may affect all nodes.
+  /// node's data is marked as damaged, so that the next start replaces it. After a read error, the
+  /// data is not marked, because the error may be temporary, and may affect all nodes.
   ///
   /// @return a message that explains why the node exits
   public String onDamage(StoreException damage) {
@@ -129,7 +129,7 @@ public final class KnownMembers {
     }
   }
 
-  /// Adopts a roster of this cluster, if it is newer than the known roster.
+  /// Adopts a member list of this cluster, if it is newer than the known list.
   public synchronized void learn(Roster roster) {
     Membership current = membership;
     if (current == null || isRemoved() || roster.version() <= current.roster().version()) {
@@ -152,7 +152,7 @@ public final class KnownMembers {
     }
   }
 
-  /// Adopts the newest roster in the state.
+  /// Adopts the newest member list in the store.
   public void learn(Documents documents) {
     Map.Entry<String, String> newest =
         documents.all(COLLECTION).subMap(id(0), true, id(Long.MAX_VALUE), true).lastEntry();
@@ -161,18 +161,19 @@ public final class KnownMembers {
     }
   }
 
-  /// Returns the command that stores a roster, unless a roster with that version already exists.
+  /// Returns the command that stores a member list. The command has no effect if a list with that
+  /// version already exists.
   public Command change(Roster next) {
     return new Command.PutDocument(COLLECTION, id(next.version()), true, next.encode());
   }
 
-  /// Whether this node's configured address differs from its address in the roster.
+  /// Whether this node's configured address differs from its address in the cluster's member list.
   public boolean hasMoved() {
     Roster.Seat seat = roster().seats().get(settings.node());
     return seat != null && !isRemoved() && !seat.isAt(settings.address());
   }
 
-  /// Returns the command that stores this node's address in the roster.
+  /// Returns the command that stores this node's address in the cluster's member list.
   public Command storeAddress() {
     return change(roster().withMoved(settings.node(), settings.address()));
   }
@@ -181,8 +182,8 @@ public final class KnownMembers {
     return command instanceof Command.PutDocument put && put.collection().equals(COLLECTION);
   }
 
-  /// Returns the ID of the document that stores a version of the member list. The ID includes the
-  /// cluster ID, because a restored backup contains the member lists of another cluster.
+  /// Returns the ID under which a version of the member list is stored. The ID includes the cluster
+  /// ID, because a restored backup contains the member lists of another cluster.
   private String id(long version) {
     return "%s/%019d".formatted(Objects.requireNonNull(membership).cluster(), version);
   }

@@ -24,7 +24,7 @@ public record Majority(Roster roster, List<Presence> nodes) {
             .toList());
   }
 
-  /// Returns the members that have a vote in the log. An external log has no voters.
+  /// Returns the nodes that are Raft voters. If an external server stores the log, there are none.
   public static Set<String> voters(ReplicatedLog log) {
     return log.external() == null ? log.status().voters() : Set.of();
   }
@@ -33,10 +33,10 @@ public record Majority(Roster roster, List<Presence> nodes) {
     return nodes.stream().filter(node -> roster.votes(node.node()) && !node.node().equals(member));
   }
 
-  /// Whether a member with a full disk can stop taking part in the log, which requires that the
+  /// Whether a node with a full disk can pause log replication and voting, which requires that the
   /// other voters with free space form a majority.
   ///
-  /// @param voters the members that currently have a vote in the log
+  /// @param voters the nodes that are currently Raft voters
   public boolean hasRoomWithout(String member, Set<String> voters) {
     long withRoom =
         votersExcept(member)
@@ -46,12 +46,12 @@ public record Majority(Roster roster, List<Presence> nodes) {
         && nodes.stream().allMatch(node -> node.health().isKnown());
   }
 
-  /// Whether a member with damaged data can give up its vote. This requires that the other voters
-  /// can continue without it, and that one of them has intact data. If several members are damaged,
-  /// they leave in the order of their names, but a member that takes no part in the log leaves
-  /// first.
+  /// Whether a node with damaged data can give up its vote, so that it can be repaired. This
+  /// requires that the other voters can continue without it, and that one of them has intact data.
+  /// If several nodes are damaged, they give up their votes in the order of their names, but a node
+  /// that currently follows no leader goes first.
   ///
-  /// @param voters the members that currently have a vote in the log
+  /// @param voters the nodes that are currently Raft voters
   public boolean canRepair(String member, Set<String> voters) {
     if (votersExcept(member).noneMatch(Presence::isHealthy)) {
       return false;

@@ -65,8 +65,8 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
   /// Whether an operator has replaced this cluster through a recovery or a restore from a backup.
   /// In that case, the data of a node that is waiting for a repair is useless.
   public boolean isReplacedBy(Collection<Presence> others) {
-    // A node that was restored from a backup creates its new cluster only when all nodes respond,
-    // so it counts as a replacement only then.
+    // A node that was restored from a backup creates its new cluster only when all nodes respond.
+    // So the old cluster counts as replaced only if all nodes respond.
     boolean doAllRespond = others.size() == roster.names().size() - 1;
     return others.stream()
             .noneMatch(other -> includes(other) && other.standing() == Standing.MEMBER)
@@ -101,7 +101,7 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
   }
 
   /// Whether another node may have a copy of the data. False while this node creates the cluster,
-  /// because the other nodes copy their data from it.
+  /// because the other nodes have yet to copy the data from this node.
   public boolean hasOtherCopies() {
     return phase != Phase.CREATING && roster.names().size() > 1;
   }

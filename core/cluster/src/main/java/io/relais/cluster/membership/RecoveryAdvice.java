@@ -13,10 +13,10 @@ import java.util.TreeSet;
 ///
 /// Owner: none, immutable.
 public final class RecoveryAdvice {
-  /// The data of a responding node.
+  /// Describes the data that a responding node has.
   ///
-  /// @param lastEntry the index of the last entry that the node is known to have stored, or -1 if
-  ///   there is none
+  /// @param lastEntry the index of the last log entry that the node is known to have stored, or -1
+  ///   if there is none
   public record Copy(String node, boolean isIntact, long lastEntry) {
     public static Copy of(Presence node) {
       return new Copy(
@@ -40,8 +40,8 @@ public final class RecoveryAdvice {
     copies.sort(Comparator.comparingLong(Copy::lastEntry).reversed().thenComparing(Copy::node));
   }
 
-  /// Whether the operator needs this advice. False while a cluster is being created, when no node
-  /// has entries yet.
+  /// Whether the operator needs recovery advice. False while a cluster is being created, when no
+  /// node has log entries yet.
   public boolean isNeeded() {
     return (copies.getFirst().lastEntry > 0 || copies.stream().noneMatch(Copy::isIntact))
         && 2 * copies.stream().filter(copy -> copy.isIntact && voters.contains(copy.node)).count()

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// messages until free space exceeds the reserve by a quarter. This leaves room for
 /// acknowledgements and deletions, so no write fails because the disk is full.
 ///
-/// Owner: the applier. Any thread may call [#isFull] and [#spareBytes].
+/// Owner: the store's apply thread. Any thread may call [#isFull] and [#spareBytes].
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
   static final Outcome FULL =
@@ -30,7 +30,7 @@ public final class DiskSpace {
   private final long reserveBytes;
   private volatile long usable; // free bytes at the last check
   private long taken; // bytes submitted since the last check
-  // negative, so that a check is due at once on a new node, whose log time is 0
+  // negative, so that a check is due at once on a new node, where the store's clock is still 0
   private long checkedAt = -CHECK_INTERVAL_MILLIS;
   private long reclaimedAt;
   private volatile boolean full;
@@ -91,7 +91,7 @@ public final class DiskSpace {
     return usable - taken >= reserveBytes / 2;
   }
 
-  /// Checks the free disk space periodically. Called between batches.
+  /// Checks the free disk space periodically. Called between batches of commands.
   void poll(long nowMillis) {
     poll(nowMillis, usable - 2 * taken < reserveBytes && taken > 0);
   }

@@ -40,14 +40,14 @@ public final class LocalOrder implements Order {
   private final SpaceReclaimer reclaimer;
   private final SyncSchedule syncSchedule;
 
-  // Used only by the applier.
+  // Used only by the store's apply thread.
   private final ArrayDeque<Request> batch = new ArrayDeque<>();
   private final List<Request> answers = new ArrayList<>();
   // applied requests whose responses wait for the next sync
   private final List<Request> unsynced = new ArrayList<>();
 
-  /// Starts a new incarnation of the node, and releases the sessions that had a connection when the
-  /// node last stopped.
+  /// Records a new start of the node in the store, and marks the sessions that had a connection
+  /// when the node last stopped as disconnected.
   public LocalOrder(String node, NodeState nodeState, Requests requests, long reserveBytes) {
     long opening = nodeState.clock.nanos();
     nodeState.resumeTime(0);
@@ -89,9 +89,9 @@ public final class LocalOrder implements Order {
     state.apply(command, nodeState.logTimeMillis());
   }
 
-  /// Releases all sessions that have an owner. On a single node, they all belonged to an earlier
-  /// run of this node. The node may have had a different name then, because the default is the host
-  /// name, which changes when a container is recreated.
+  /// Marks all sessions that are still recorded as connected to a node as disconnected. On a single
+  /// node, they all belong to an earlier run of this node. The node may have had a different name
+  /// then, because the default is the host name, which changes when a container is recreated.
   private void disownAll(String node) {
     int ended = disown(node, incarnation);
     for (String other : state.nodes()) {
@@ -159,7 +159,8 @@ public final class LocalOrder implements Order {
     return false;
   }
 
-  /// Returns the time until the next step, unless a request wakes the applier earlier.
+  /// Returns how long the store's apply thread may sleep before it calls [#step] again, unless a
+  /// request wakes it earlier.
   long pauseNanos() {
     long dueMillis = Math.min(state.nextDueMillis(), syncSchedule.wakeMillis());
     return TimeUnit.MILLISECONDS.toNanos(
@@ -224,9 +225,9 @@ public final class LocalOrder implements Order {
         syncSchedule.onOutcomeHeld(now);
       }
     }
-    // Pass the effects to the loops before sending responses. If a client publishes again after an
-    // acknowledgement, its new message then cannot overtake the deliveries that this batch has
-    // caused.
+    // Pass the resulting deliveries and other actions to the loops before sending responses. If a
+    // client publishes again after an acknowledgement, its new message then cannot overtake the
+    // deliveries that this batch has caused.
     nodeState.effects.flush();
     requests.onApplied(applied);
     requests.respond(answers);

@@ -15,18 +15,19 @@ public interface Order {
   /// How long commands may wait for the cluster before the node refuses new clients.
   long SILENCE_MILLIS_MAX = 5_000;
 
-  /// Sets the store's limits. Called before the applier starts, on the thread that starts the
-  /// store.
+  /// Sets the store's limits. Called on the thread that starts the store, before the store starts
+  /// applying commands.
   ///
   /// @param limits the limits that apply from now on. A store that was opened with
   ///   `Store.ofCluster` ignores them if its cluster already has limits
   void begin(StoreLimits limits);
 
-  /// Runs on the applier's thread, until the `Store` is closing and all submitted commands have
-  /// been applied.
+  /// Applies commands until the `Store` is closing and all submitted commands have been applied.
+  /// This is the body of the store's apply thread.
   void run(Closing closing);
 
-  /// Releases everything except the state. Must also work if [#run] was never called.
+  /// Releases this object's resources, but leaves the store's data (`State`) open. Must also work
+  /// if [#run] was never called.
   void close();
 
   /// Reports whether the store is closing.
@@ -48,7 +49,7 @@ public interface Order {
   /// Whether this node is part of a cluster.
   boolean isShared();
 
-  /// Whether data is synced to the disks of several machines before an outcome is returned.
+  /// Whether data is synced to the disks of several machines before a command's result is returned.
   default boolean isReplicated() {
     return false;
   }

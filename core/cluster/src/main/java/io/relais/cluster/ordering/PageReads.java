@@ -8,11 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Throttles the reads of queues, replays and retained messages, so that their pages need little
-/// memory even if all clients read at once. A page counts against the limit only from its read
-/// until its loop has handled it, so no read has to wait for a client.
+/// Throttles the reads of queued, replayed and retained messages, so that their results (pages)
+/// need little memory even if all clients read at once. A page counts against the limit only until
+/// the event loop that requested it has handled it, so no read has to wait for a client.
 ///
-/// Owner: the applier. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one page.
+/// Owner: the store's apply thread. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one
+/// page.
 public final class PageReads {
   /// The limit for the total size of the pages that have been read, but not yet handled by their
   /// loops. It is small, so that pages are short-lived and the garbage collector rarely has to copy
@@ -28,7 +29,7 @@ public final class PageReads {
     this.wakeApplier = wakeApplier;
   }
 
-  /// Whether another page may go to a loop.
+  /// Whether the memory limit allows another page of messages to be passed to an event loop.
   boolean hasRoom() {
     return bytes.get() < BYTES_MAX;
   }

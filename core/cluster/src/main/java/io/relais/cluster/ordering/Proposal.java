@@ -11,18 +11,19 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// An entry that this node has sent, and that has not appeared in the log yet. The entry is resent
-/// if it was refused, or if a new leader was elected. A timeout is only the last resort, because a
-/// large entry takes a long time on a slow network.
+/// A log entry that this node has sent, and that has not appeared in the replicated log yet. The
+/// entry is resent if it was refused, or if a new leader was elected. A timeout is only the last
+/// resort, because a large entry takes a long time on a slow network.
 ///
-/// Owner: the applier. Another thread sends the entry, and any thread may read the final fields.
+/// Owner: the store's apply thread. Another thread sends the entry, and any thread may read the
+/// final fields.
 final class Proposal {
   private static final long RETRY_MILLIS_MIN = 10;
   private static final long UNKNOWN_MILLIS = 1_000;
   private static final long TAKEN_MILLIS = 5_000;
 
-  // The lowest network speeds that are expected. UNKNOWN_MILLIS and TAKEN_MILLIS are extended by
-  // the time that the entry takes to send at these speeds.
+  // The lowest network speeds that are expected. The resend timeouts UNKNOWN_MILLIS and
+  // TAKEN_MILLIS are extended by the time that the log entry takes to send at these speeds.
   private static final int UNKNOWN_BYTES_PER_MILLI = 1_000;
   private static final int TAKEN_BYTES_PER_MILLI = 100;
 
@@ -84,14 +85,14 @@ final class Proposal {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - createdNanos);
   }
 
-  /// Returns the former leader to which the entry is still being sent although another node now
-  /// leads, or null if that is not the case.
+  /// If the log entry is still being sent to a node that is no longer the leader, returns that
+  /// node. Otherwise returns null.
   @Nullable String formerLeader(ReplicatedLog log) {
     String leader = isSending ? log.leader() : null;
     return leader == null || leader.equals(attempt.leader) ? null : attempt.leader;
   }
 
-  /// Whether the entry must be resent now.
+  /// Whether the log entry must be resent now.
   boolean isLost(ReplicatedLog log) {
     if (isSending) {
       return false;

@@ -63,7 +63,8 @@ import org.slf4j.LoggerFactory;
 /// loops are appended to the log, one entry at a time. Every node applies all log entries,
 /// including its own. The node that sent an entry then responds to its loops.
 ///
-/// Owner: the applier. The log's thread delivers entries, and another thread sends them.
+/// Owner: the store's apply thread. The log's thread delivers entries, and another thread sends
+/// them.
 public final class ReplicatedOrder implements Order {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedOrder.class);
   private static final int ENTRIES_WAITING_MAX = 64;
@@ -72,30 +73,31 @@ public final class ReplicatedOrder implements Order {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(2);
 
-  /// The applier's polling interval while commands of this node are waiting, or are in flight and
-  /// may have to be resent.
+  /// How often the store's apply thread polls while commands of this node are waiting, or are in
+  /// flight and may have to be resent.
   private static final long IN_FLIGHT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// The applier's polling interval while this node may soon have to send an entry without
-  /// commands.
+  /// How often the store's apply thread polls while this node may soon have to send an empty log
+  /// entry, for example to trigger an expiry.
   private static final long DUE_SOON_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long IDLE_MILLIS = 500;
 
-  /// How long a command may wait to be batched with others if no client is waiting for it. An entry
-  /// costs far more than the commands in it.
+  /// How long a command may wait to be batched with others if no client is waiting for it.
+  /// Replicating a log entry costs far more than the commands in it.
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// How long a stopping node keeps trying to send its last entries. Without a majority, this
+  /// How long a stopping node keeps trying to send its last log entries. Without a majority, this
   /// cannot succeed.
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// With an external log, the leader sends an empty entry after this long without any entry.
-  /// Heartbeats make that log grow even in an idle cluster. The server can delete them only after a
-  /// new checkpoint, and a new checkpoint needs a new entry.
+  /// If an external server stores the log, the leader sends an empty log entry after this long
+  /// without any entry. The nodes' heartbeats make that log grow even in an idle cluster. The
+  /// server can delete them only after a new checkpoint, and a new checkpoint needs a new entry.
   private static final long QUIET_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
 
-  /// The upper bound of the random number that [#nextIncarnation] adds to the clock.
+  /// The upper bound of the random number that [#nextIncarnation] adds to the current time to
+  /// create the ID of this node's run.
   private static final int INCARNATION_STEP_MAX = 1_000_000;
 
   private static final Outcome TOO_LARGE =
@@ -119,7 +121,7 @@ public final class ReplicatedOrder implements Order {
   private final boolean isReplicated;
   private final LinkedBlockingQueue<ArrivedEntry> arrived =
       new LinkedBlockingQueue<>(ENTRIES_WAITING_MAX);
-  // limits the bytes of entries not yet applied
+  // limits the total size of the log entries that are waiting to be applied
   private final Semaphore room = new Semaphore(BYTES_WAITING_MAX);
   private final ExecutorService sender;
   private final RandomGenerator random;
@@ -136,19 +138,19 @@ public final class ReplicatedOrder implements Order {
   private final Lag lag = new Lag();
   private final DiskSpace space;
 
-  // Used only by the applier.
+  // Used only by the store's apply thread.
   private final List<Request> fresh = new ArrayList<>();
   private final ArrayDeque<Request> gathered = new ArrayDeque<>();
   private long gatheredNanos; // when `gathered` became non-empty
-  // the entry in flight; volatile, because other threads read how long it has waited
+  // the log entry in flight; volatile, because other threads read how long it has waited
   private volatile @Nullable Proposal sent;
   private boolean joined;
-  // Whether this node has caught up with the cluster's log time. Until then, its entries must not
-  // advance that time.
+  // Whether this node has caught up with the store's clock, which all nodes share. Until then, this
+  // node's log entries must not advance that clock.
   private volatile boolean hasTime;
   // the remaining commands that release the sessions of earlier runs; set while joining
   private @Nullable Iterator<Command.Disown> toDisown;
-  private long lastEntryNanos; // when this node created its last entry
+  private long lastEntryNanos; // when this node created its last log entry
   private long sequence;
   private final LeaderLoss leaderLoss = new LeaderLoss();
   private @Nullable String leader; // the leader at the last check
@@ -212,7 +214,7 @@ public final class ReplicatedOrder implements Order {
     this.absent = new AbsentNodes(node, state, this.log, members, clock);
   }
 
-  /// Passes entries from the thread of the log to the applier.
+  /// Passes log entries from the log's thread to the store's apply thread.
   private final class LogReader implements ReplicatedLog.Replica {
     @Override
     public Position newestCheckpoint() {
@@ -247,7 +249,8 @@ public final class ReplicatedOrder implements Order {
       return checkpoints == null ? Position.NONE : checkpoints.begin(space.isFull());
     }
 
-    /// Downloads a checkpoint, which is used when the state is reopened. See [#mustReopen].
+    /// Downloads a checkpoint, which is used when the node reopens its stored data. See
+    /// [#mustReopen].
     @Override
     public void fetchCheckpoint(String from) throws IOException {
       if (checkpoints != null) {
@@ -256,10 +259,10 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Applies entries until this node has caught up, and releases the sessions of its earlier runs.
-  /// Called on the thread that starts the node.
+  /// Applies log entries until this node has caught up, and releases the sessions of its earlier
+  /// runs. Called on the thread that starts the node.
   ///
-  /// @return false if the state must be reopened first, see [#mustReopen]
+  /// @return false if the node must reopen its stored data first, see [#mustReopen]
   public boolean join() throws InterruptedException {
     boolean hasJoined = false;
     while (!hasJoined && !mustReopen()) {
@@ -268,8 +271,8 @@ public final class ReplicatedOrder implements Order {
     return hasJoined;
   }
 
-  /// Whether the state must be reopened, because a checkpoint from another node has arrived, or the
-  /// log has closed itself.
+  /// Whether the node must reopen its stored data, because a checkpoint from another node has
+  /// arrived, or the log has closed itself.
   public boolean mustReopen() {
     return hasFetched() || log.hasClosed();
   }
@@ -296,11 +299,11 @@ public final class ReplicatedOrder implements Order {
     return joined;
   }
 
-  /// Sends the next entry that this node needs to join the cluster. The first entry announces a new
-  /// incarnation. Once that entry appears in the log, this node has applied all earlier entries.
-  /// Before that, the node may not know its previous incarnation number, so the new number can be
-  /// too low. All nodes then ignore the entry, and this node starts over with a higher number. See
-  /// [#beginAgain].
+  /// Sends the next log entry that this node needs to join the cluster. The first entry announces a
+  /// number that identifies this run of the node (its incarnation). Once that entry appears in the
+  /// log, this node has applied all earlier entries. Before that, the node may not know the number
+  /// of its previous run, so the new number can be too low. All nodes then ignore the entry, and
+  /// this node starts over with a higher number. See [#beginAgain].
   private void sendNextOfJoin() {
     if (sequence == 0 || state.incarnation(node) != incarnation) {
       toDisown = null;
@@ -311,10 +314,10 @@ public final class ReplicatedOrder implements Order {
     if (!hasTime) {
       nodeState.resumeTime(reportedTimeMillis());
       hasTime = true;
-      // This node's first entry carried an outdated log time. Nodes of version 1.2 or older
-      // conclude from it that this node's clock is far ahead, so they would not advance the log
-      // time over a later outage of the cluster (see SystemClocks). This empty entry reports the
-      // correct times.
+      // Send an empty log entry with the correct times, because this node's first entry carried an
+      // outdated value of the store's clock. Nodes of version 1.2 or older would conclude that this
+      // node's system clock is far ahead. After a later outage of the cluster, they would then not
+      // add the downtime to the store's clock (see SystemClocks).
       send(List.of());
       return;
     }
@@ -352,7 +355,8 @@ public final class ReplicatedOrder implements Order {
         .orElse(0);
   }
 
-  /// Returns the log time, or 0 if this node has not caught up yet. May be called from any thread.
+  /// Returns the time on the store's clock, or 0 if this node has not caught up yet. May be called
+  /// from any thread.
   public long knownTimeMillis() {
     return hasTime ? nodeState.logTimeMillis() : 0;
   }
@@ -364,7 +368,7 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Stops reading the log, so that the state can be reopened.
+  /// Stops reading the log, so that the node can reopen its stored data.
   public void abandon() {
     closed = true;
     arrived.clear(); // unblocks the log's thread if it is waiting for room in this queue
@@ -424,7 +428,8 @@ public final class ReplicatedOrder implements Order {
     return next != null || hasRead || isBusy;
   }
 
-  /// Returns the time until the next step, unless an entry or a request arrives earlier.
+  /// Returns how long the store's apply thread may sleep before it calls [#step] again, unless a
+  /// log entry or a request arrives earlier.
   public long pauseNanos() {
     if (sent != null || !gathered.isEmpty()) {
       return IN_FLIGHT_POLL_NANOS;
@@ -529,7 +534,8 @@ public final class ReplicatedOrder implements Order {
 
   // ---- sending
 
-  /// Sends the commands that the loops have submitted, if no other entry is in flight.
+  /// Sends the commands that the loops have submitted as a log entry, unless this node already has
+  /// an entry in flight.
   ///
   /// @param now true to send without waiting for more commands
   /// @return whether anything was done
@@ -564,8 +570,8 @@ public final class ReplicatedOrder implements Order {
     return hasRead;
   }
 
-  /// Whether messages are being delayed so that a slow node can catch up. The lanes then fill up,
-  /// and the loops stop reading from publishers.
+  /// Whether messages are being delayed so that a slow node can catch up. Requests to the store
+  /// then pile up, and the loops stop reading from publishers.
   private boolean holdsBack() {
     return slow.holdsBack(clock.nanos() - lastEntryNanos)
         && gathered.stream()
@@ -581,7 +587,8 @@ public final class ReplicatedOrder implements Order {
   ///
   /// @return whether there were any such reads
   private boolean gather() {
-    // no limit is needed, because loops stop reading when their lanes are congested
+    // no limit is needed, because loops stop reading from publishers when too many requests are
+    // waiting
     requests.gather(fresh, Long.MAX_VALUE);
     if (fresh.isEmpty()) {
       return false;
@@ -608,7 +615,8 @@ public final class ReplicatedOrder implements Order {
     requests.respond(reads);
   }
 
-  /// Sends one entry of limited size. The remaining commands wait for the next entry.
+  /// Sends the waiting commands as one log entry of limited size. The remaining commands wait for
+  /// the next entry.
   private void sendNextEntry() {
     ByteWriter entry = beginEntry();
     List<Request> included = new ArrayList<>(gathered.size());
@@ -641,8 +649,8 @@ public final class ReplicatedOrder implements Order {
     return true;
   }
 
-  /// On the leader, sends an entry without commands if time-based work, such as an expiry, is due
-  /// and no node is sending entries. The entry advances the log time, which makes all nodes perform
+  /// On the leader, sends an empty log entry if time-based work, such as an expiry, is due and no
+  /// node is sending entries. The entry advances the store's clock, which makes all nodes perform
   /// that work.
   private boolean sendIfWorkIsDue() {
     boolean isTime =
@@ -656,13 +664,13 @@ public final class ReplicatedOrder implements Order {
     return true;
   }
 
-  /// Sends an entry without commands if one is needed for any of these reasons:
+  /// Sends an empty log entry if one is needed for any of these reasons:
   ///
-  /// - This node must report its state digest, so that the nodes can tell whose state is wrong (see
-  ///   [ReplicaCheck]).
+  /// - This node must report the digest of its data, so that the nodes can tell whose data is wrong
+  ///   (see [ReplicaCheck]).
   /// - A retained message was published to a will's topic since this node's last entry. If the node
-  ///   dies, its wills count as due at the time of its last entry, so that message would wrongly
-  ///   make them outdated.
+  ///   dies, its clients' wills get the time of that entry, so they would wrongly count as older
+  ///   than the retained message.
   /// - A checkpoint has been requested, which needs a new entry.
   private boolean sendOwedReport() {
     long quietNanos = clock.nanos() - lastEntryNanos;
@@ -772,9 +780,10 @@ public final class ReplicatedOrder implements Order {
             .formatted(entry.report().index(), String.join(" and ", majority)));
   }
 
-  /// Starts a new incarnation and resends the entry's commands. Called after the other nodes have
-  /// released this node's sessions and ignored the entry. If a client has connected to another node
-  /// in the meantime, that client's commands are refused individually.
+  /// Resends the commands of a log entry that all nodes have ignored, because they considered this
+  /// node down and released its sessions. This node first takes a new run ID (incarnation), as if
+  /// it had restarted. If a client has connected to another node in the meantime, that client's
+  /// commands are refused individually.
   private void beginAgain(Proposal refused) {
     if (joined) {
       LOG.warn("The other nodes considered this node down: its clients must reconnect");
@@ -784,9 +793,9 @@ public final class ReplicatedOrder implements Order {
     refused.requests.reversed().forEach(gathered::addFirst);
   }
 
-  /// Returns a new incarnation number, which includes a random part. Otherwise, a clock that was
-  /// set back could produce the same number twice, and this node would mistake entries of its
-  /// earlier run for its own.
+  /// Returns a new number that identifies this run of the node. It includes a random part.
+  /// Otherwise, a clock that was set back could produce the same number twice, and this node would
+  /// mistake log entries of its earlier run for its own.
   private long nextIncarnation() {
     return Math.max(state.incarnation(node), clock.millis())
         + 1
@@ -805,7 +814,8 @@ public final class ReplicatedOrder implements Order {
     if (members != null && KnownMembers.isChange(command)) {
       members.learn(state.documents());
       if (checkpoints != null) {
-        checkpoints.makeDue(); // checkpoint now, so that a new member has few entries to replay
+        // checkpoint now, so that a new cluster node has few log entries to replay
+        checkpoints.makeDue();
       }
     }
     while (submitted != null && submitted.hasNext()) {
@@ -816,11 +826,12 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Delivers a message from another node to the transient sessions on this node.
+  /// Delivers a message from another node to the clean sessions on this node.
   ///
   /// A message from this node is not delivered here, because the code that submitted it does that.
-  /// But if this node chose another node to deliver the message to a shared group, this method
-  /// starts to track the message, because the chosen node may die before it receives the message.
+  /// But if this node chose another node to deliver the message to a shared subscription, this
+  /// method starts to track the message, because the chosen node may die before it receives the
+  /// message.
   private void publish(Command command, Outcome outcome, boolean isOwn) {
     if (!(command instanceof Command.Append append)
         || !(outcome
@@ -878,8 +889,8 @@ public final class ReplicatedOrder implements Order {
     ReplicatedLog.Status status = log.status();
     ArrivedEntry next = arrived.peek();
     long applied = next == null ? status.given() : Math.min(status.given(), next.at.index() - 1);
-    // Also use the indexes that the other nodes report, because this node's log does not learn of
-    // commits while the disk hangs, or while the node has left the log due to a full disk.
+    // Also use the log indexes that the other nodes report, because this node's log does not learn
+    // of commits while the disk hangs, or while replication is paused due to a full disk.
     Map<String, Presence> others = peers == null ? Map.of() : peers.present();
     long newest =
         Math.max(

@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries commands and reads from the loops to the applier, and the responses back.
+/// Carries commands and reads from the event loops to the store's apply thread (the applier), and
+/// the responses back.
 ///
-/// Owner: each lane belongs to its loop, and everything else to the applier. Limits: if more than
+/// Owner: each [Lane] belongs to its loop, and everything else to the applier. Limits: if more than
 /// [#CONGESTED_AT] requests or [#CONGESTED_BYTES] are waiting, loops stop reading from publishers.
 /// Messages submitted with [Lane#offer] have their own limit, [#OFFERED_BYTES_MAX], and [PageReads]
 /// limits the memory of read results.
@@ -43,11 +44,12 @@ public final class Requests {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong offeredBytes = new AtomicLong();
-  private final List<LoopLane> lanesWithResponses = new ArrayList<>(); // used only by the applier
+  // used only by the store's apply thread
+  private final List<LoopLane> lanesWithResponses = new ArrayList<>();
   private final PageReads pages = new PageReads(this::wake);
   private volatile @Nullable Thread applier;
-  // A flag in addition to `unpark`, whose wake-up is lost if the applier happens to be waiting for
-  // a lock.
+  // Set in addition to calling `unpark`, because that wake-up is lost if the store's apply thread
+  // happens to be waiting for a lock.
   private volatile boolean isWoken;
   private volatile boolean isPolling;
 
@@ -56,7 +58,7 @@ public final class Requests {
     applier = thread;
   }
 
-  /// Wakes the applier. May be called from any thread.
+  /// Wakes the store's apply thread. May be called from any thread.
   public void wake() {
     isWoken = true;
     LockSupport.unpark(applier);
@@ -67,7 +69,7 @@ public final class Requests {
     return isWoken;
   }
 
-  /// Waits for requests, for at most the given time. Called by the applier.
+  /// Waits for requests, for at most the given time. Called by the store's apply thread.
   void await(long nanos) {
     if (!isWoken()) {
       LockSupport.parkNanos(this, nanos);
@@ -75,8 +77,8 @@ public final class Requests {
     isWoken = false;
   }
 
-  /// Sets whether the applier is polling for requests. While it polls,
-  /// [acknowledgements][Request#isAcknowledgement] from subscribers do not wake it. So the applier
+  /// Sets whether the store's apply thread is polling for requests. While it polls,
+  /// [acknowledgements][Request#isAcknowledgement] from subscribers do not wake it. So that thread
   /// must call [#gather] once more after it has stopped polling, or it could miss them.
   void setPolling(boolean polls) {
     isPolling = polls;
@@ -116,8 +118,8 @@ public final class Requests {
     }
   }
 
-  /// Runs the reads among the requests. A read that exceeds the memory limit for pages is deferred
-  /// until [#respondToDeferred].
+  /// Runs those of the given requests that are reads. If earlier read results have used up their
+  /// memory limit, a read is deferred until [#respondToDeferred].
   void evaluate(Iterable<Request> requests, State state) {
     for (Request request : requests) {
       if (request instanceof Read<?> read) {
@@ -129,8 +131,8 @@ public final class Requests {
     }
   }
 
-  /// Runs the deferred reads that can continue, and sends their responses. Called between batches,
-  /// after all earlier effects and responses have been sent.
+  /// Runs the deferred reads that can continue, and sends their responses. Called between batches
+  /// of commands, after the loops have been sent everything that earlier commands caused.
   ///
   /// @return whether any read could continue
   boolean respondToDeferred(State state) {
@@ -252,11 +254,11 @@ public final class Requests {
 
     Lane.@Nullable Series series;
 
-    /// A callback that receives the outcome on the applier's thread, as soon as the command is
+    /// A callback that receives the outcome on the store's apply thread, as soon as the command is
     /// applied.
     Consumer<Outcome> applied = unused -> {};
 
-    /// Set by the applier.
+    /// Set by the store's apply thread.
     Outcome outcome = Outcome.DONE;
 
     /// Whether the command was refused before it was sent to the log. Used only in a cluster.
@@ -270,12 +272,12 @@ public final class Requests {
       this.awaited = awaited;
     }
 
-    /// Called by the applier when it has applied the command.
+    /// Called by the store's apply thread when it has applied the command.
     void onApplied(Outcome result) {
       outcome = result;
-      // The outcome contains retained messages, which count against the memory limit for pages.
-      // Unlike a read, a command cannot be deferred until there is room. So if there is none, omit
-      // the messages, and let the caller read them itself.
+      // The outcome contains retained messages, which count against the memory limit for read
+      // results. Unlike a read, a command cannot be deferred until there is room. So if there is
+      // none, omit the messages, and let the caller read them itself.
       if (result instanceof Outcome.RetainedQueued queued && !queued.direct().isEmpty()) {
         if (pages().hasRoom()) {
           chargePage(bytesOf(queued.direct()));
@@ -321,16 +323,16 @@ public final class Requests {
     }
   }
 
-  /// A query of the state. It runs after the commands of its batch, so it sees everything that was
-  /// submitted earlier. In a cluster, a read with `isImmediate` set does not wait for these
-  /// commands.
+  /// A query of the stored data. It runs after the commands that are applied in the same batch, so
+  /// it sees everything that was submitted earlier. In a cluster, a read with `isImmediate` set
+  /// does not wait for these commands.
   static final class Read<T> extends Request {
     private final Function<? super State, T> query;
     private final Consumer<T> listener;
     final boolean isImmediate;
     private boolean needsSync;
-    // Returns the size of the result in bytes, for the memory limit on pages. If null, the read is
-    // not limited, and so is never deferred.
+    // Returns the size of the result in bytes, which counts against the memory limit for read
+    // results. If null, the read is not limited, and so is never deferred.
     private @Nullable ToLongFunction<T> size;
     private @Nullable T found;
 
@@ -345,7 +347,7 @@ public final class Requests {
       this.listener = listener;
     }
 
-    /// Runs the query and keeps its result. Called on the applier's thread.
+    /// Runs the query and keeps its result. Called on the store's apply thread.
     void evaluate(State state) {
       T answer = query.apply(state);
       found = answer;
@@ -383,11 +385,14 @@ public final class Requests {
 
   final class LoopLane implements Lane {
     private final Executor loop;
-    private List<Request> gathered = new ArrayList<>(); // requests of this turn; owned by the loop
-    private long offeredInTurn; // message bytes passed to `offer` in this turn; owned by the loop
-    // message bytes passed to `submit` in this turn; owned by the loop
+    // requests since the last flush; owned by the loop
+    private List<Request> gathered = new ArrayList<>();
+    // message bytes passed to `offer` since the last flush; owned by the loop
+    private long offeredInTurn;
+    // message bytes passed to `submit` since the last flush; owned by the loop
     private long submittedInTurn;
-    private @Nullable List<Request> responses; // responses of this batch; owned by the applier
+    // responses to send to the loop in one task; owned by the store's apply thread
+    private @Nullable List<Request> responses;
 
     LoopLane(Executor loop) {
       this.loop = loop;
@@ -546,8 +551,9 @@ public final class Requests {
       submittedInTurn = 0;
       boolean canWait = areOnlyAcknowledgements(batch);
       arrived.add(batch);
-      // Read isPolling only after adding the batch. Then either the applier's last poll finds the
-      // batch, or this thread sees that polling has stopped and wakes the applier.
+      // Read isPolling only after adding the batch. Then either the last poll of the store's apply
+      // thread finds the batch, or this thread sees that polling has stopped and wakes the apply
+      // thread.
       if (!canWait || !isPolling) {
         wake();
       }

@@ -78,8 +78,8 @@ public final class AddressClaims {
   }
 
   /// Checks whether another process responds as this node at this node's address in the member
-  /// list. If so, this node is a clone. This also detects a clone whose configured address is
-  /// unchanged, and which therefore never announces a new address.
+  /// list. If so, this process is a duplicate. This also detects a duplicate whose configured
+  /// address is unchanged, and which therefore never announces a new address.
   public void checkOwnSeat(Presence self) {
     Roster.Seat seat = self.roster().seats().get(self.node());
     if (seat != null && hasDuplicateAt(seat.address(), Claimant.of(self))) {
@@ -108,8 +108,8 @@ public final class AddressClaims {
 
   /// Records another node's response to the announcement of this node's new address.
   ///
-  /// @param response an empty string if the address was accepted, otherwise the address of the real
-  ///   member. See [#judge]
+  /// @param response an empty string if the address was accepted, otherwise the address at which
+  ///   another process already runs as this node. See [#judge]
   public void onResponse(String other, String response) {
     if (response.isEmpty()) {
       acceptedBy.add(other);
@@ -126,7 +126,8 @@ public final class AddressClaims {
         && !acceptedBy.contains(other.node());
   }
 
-  /// Returns the address of the real member if this node is a clone, otherwise null.
+  /// If this process is a duplicate of a running node, returns the address of that node. Otherwise
+  /// returns null.
   public @Nullable String original() {
     return original;
   }

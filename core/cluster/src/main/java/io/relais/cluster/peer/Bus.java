@@ -40,9 +40,9 @@ public interface Bus {
     void closed(String node);
   }
 
-  /// Returns the other current members, as an immutable set. This is cheap, and may be called from
-  /// any thread. A new member is in the set before this node applies the first entry that the
-  /// member has proposed.
+  /// Returns the names of the other cluster nodes, as an immutable set. This is cheap, and may be
+  /// called from any thread. A new node is in the set before this node applies the first log entry
+  /// that the new node has proposed.
   Set<String> nodes();
 
   /// Starts to open links. Until this is called, links from other nodes are refused.

@@ -36,9 +36,11 @@ final class EntryLinks {
   private final Map<String, Open> links = new ConcurrentHashMap<>();
 
   private final ReentrantLock sending = new ReentrantLock(); // guards the three fields below
-  private @Nullable Open proven; // the link whose last entry the leader accepted
-  private byte @Nullable [] offered; // the last entry that `offer` wrote to the `proven` link
-  private int unread; // how many of the leader's responses on the `proven` link are still unread
+  private @Nullable Open proven; // the connection on which the leader accepted the last log entry
+  // the last log entry that `offer` wrote to the connection in `proven`
+  private byte @Nullable [] offered;
+  // how many of the leader's responses on the connection in `proven` are still unread
+  private int unread;
 
   EntryLinks(Peers peers) {
     this.peers = peers;

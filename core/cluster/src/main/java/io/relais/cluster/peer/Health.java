@@ -6,20 +6,21 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The part of a [Presence] that lets other nodes detect an unhealthy node.
+/// The part of a node's reported status ([Presence]) that lets other nodes detect that it is
+/// unhealthy.
 ///
 /// @param process a random number that distinguishes two processes with the same node name
 /// @param isDamaged whether the node's data is damaged or wrong, and the repair has not finished
 /// @param wasRepaired whether the node has recently replaced damaged data with a copy
-/// @param hasSteppedAside whether the node takes no part in the log, because its disk is nearly
+/// @param hasSteppedAside whether the node has paused log replication, because its disk is nearly
 ///   full
 /// @param diskWaitMillis how long the node's log has recently had to wait for the disk
-/// @param milestones some of the entries that the node has applied, including the last one. Nodes
-///   compare them to detect diverged logs
-/// @param logTimeMillis the node's current log time, or 0 if the node is still starting or runs
-///   version 1.2
-/// @param lastEntryAtStart the index of the last entry that the node was known to have stored when
-///   it started, even if its files had lost that entry, or -1 if unknown
+/// @param milestones some of the log entries that the node has applied, including the last one.
+///   Nodes compare them to detect diverged logs
+/// @param logTimeMillis the current time on the clock of the node's store, or 0 if the node is
+///   still starting or runs version 1.2
+/// @param lastEntryAtStart the index of the last log entry that the node was known to have stored
+///   when it started, even if its files had lost that entry, or -1 if unknown
 public record Health(
     long process,
     boolean isDamaged,

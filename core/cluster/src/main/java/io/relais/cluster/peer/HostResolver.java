@@ -198,7 +198,7 @@ public final class HostResolver {
       lookup.complete(address);
     }
     if (hasChanged) {
-      // not this object's lock, because a hanging disk write must not block lookups
+      // lock `storage` instead of this object, because a hanging disk write must not block lookups
       synchronized (storage) {
         storage.accept(addresses());
       }

@@ -3,7 +3,7 @@ package io.relais.cluster.peer;
 import io.relais.storage.ClusterFormats;
 import java.io.IOException;
 
-/// This node and another one cannot read each other's format.
+/// Thrown if this node and another node use incompatible versions of the data format.
 final class IncompatibleNodeException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -44,7 +44,7 @@ final class LinkBus implements Bus {
     final Link link;
     final LinkedBlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     final AtomicLong bytes = new AtomicLong();
-    // whether the frames that the other node sends when a link opens have all arrived
+    // whether all the initial frames have arrived that the other node sends on a new link
     volatile boolean greeted;
 
     /// The limit for the queued bytes. There is no limit while this node queues its initial frames
@@ -71,7 +71,7 @@ final class LinkBus implements Bus {
 
   private final String localNode;
   private final Dialer dialer;
-  // Former members stay in the map, so that two links for the same name never overlap.
+  // Removed nodes stay in the map, so that two links for the same node name never overlap.
   private final Map<String, RemoteNode> others = new ConcurrentHashMap<>();
   private volatile Set<String> nodes = Set.of();
   private volatile @Nullable Receiver receiver;

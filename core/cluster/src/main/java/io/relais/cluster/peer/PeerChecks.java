@@ -34,8 +34,9 @@ public final class PeerChecks {
     /// Announces this node's address to another node, which handles it in
     /// [PeerChecks#onAddressClaim].
     ///
-    /// @return an empty string if the address is accepted, otherwise the address of the real
-    ///   member. An older version returns no result, which counts as acceptance
+    /// @return an empty string if the address is accepted, otherwise the address at which another
+    ///   process already runs as this node. An older version returns no result, which counts as
+    ///   acceptance
     String claimAddress(Presence other, InetSocketAddress localAddress) throws IOException;
 
     /// Closes the connections that lead to the former address of a member.
@@ -264,16 +265,16 @@ public final class PeerChecks {
     }
   }
 
-  /// Handles another node's claim that it has moved.
+  /// Handles another node's announcement that it has moved to a new address.
   ///
   /// @param process a random number that distinguishes two processes with the same node name
-  /// @return an empty string if the claim is accepted, otherwise the address at which the real
-  ///   member responds
+  /// @return an empty string if the new address is accepted, otherwise the address at which another
+  ///   process still runs as that node
   public String onAddressClaim(String other, InetSocketAddress claimed, long process)
       throws IOException {
     var claimant = new AddressClaims.Claimant(duties.presence().cluster(), other, process);
     InetSocketAddress known = address(other);
-    // already accepted; the node repeats its claim until the member list has the address
+    // already accepted; the node keeps announcing its new address until the member list has it
     if (claimed.equals(known)) {
       return "";
     }

@@ -29,13 +29,14 @@ public interface PeerView {
   /// Returns the addresses at which the nodes reach each other, as `HOST:PORT`.
   Map<String, String> addresses();
 
-  /// Whether the [Bus] link to a node is open, and the frames that the node sends when a link opens
-  /// have all arrived.
+  /// Whether the direct link ([Bus]) to a node is open, and all the initial frames that the node
+  /// sends on a new link have arrived.
   boolean isLinked(String other);
 
   AddressClaims claims();
 
-  /// Requests a change from another node, and waits until it is done.
+  /// Requests a cluster change, such as removing a member, from another node, and waits until it is
+  /// done.
   ///
   /// @return the reason if the change was refused, otherwise an empty string
   String requestChange(String other, Peers.Change change, String member) throws IOException;

@@ -42,13 +42,13 @@ public final class Peers implements PeerView, AutoCloseable {
   /// A node that has not responded for this long is considered unreachable, rather than just busy.
   public static final Duration UNREACHABLE = Duration.ofSeconds(5);
 
-  // "RLC3" in ASCII. It stays the same in all cluster formats
+  // "RLC3" in ASCII. It stays the same in all versions of the protocol between nodes
   private static final int MAGIC = 0x52_4C_43_33;
   private static final int UNIDENTIFIED_MAX = 64;
   // a large accept queue, so that a connection flood does not keep nodes out
   private static final int BACKLOG = 1_000;
   private static final int CONNECT_MILLIS = 1_000;
-  // timeout of `about`; short, because an operator is waiting
+  // timeout for requesting another node's status report; short, because an operator is waiting
   private static final int ABOUT_MILLIS = 1_000;
   private static final int RESPONSE_MILLIS = 3_000;
   private static final int REQUEST_BYTES_MAX = 2 << 20;
@@ -78,8 +78,8 @@ public final class Peers implements PeerView, AutoCloseable {
     DRAIN,
     /// Sent to the member itself: accept clients again.
     RESUME,
-    /// Sent to the leader: the member's disk is nearly full, and the member wants to stop taking
-    /// part in the log.
+    /// Sent to the leader: the member's disk is nearly full, and the member wants to pause log
+    /// replication and voting.
     STEP_ASIDE
   }
 
@@ -96,7 +96,7 @@ public final class Peers implements PeerView, AutoCloseable {
     /// @return the reason if the change was refused, or an empty string if it is done
     String onChange(Change change, String member);
 
-    /// Called with a roster that another node of this cluster has reported.
+    /// Called with a member list that another node of this cluster has reported.
     default void onRoster(Roster roster) {}
 
     /// Called when the host name of a member resolves to a different IP address.
@@ -365,8 +365,8 @@ public final class Peers implements PeerView, AutoCloseable {
       return presence;
     }
     presence = presenceAt(address);
-    // Open a persistent connection for polling (a Watch) only if the other node knows this node as
-    // a member of its cluster, because it would otherwise refuse the connection.
+    // Open a persistent connection for status polling only if the other node knows this node as a
+    // member of its cluster. Otherwise, the other node would refuse the connection.
     if (presence.node().equals(other)
         && presence.roster().has(node)
         && checks.isSameCluster(presence)) {
@@ -446,7 +446,7 @@ public final class Peers implements PeerView, AutoCloseable {
     }
   }
 
-  /// Sends an entry to the leader. Only one thread at a time may do so.
+  /// Sends a log entry to the leader. Only one thread at a time may do so.
   public Receipt sendEntry(String leader, byte[] entry) {
     return entryLinks.send(leader, entry);
   }
@@ -577,7 +577,8 @@ public final class Peers implements PeerView, AutoCloseable {
         link.out.flush();
         IncompatibleNodeException.check(other, formats, formats());
         if (checks.present(other) == null) {
-          checkSoon(other); // the other node was down, so it has just started
+          // the sender did not respond to its last check, so it has probably just started
+          checkSoon(other);
         }
         return;
       }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param clientAddress the address for clients, as `HOST:PORT`, or an empty string if unknown
 /// @param clockAheadMillis how far the node's clock is ahead of the requesting node's clock
 /// @param logType the type of log, such as `raft` or `kafka`
-/// @param newestFormat the newest cluster format that the node can read
-/// @param applied the index of the last entry that the node has applied, or [#UNKNOWN] if not
+/// @param newestFormat the newest version of the cluster's data format that the node can read
+/// @param applied the index of the last log entry that the node has applied, or [#UNKNOWN] if not
 ///   reported
 /// @param requests the number of request types that the node supports, or 0 if not reported
 /// @param limits the store limits in the node's configuration, or null if its version does not
@@ -47,7 +47,8 @@ public record Presence(
     Health health) {
   public static final long UNKNOWN = -1;
 
-  /// The type of the log that the nodes keep themselves.
+  /// The log type of a cluster whose nodes replicate the log themselves, without an external
+  /// server.
   public static final String OWN_LOG = "raft";
 
   private static final long CLOCKS_DIFFER_MILLIS = 60_000;

@@ -11,18 +11,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The members of a cluster. Each change goes through the log and gets the next version number. So
-/// the roster with the higher version is always the valid one, no matter which node sent it.
+/// The list of a cluster's members. Each change goes through the replicated log and gets the next
+/// version number. So the list with the higher version is always the valid one, no matter which
+/// node sent it.
 ///
-/// @param version 0 for the initial roster, which lists the nodes that created the cluster
-/// @param format the cluster format that all members write, see [ClusterFormats]
+/// @param version 0 for the initial list, which has the nodes that created the cluster
+/// @param format the version of the data format that all members write, see [ClusterFormats]
 public record Roster(long version, int format, Map<String, Seat> seats) {
-  /// One member's entry in the roster.
+  /// One node in the cluster's member list.
   ///
   /// @param address the address at which other nodes reach the member. It is resolved for each
   ///   connection
-  /// @param since the roster version that added the member. It distinguishes the member from an
-  ///   earlier one with the same name
+  /// @param since the version of the list that added the member. It distinguishes the member from
+  ///   an earlier one with the same name
   /// @param votes false for a member that has the data and serves clients, but never counts towards
   ///   a majority
   public record Seat(InetSocketAddress address, long since, boolean votes) {
@@ -45,8 +46,8 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     return 2 * voters().stream().filter(voter -> !empty.contains(voter)).count() <= voters().size();
   }
 
-  /// Creates the roster of the configured nodes. It uses the oldest format, so that a node without
-  /// data can talk to any cluster.
+  /// Creates the initial member list from the configured nodes. It uses the oldest data format, so
+  /// that a node without data can talk to any cluster.
   public static Roster ofFounders(Map<String, InetSocketAddress> addresses) {
     Map<String, Seat> seats = new TreeMap<>();
     addresses.forEach((name, at) -> seats.put(name, new Seat(at, 0, true)));
@@ -83,7 +84,7 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     return new Roster(version + 1, format, next);
   }
 
-  /// Returns the next version of the roster, in which the member has a new address.
+  /// Returns the next version of the member list, in which the given node has a new address.
   public Roster withMoved(String node, InetSocketAddress address) {
     Map<String, Seat> next = new TreeMap<>(seats);
     next.computeIfPresent(node, (unused, seat) -> new Seat(address, seat.since, seat.votes));
@@ -100,8 +101,8 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     return new Roster(version + 1, newer, seats);
   }
 
-  /// Encodes the roster for files, the log and other nodes. The first line has the version and the
-  /// format, and each further line describes a member.
+  /// Encodes the member list for files, the log and other nodes. The first line has the list's
+  /// version and the cluster's data format, and each further line describes a member.
   public String encode() {
     var text = new StringBuilder().append(version).append(format == 1 ? "" : " " + format);
     seats.forEach(

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Polls another node for its [Presence] over one connection, because a new connection with its TLS
-/// handshake costs far more than the response.
+/// Polls another node for its status ([Presence]) over one persistent connection, because a new
+/// connection with its TLS handshake costs far more than the response.
 ///
 /// Owner: the thread that checks on that node. Limits: [#RESPONSES_MAX] responses per connection,
 /// so that an expired certificate or a changed IP address is noticed.

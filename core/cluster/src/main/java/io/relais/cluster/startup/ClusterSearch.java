@@ -143,9 +143,9 @@ public final class ClusterSearch {
         });
   }
 
-  /// Checks that the nodes that are configured, but are not in this node's stored member list, do
-  /// not belong to another cluster. If they do, this node was probably started with the wrong data
-  /// directory.
+  /// Checks for nodes that are configured but missing from this node's stored member list, and
+  /// fails if they belong to another cluster. In that case, this node was probably started with the
+  /// wrong data directory.
   public void requireNoOtherCluster(Membership membership) throws IOException {
     Map<String, InetSocketAddress> unknown = new TreeMap<>(settings.configured().addresses());
     unknown.keySet().removeAll(membership.roster().names());

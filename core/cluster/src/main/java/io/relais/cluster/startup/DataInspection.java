@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// Inspects a data directory before the node opens its log, and returns a [Verdict], which says
 /// whether the node can start or needs a repair. The verdict is not stored, so a node starts
 /// normally once its files are restored. The inspection removes only what a crash has left
-/// incomplete. It does not check an external log, see [ExternalStart].
+/// incomplete. It does not check a log on an external server, see [ExternalStart].
 ///
-/// The table files are read completely only after a read error, or before the tables are rebuilt
-/// from a checkpoint, because the startup time must not depend on the size of the store. The
-/// `Scrubber` reads them later.
+/// The database files are read completely only after a read error, or before the database is
+/// rebuilt from a checkpoint, because the startup time must not depend on the size of the store.
+/// The `Scrubber` reads them later, in the background.
 ///
 /// Owner: the thread that starts the node.
 public final class DataInspection {
@@ -47,7 +47,8 @@ public final class DataInspection {
   private final Path data;
   private final TableEngine engine;
   private @Nullable Membership membership;
-  // the last log entry in the tables, or null if the node must resume from its checkpoint
+  // the last log entry that was applied to the database, or null if the node must resume from its
+  // checkpoint
   private @Nullable Position tablesEnd;
   private long tablesTimeMillis;
   private long checkpointTimeMillis;
@@ -145,8 +146,9 @@ public final class DataInspection {
     membership = new MembershipFiles(data).read();
     Path log = data.resolve(NodeFiles.LOG_FOLDER);
     if (membership != null) {
-      // After an external log was lost, operators can delete the local log folder to create a new
-      // cluster. In that case, ignore the remaining copy of the membership.
+      // After an external log server has lost the log, operators can delete the local log folder to
+      // create a new cluster. In that case, ignore the copy of the membership file that remains
+      // outside that folder.
       if (!membership.logType().equals(Presence.OWN_LOG)
           && membership.phase() == Phase.MEMBER
           && Files.notExists(log)
@@ -155,8 +157,8 @@ public final class DataInspection {
       }
       return;
     }
-    // Version 1.2 moves its only membership file aside during a repair, so a node without tables
-    // looks for the file there.
+    // Version 1.2 moves its only membership file to the BEFORE_REPAIR folder during a repair, so a
+    // node without a database looks for the file there.
     if (!engine.hasTables(tables())) {
       Membership former = new MembershipFiles(data.resolve(DataDirectory.BEFORE_REPAIR)).read();
       membership = former == null ? null : former.in(Phase.JOINING);
@@ -210,9 +212,9 @@ public final class DataInspection {
       onFailure(Kind.WITNESS, "An earlier run has found that the data is damaged or wrong", false);
     } else {
       if (hasLog) {
-        // If the file that records the tables' last entry (AppliedMark) is missing, a crash may
-        // have interrupted the replacement of the tables. Unreadable tables are then not reported
-        // as damage.
+        // If the file that records the last log entry in the database (AppliedMark) is missing, a
+        // crash may have interrupted the replacement of the database. An unreadable database is
+        // then not reported as damage.
         Kind otherwise = applied.equals(AppliedMark.Left.NOTHING) ? Kind.INTACT : Kind.REBUILD;
         passes(otherwise, () -> checkTables(files, applied));
       }
@@ -243,8 +245,8 @@ public final class DataInspection {
     }
     engine.checkCheckpoint(checkpoint);
     try (Tables tables = engine.openToRead(checkpoint, CACHE_BYTES)) {
-      // The checkpoint shares files with the tables, so verify it fully if the tables are damaged
-      // or had a read error.
+      // The checkpoint shares files with the database, so verify the checkpoint fully if the
+      // database is damaged or had a read error.
       if (files.needsVerification() || kind == Kind.REBUILD) {
         tables.verify();
       }
@@ -278,8 +280,9 @@ public final class DataInspection {
   }
 
   /// Detects that the whole log folder was replaced by an older copy. Such a copy is consistent in
-  /// itself, so only a comparison with the tables reveals it. The tables take their log time from
-  /// an entry that was synced before they were written, so they cannot be newer than an intact log.
+  /// itself, so only a comparison with the database reveals it. The database's timestamp comes from
+  /// a log entry that was synced before the database was written, so it cannot be later than the
+  /// newest timestamp in an intact log.
   private boolean isOlderThanTables(Consensus.StoredLog log, long checkpoint) throws IOException {
     if (tablesTimeMillis <= checkpointTimeMillis) {
       return false;
@@ -293,7 +296,7 @@ public final class DataInspection {
     return tablesTimeMillis > logTimeMillis;
   }
 
-  /// Returns the latest log time in a range of entries, or 0 if the log has none of them.
+  /// Returns the latest timestamp in a range of log entries, or 0 if the log has none of them.
   private static long newestTime(Consensus.StoredLog log, long after, long last)
       throws IOException {
     var newest = new AtomicLong();

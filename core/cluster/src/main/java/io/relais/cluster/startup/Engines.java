@@ -6,14 +6,15 @@ import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The engines that a cluster member needs from plugins.
+/// The storage and Raft implementations that a cluster node gets from plugins.
 ///
-/// @param cacheBytes the cache size for the tables
+/// @param tables opens the node's key-value database
+/// @param cacheBytes the cache size for that database
 public record Engines(TableEngine tables, long cacheBytes, Consensus consensus) {
-  /// Opens the tables, after removing any incomplete data that a power cut has left at the end of
-  /// the write-ahead log.
+  /// Opens the node's database, after removing any incomplete data that a power cut has left at the
+  /// end of its write-ahead log.
   ///
-  /// @throws StoreException if the tables are damaged
+  /// @throws StoreException if the database is damaged
   Tables openTables(Path folder) throws IOException {
     TableEngine.requireNone(tables.checkAndCutLog(folder));
     return tables.open(folder, cacheBytes);

@@ -31,9 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts a node whose log is stored by a [LogServer]. The node needs a checkpoint whose last
-/// record is still on the server. Until the node has such a checkpoint, its tables are left
-/// untouched, because they may be the only copy of the data.
+/// Starts a node whose cluster log is stored on an external server ([LogServer]). The node needs a
+/// checkpoint (a snapshot of its database) whose last log record is still on the server. Until the
+/// node has such a checkpoint, its database is left untouched, because it may be the only copy of
+/// the data.
 ///
 /// Owner: the thread that starts the node, except for [#waitsFor] and [#remember].
 public final class ExternalStart {
@@ -75,7 +76,7 @@ public final class ExternalStart {
 
   /// Creates the log of a new cluster.
   ///
-  /// @return the position of its first checkpoint
+  /// @return the log position at which the cluster's first checkpoint is to be made
   public Position begin(UUID cluster) throws InterruptedException {
     Position first = execute(() -> LogCursor.begin(server, cluster, clock));
     waitsFor = null;
@@ -169,8 +170,9 @@ public final class ExternalStart {
         clock);
   }
 
-  /// Records a recently applied entry, so that the next start can report lost records. The file is
-  /// not synced, because only that report depends on it. Called by the log's thread.
+  /// Writes the position of a recently applied log entry to a file, so that the next start can
+  /// report if the log server has lost that entry. The file is not synced, because only that report
+  /// depends on it. Called by the log's thread.
   private void remember(Position applied) {
     try (FileChannel file = PrivateFiles.open(appliedFile, CREATE, WRITE)) {
       String line = "%019d %019d\n".formatted(applied.index(), applied.term());

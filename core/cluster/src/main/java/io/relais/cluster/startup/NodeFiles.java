@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The tables, the checkpoints and the log in the data directory of a member. Opening them brings
-/// the tables as far up to date as is possible without the other nodes.
+/// The database, its checkpoints and the replicated log in the data directory of a cluster node.
+/// Opening them brings the database as far up to date as is possible without the other nodes.
 ///
 /// Owner: the thread that starts the node.
 public final class NodeFiles {
@@ -35,7 +35,7 @@ public final class NodeFiles {
   /// makes the next start verify all table files.
   static final String VERIFY = "verify";
 
-  /// Open tables, and the position of the last entry that they contain.
+  /// An open database, and the position of the last log entry that was applied to it.
   record Opened(Tables tables, Position at) {}
 
   final Path tables;
@@ -79,18 +79,19 @@ public final class NodeFiles {
     }
   }
 
-  /// Opens the state. Afterwards, the state is at the position of the newest checkpoint, and the
-  /// log continues from there.
+  /// Opens the node's database, and applies the committed entries of its local log. Afterwards, the
+  /// database is at the same log position as the newest checkpoint, and the log continues from
+  /// there.
   public EntryApplier open(Membership membership, Clock clock) throws IOException {
     useDownloaded();
-    // With an external log, do not resume from the tables. That log can lose entries, so the node
-    // must start from a checkpoint whose last entry is known to be still in the log.
+    // With an external log, do not resume from the existing database. That log can lose entries, so
+    // the node must start from a checkpoint whose last entry is known to be still in the log.
     boolean hasLog = membership.logType().equals(Presence.OWN_LOG);
     AppliedMark.Left lastRun = AppliedMark.read(logFolder);
     Opened opened = hasLog ? openIfCurrent(tables, lastRun) : null;
     if (opened == null) {
-      // First delete the file that records the tables' last entry. Otherwise, a crash while the
-      // tables are replaced would look like damage at the next start.
+      // First delete the file that records the last applied log entry. Otherwise, a crash while the
+      // database is replaced would look like damage at the next start.
       AppliedMark.delete(logFolder);
       opened = openCheckpoint(tables);
     }
@@ -114,9 +115,9 @@ public final class NodeFiles {
     }
   }
 
-  /// @param folder the folder with this node's tables, or with a copy of them
-  /// @return the open tables, or null if their log position is unknown or precedes the newest
-  ///   checkpoint
+  /// @param folder the folder with this node's database, or with a copy of it
+  /// @return the open database, or null if its last applied log entry is unknown or precedes the
+  ///   newest checkpoint
   @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left lastRun) throws IOException {
     if (lastRun.equals(AppliedMark.Left.NOTHING)) {
       return null;
@@ -133,8 +134,8 @@ public final class NodeFiles {
     }
   }
 
-  /// Returns the position of the last entry in the tables, or null if it is unknown or precedes the
-  /// newest checkpoint.
+  /// Returns the position of the last log entry that was applied to the database, or null if it is
+  /// unknown or precedes the newest checkpoint.
   @Nullable Position endOf(Tables found, AppliedMark.Left lastRun) {
     Position at = lastRun.entryAt(State.positionIn(found));
     return at != null && at.index() >= checkpoints.newest().index() ? at : null;
@@ -149,7 +150,8 @@ public final class NodeFiles {
     return new Opened(engines.openTables(folder), checkpoints.newest());
   }
 
-  /// Turns the tables of a single node, or empty ones, into the first checkpoint of a cluster.
+  /// Turns the database of a standalone node, or an empty database, into the first checkpoint of a
+  /// cluster.
   public void makeFirstCheckpoint(Position at) throws IOException {
     PrivateFiles.createFolder(tables);
     try (Tables single = engines.openTables(tables)) {
@@ -214,7 +216,7 @@ public final class NodeFiles {
     }
   }
 
-  /// Deletes the checkpoints and the log of an earlier cluster, but keeps the tables.
+  /// Deletes the checkpoints and the log of an earlier cluster, but keeps the database.
   public void clear() throws IOException {
     checkpoints.clear();
     DataDirectory.delete(logFolder);

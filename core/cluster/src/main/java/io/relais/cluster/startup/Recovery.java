@@ -30,9 +30,9 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the data of one stopped member into the initial data of a new cluster, or of a single
-/// node. It applies all entries that the node has, including entries that are not known to be
-/// committed, because another node may have acknowledged them.
+/// Turns the data of one stopped cluster node into the initial data of a new cluster, or of a
+/// single node. It applies all log entries that the node has, including entries that are not known
+/// to be committed, because another node may have acknowledged them.
 ///
 /// The recovery works on a copy, and keeps the original files. If it is interrupted, either the
 /// directory is unchanged, or the next start finishes the recovery.
@@ -50,8 +50,8 @@ public final class Recovery {
   /// @param members the members of the new cluster, or null for a single node
   public record Target(String node, @Nullable Roster members) {}
 
-  /// @param entries the number of entries that the recovery has applied
-  /// @param lastEntry the index of the last entry that the data contains, or -1 if unknown
+  /// @param entries the number of log entries that the recovery has applied
+  /// @param lastEntry the index of the last log entry that the data contains, or -1 if unknown
   /// @param notes messages for the operator, for example about data that was left out
   /// @param kept the folder with the original files
   public record Result(
@@ -119,8 +119,8 @@ public final class Recovery {
               .formatted(toSkip));
     }
     if (notes.isEmpty() && oldCommands > commandsIn(tables, false)) {
-      // The old tables have more commands than the replay produced, because the log is damaged or
-      // is on an external server. So use the old tables.
+      // The old database has applied more commands than the replay of the log did, because the log
+      // is damaged or is on an external server. So use the old database.
       copyOldTables(tables);
       lastEntry = -1;
       entries = 0;
@@ -273,8 +273,8 @@ public final class Recovery {
     }
   }
 
-  /// Returns the number of commands that the tables in a folder have applied, or 0 if there are no
-  /// readable tables.
+  /// Returns the number of commands that have been applied to the database in a folder, or 0 if
+  /// there is no readable database.
   ///
   /// @param verifies whether to read and verify all files
   private long commandsIn(Path folder, boolean verifies) throws IOException {

@@ -282,7 +282,7 @@ public final class Startup {
       LOG.info(
           "The data of this node is incomplete or damaged, so the node joins the cluster again");
       former = membership;
-      // must precede forget(), or the remaining tables would look like those of a single node
+      // must precede forget(), or the remaining data would look like that of a standalone node
       node.setDataAside();
       members.forget();
       return Step.SEARCH;
@@ -451,7 +451,7 @@ public final class Startup {
     return node.catchUp() ? Step.AWAIT_VOTE : step;
   }
 
-  /// Whether the leader seems to have removed this node from the log's members. That happens if the
+  /// Whether the leader seems to have removed this node from the Raft group. That happens if the
   /// node gave up its vote, and was then restored from an older snapshot, so it does not know that
   /// it has no vote. The leader sends such a node nothing until it joins again.
   private boolean seemsForgotten() {

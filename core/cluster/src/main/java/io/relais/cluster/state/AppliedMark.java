@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file that records which log entry was last applied to the tables, so that the node can resume
-/// from its tables at the next start. The file identifies the last two entries, each with the
-/// number of commands that the tables had applied after that entry.
+/// A file that records which log entry was last applied to the node's database, so that the node
+/// can resume from that database at the next start. The file identifies the last two entries, each
+/// with the total number of commands that had been applied after that entry.
 ///
-/// The file is never synced, so after a crash the tables may have stopped at some other entry. That
-/// is safe: each entry increases the command count, so neither recorded count then matches the
-/// tables, and the node starts from its checkpoint.
+/// The file is never synced, so after a crash the database may have stopped at some other entry.
+/// That is safe: each entry increases the command count, so neither recorded count then matches the
+/// database, and the node starts from its checkpoint.
 ///
 /// Owner: the thread that applies entries.
 public final class AppliedMark implements AutoCloseable {
@@ -29,26 +29,26 @@ public final class AppliedMark implements AutoCloseable {
   private static final String FILE = "tables";
   private static final int CHECKED_BYTES = 6 * Long.BYTES;
 
-  /// @param commands the tables' command count after the entry, or -1 while the entry is being
-  ///   applied
+  /// @param commands the total number of commands applied up to and including this log entry, or -1
+  ///   while the entry is being applied
   public record Point(Position entry, long commands) {
     static final Point NONE = new Point(Position.NONE, -1);
   }
 
-  /// The last two entries that the node's previous run recorded in the file.
+  /// The last two log entries that the node's previous run recorded in the file.
   public record Left(Point before, Point last) {
     public static final Left NOTHING = new Left(Point.NONE, Point.NONE);
 
-    /// Returns the entry after which the tables had applied exactly `commands` commands, or null if
-    /// neither recorded entry matches.
+    /// Returns the log entry after which exactly `commands` commands had been applied in total, or
+    /// null if neither recorded entry matches.
     public @Nullable Position entryAt(long commands) {
       return commands == last.commands
           ? last.entry
           : commands == before.commands ? before.entry : null;
     }
 
-    /// Returns the index of the entry that was being applied when the run ended, or -1 if there was
-    /// none.
+    /// Returns the index of the log entry that was being applied when the node last stopped, or -1
+    /// if there was none.
     public long unfinished() {
       return last.commands < 0 ? last.entry.index() : -1;
     }

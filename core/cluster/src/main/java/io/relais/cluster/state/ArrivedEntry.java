@@ -6,9 +6,9 @@ import io.relais.cluster.log.ReplicatedLog.Position;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// An entry that the log has delivered, and that waits for the applier.
+/// An entry that the replicated log has delivered, and that is waiting to be applied to the store.
 ///
-/// Owner: the applier. Any thread may read the final fields.
+/// Owner: the store's apply thread. Any thread may read the final fields.
 public final class ArrivedEntry {
   public final Position at;
   public final int size;

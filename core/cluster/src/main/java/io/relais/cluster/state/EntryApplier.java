@@ -32,9 +32,9 @@ public final class EntryApplier implements AutoCloseable {
   private final SystemClocks clocks;
   private volatile Position last;
 
-  /// @param last the last entry that has been applied to the tables
+  /// @param last the last log entry that has been applied to the node's database
   /// @param mark the file that records each applied entry, which [#close] closes. Null if no later
-  ///   start resumes from these tables
+  ///   start resumes from this database
   /// @param unfinished the index of the entry that was being applied when the last run ended, or -1
   ///   if there was none
   public EntryApplier(
@@ -53,16 +53,18 @@ public final class EntryApplier implements AutoCloseable {
     return last;
   }
 
-  /// Applies an entry whose outcomes nobody is waiting for.
+  /// Applies a log entry, and discards the results of its commands, because nobody is waiting for
+  /// them.
   public void replay(Position at, byte[] entry) {
     var unused = apply(at, LogEntry.read(entry), false, (unused2, unused3) -> {});
   }
 
-  /// Applies an entry and writes the changes. The caller flushes the effects.
+  /// Applies a log entry and writes the changes. The caller must then flush the resulting
+  /// notifications to the broker, such as session wake-ups (`Effects.flush`).
   ///
   /// @param outcomes receives each command with its outcome
-  /// @return false if the entry was ignored, because it was applied before or its sender had been
-  ///   declared down
+  /// @return false if the entry was ignored, because it was applied before or the node that sent it
+  ///   had been declared down
   public boolean apply(
       Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> outcomes) {
     // warn before trying the entry again, because an out-of-memory exit leaves no time to log
@@ -133,7 +135,7 @@ public final class EntryApplier implements AutoCloseable {
                         Collectors.counting())));
   }
 
-  /// Closes the [AppliedMark] file, but not the state.
+  /// Closes the [AppliedMark] file, but not the node's database.
   @Override
   public void close() {
     if (mark != null) {

@@ -7,9 +7,9 @@ import io.relais.storage.State;
 import io.relais.storage.StateSizes;
 
 /// The generation of an installation: a number that tells which release created it, and therefore
-/// which defaults it uses (see `ChangedDefault`). The generation is a document in the state, so all
-/// nodes of a cluster, and all backups and exports, have the same one. It is written once, before
-/// the first client connects.
+/// which defaults it uses (see `ChangedDefault`). The generation is kept in the store, so all nodes
+/// of a cluster, and all backups and exports, have the same one. It is written once, before the
+/// first client connects.
 public final class Generation {
   /// Installations that were created by 1.1.0 or earlier. Those releases stored no generation, so
   /// this value applies if none is found.
@@ -21,7 +21,8 @@ public final class Generation {
   /// Installations that were created by the first release after 1.2.0.
   public static final int AFTER_1_2 = 2;
 
-  /// The generation of the installations that this build creates.
+  /// The generation number given to installations that this build creates. It selects their default
+  /// settings.
   private static final int NEWEST = AFTER_1_2;
 
   public static final String COLLECTION = "installation";
@@ -34,10 +35,10 @@ public final class Generation {
     return stored == null ? UP_TO_1_1 : Integer.parseInt(stored);
   }
 
-  /// Whether the state belongs to a new installation that has never been used. Every release stores
-  /// its store limits before it accepts clients, so a state with limits has been used. A state that
-  /// was imported from an export has no limits, so this also checks for documents, users, sessions
-  /// and messages.
+  /// Whether the stored data belongs to a new installation that has never been used. Every release
+  /// saves the store's limits before it accepts clients, so saved limits prove earlier use. Data
+  /// that was imported from an export has no limits, so this also checks for stored JSON documents,
+  /// users, sessions and messages.
   public static boolean isUnused(State state) {
     StateSizes sizes = state.sizes();
     return !state.hasLimits()
@@ -49,8 +50,8 @@ public final class Generation {
         && sizes.delayedMessages() == 0;
   }
 
-  /// Returns the command that stores the newest generation, for a state where [#isUnused] is true.
-  /// If several nodes send the command, the first one wins.
+  /// Returns the command that marks a new installation (see [#isUnused]) as using this release's
+  /// defaults. If several nodes send the command, the first one wins.
   public static Command storeNewest() {
     return new Command.PutDocument(COLLECTION, ID, true, Integer.toString(NEWEST));
   }

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the effects that happen before the broker is ready, and forwards all effects
-/// afterwards. No clients are connected before then, so only new shared queues matter. They are
-/// remembered until the broker is ready.
+/// Receives the store's notifications ([Effects]), and forwards them to the broker once it is
+/// ready. No clients are connected before then, so only notifications about the queues of shared
+/// subscriptions matter. They are remembered until the broker is ready.
 ///
 /// Owner: the owner of the state.
 public final class LateEffects implements Effects {
@@ -23,7 +23,7 @@ public final class LateEffects implements Effects {
   private final Map<SubscriptionFilter, Long> queues = new LinkedHashMap<>();
   private final Map<SubscriptionFilter, Long> orphans = new LinkedHashMap<>();
 
-  /// Passes the remembered effects to the target, and forwards all later effects to it.
+  /// Passes the remembered notifications from the store to `to`, and forwards all later ones to it.
   public void begin(Effects to) {
     target = to;
     to.applied(applied);

@@ -12,12 +12,12 @@ import java.util.List;
 
 /// An entry of the cluster's log: a batch of commands that all nodes apply.
 ///
-/// @param format the cluster format in which the entry was written
+/// @param format the version of the cluster's data format in which the entry was written
 /// @param begin identifies the batch
-/// @param logTimeMillis the log time of the sending node
+/// @param logTimeMillis the time on the store's clock of the sending node
 /// @param wallMillis the system time of the sending node
-/// @param report the digest of the sending node's state after an earlier entry. Format 1 has no
-///   report
+/// @param report the digest of the sending node's stored data after an earlier entry. Format 1 has
+///   no report
 public record LogEntry(
     int format,
     Command.BeginBatch begin,
@@ -38,7 +38,8 @@ public record LogEntry(
     return to;
   }
 
-  /// Whether this is the first entry of a starting node, which does not know the log time yet.
+  /// Whether this is the first log entry of a starting node, which has not yet synchronized its
+  /// store's clock with the cluster.
   boolean isNodeUp() {
     return commands.size() == 1 && commands.getFirst() instanceof Command.NodeUp;
   }
@@ -47,7 +48,7 @@ public record LogEntry(
     return new LogEntry(format, begin, logTimeMillis, wallMillis, report, List.of());
   }
 
-  /// Reads only the log time of an encoded entry. It comes right after the format byte.
+  /// Reads only `logTimeMillis` from an encoded entry. It comes right after the format byte.
   public static long logTimeOf(byte[] bytes) {
     return new ByteReader(bytes, 1).u8();
   }

@@ -9,7 +9,7 @@ import io.relais.storage.table.Tables;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The state on this node, with its tables and its clock.
+/// The data that this node stores, together with its database and the store's clock.
 ///
 /// Owner: the thread that opens it until the `Store` starts, then the applier.
 public final class NodeState {
@@ -20,8 +20,9 @@ public final class NodeState {
 
   private static final int FIRED_AT_ONCE_MAX = 1_000;
 
-  /// The usual maximum age of a log time that another node has reported. This node's own estimate
-  /// is trusted if it is ahead of the reported time by no more than this.
+  /// The usual maximum age of a timestamp that another node has reported from its store's clock.
+  /// This node's own estimate of the time is trusted if it is ahead of the reported time by no more
+  /// than this.
   private static final long REPORT_AGE_MILLIS = 1_000;
 
   public final Clock clock;
@@ -35,10 +36,10 @@ public final class NodeState {
   private final long startNanos;
   private final long startWallMillis;
 
-  /// Restores the state from the tables. The log time does not include the downtime until
-  /// [#resumeTime] is called.
+  /// Loads the stored data from the database. The store's clock continues from its last stored
+  /// time, and does not include the downtime until [#resumeTime] is called.
   ///
-  /// @throws StoreException if the tables cannot be read
+  /// @throws StoreException if the database cannot be read
   public NodeState(Tables tables, Clock clock) {
     this.clock = clock;
     this.syncs = new SyncTimes(clock);
@@ -49,12 +50,12 @@ public final class NodeState {
     this.startNanos = clock.nanos(); // read the clocks last, because restoring the state takes time
   }
 
-  /// Advances the log time by the node's downtime. In a cluster, the node must have caught up
-  /// first, because the downtime is computed from the system time stored in the state, and an older
-  /// state may predate a correction of the system clocks.
+  /// Advances the store's clock by the node's downtime. In a cluster, the node must have caught up
+  /// first, because the downtime is computed from the system time saved with the last write, and an
+  /// older write may predate a correction of the system clocks.
   ///
-  /// @param reportedMillis the log time that running nodes have just reported, or 0 if there is
-  ///   none
+  /// @param reportedMillis the time that running nodes have just reported for the store's clock, or
+  ///   0 if there is none
   public void resumeTime(long reportedMillis) {
     long estimate = estimatedTimeMillis();
     boolean isConfirmed =
@@ -62,10 +63,10 @@ public final class NodeState {
     advanceTo(reportedMillis == 0 || isConfirmed ? estimate : reportedMillis);
   }
 
-  /// Estimates the current log time: the log time of the last write, plus the system time that has
-  /// passed since that write. It uses the system clock only as read at startup, because that is
-  /// when the nodes of a cluster compare their clocks. Time since startup comes from the monotonic
-  /// clock.
+  /// Estimates the current time on the store's clock: its time at the last write, plus the system
+  /// time that has passed since that write. It uses the system clock only as read at startup,
+  /// because that is when the nodes of a cluster compare their clocks. Time since startup comes
+  /// from the monotonic clock.
   long estimatedTimeMillis() {
     long wallMillis = startWallMillis + (clock.nanos() - startNanos) / 1_000_000;
     return state.wallMillis() == 0
@@ -73,15 +74,15 @@ public final class NodeState {
         : state.logTimeMillis() + Math.max(0, wallMillis - state.wallMillis());
   }
 
-  /// Returns the current log time, which does not jump when the system clock is set. May be called
-  /// from any thread.
+  /// Returns the current time on the store's clock, which does not jump when the system clock is
+  /// set. May be called from any thread.
   public long logTimeMillis() {
     return startMillis + (clock.nanos() - startNanos) / 1_000_000;
   }
 
-  /// Advances the log time if the given time, such as another node's log time, is ahead of it.
-  /// Called by the applier.
-  @SuppressWarnings("NonAtomicVolatileUpdate") // only the applier writes
+  /// Advances the store's clock if the given time, such as a timestamp from another node, is ahead
+  /// of it. Called by the store's apply thread.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only the store's apply thread writes
   void advanceTo(long millis) {
     long behind = millis - logTimeMillis();
     if (behind > 0) {

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// An outvoted node is declared wrong only after its own digest is in the log, because the node
 /// then stops, and the other nodes need that digest to raise an alarm.
 ///
-/// Owner: the applier. Any thread may call [#differing]. Limits: it remembers [#KEPT] entries.
+/// Owner: the store's apply thread. Any thread may call [#differing]. Limits: it remembers [#KEPT]
+/// entries.
 public final class ReplicaCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
   private static final int KEPT = 4_096;
@@ -39,9 +40,11 @@ public final class ReplicaCheck {
   private static final class Applied {
     final Report localReport;
     final Map<String, Long> others = new TreeMap<>();
-    boolean isReported; // already reported, or queued in `owed`
+    // whether this node's digest for the log entry has been reported, or is queued in `owed`
+    boolean isReported;
     boolean isInLog; // this node's report is in the log
-    List<String> contradicting = List.of(); // the majority that disagrees, or empty
+    // the nodes of a majority that disagrees with this node's digest, or empty
+    List<String> contradicting = List.of();
 
     Applied(Report localReport) {
       this.localReport = localReport;

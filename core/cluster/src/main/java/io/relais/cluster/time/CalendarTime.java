@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Converts between log time and calendar time, which is the time of this node's system clock. The
-/// two differ once the system clock has been stepped (set forward or back), so every log time that
-/// a user sees or enters must be converted here.
+/// Converts between the store's clock ("log time"), which never runs backwards, and this node's
+/// system clock. The two differ once the system clock has been set forward or back, so every
+/// timestamp of the store that a user sees or enters must be converted here.
 ///
 /// Owner: any thread may convert times, without a lock. One thread calls [#update] and [#unsaved].
 public final class CalendarTime {
@@ -25,7 +25,8 @@ public final class CalendarTime {
   /// is not reliable.
   private static final long READING_MILLIS_MAX = 100;
 
-  /// @param checkedMillis the log time of the last comparison with the system clock
+  /// @param checkedMillis when the store's clock was last compared with the system clock, as a time
+  ///   on the store's clock
   private record Known(ClockOffsets offsets, long checkedMillis) {}
 
   private final InstantSource clock;
@@ -34,11 +35,11 @@ public final class CalendarTime {
   private final String documentId;
   private volatile Known known;
 
-  /// @param documents supplies the documents of the `installation` collection, in which each node
-  ///   stores its clock offsets
+  /// @param documents supplies the store's `installation` collection, in which each node saves its
+  ///   clock offsets under its own key
   /// @param clusterNode the name of this node in a cluster. Null for a single node, whose name can
-  ///   change and therefore cannot identify its document
-  /// @param startMillis the first log time of this run of the node
+  ///   change and therefore cannot be part of that key
+  /// @param startMillis the time on the store's clock when the node started
   public CalendarTime(
       InstantSource clock,
       LongSupplier logTime,
@@ -82,13 +83,13 @@ public final class CalendarTime {
     }
   }
 
-  /// The calendar time of a past or future log time.
+  /// Converts a past or future time on the store's clock to system time.
   public Instant toInstant(long logTimeMillis) {
     return Instant.ofEpochMilli(logTimeMillis).plusMillis(check().offsets.millisAt(logTimeMillis));
   }
 
-  /// Returns the log time at which the system clock will show the given time, unless the clock is
-  /// stepped before then.
+  /// Returns the time on the store's clock at which the system clock will show the given time,
+  /// unless the system clock is set forward or back before then.
   public long toLogTimeMillis(Instant time) {
     return time.toEpochMilli() - check().offsets.currentMillis();
   }
@@ -123,8 +124,9 @@ public final class CalendarTime {
         : new Known(last.offsets.afterStep(last.checkedMillis + 1, offsetMillis), nowMillis);
   }
 
-  /// Returns the command that stores the offsets between the system clock and log time for later
-  /// runs, or null if the store is up to date. A node whose clock was never stepped stores nothing.
+  /// Returns the command that saves the offsets between the system clock and the store's clock for
+  /// later runs, or null if the saved offsets are up to date. A node whose system clock was never
+  /// set forward or back saves nothing.
   public @Nullable Command unsaved() {
     String text = known.offsets.format();
     return text.equals(documents.get().getOrDefault(documentId, ""))

@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/// How far the system clock was ahead of log time, for each period of log time. A period begins
-/// when the node starts, and when the system clock is stepped after running long enough to be
-/// trusted (see [#afterStep]). Only the offset of the current period can change, so a correction of
-/// the clock does not move the times of earlier periods.
+/// How far the system clock was ahead of the store's clock, for each period of time. A period
+/// begins when the node starts, and when the system clock is set forward or back after running long
+/// enough to be trusted (see [#afterStep]). Only the offset of the current period can change, so a
+/// correction of the system clock does not move the times of earlier periods.
 ///
 /// Owner: immutable. Limits: [#PERIODS_MAX] periods. Beyond that, adjacent periods are merged.
 final class ClockOffsets {
   static final int PERIODS_MAX = 1_000;
 
-  /// A change of the offset that is smaller than this does not count as a step of the clock.
+  /// If the offset changes by less than this, the system clock does not count as having been set.
   private static final long TOLERANCE_MILLIS = 1_000;
 
   private static final long TRUSTED_AFTER_MILLIS = Duration.ofDays(1).toMillis();
@@ -22,11 +22,11 @@ final class ClockOffsets {
   /// Covers the times from before the first recorded period.
   private static final Period FIRST = new Period(Long.MIN_VALUE, 0);
 
-  /// The offsets of a node whose log time has always been equal to the system clock.
+  /// The offsets of a node on which the store's clock has always been equal to the system clock.
   static final ClockOffsets NONE = new ClockOffsets(List.of(FIRST));
 
-  /// @param startMillis the log time at which the period starts. It ends where the next period
-  ///   starts
+  /// @param startMillis the start of the period, on the store's clock. It ends where the next
+  ///   period starts
   private record Period(long startMillis, long offsetMillis) {}
 
   private final List<Period> periods;
@@ -72,7 +72,8 @@ final class ClockOffsets {
     return Math.abs(offsetMillis - currentMillis()) < TOLERANCE_MILLIS;
   }
 
-  /// The offset at a log time. Times in the future have the current offset.
+  /// Returns how far the system clock was ahead of the store's clock at the given time. Times in
+  /// the future have the current offset.
   long millisAt(long logTimeMillis) {
     int index = periods.size() - 1;
     while (periods.get(index).startMillis > logTimeMillis) {
@@ -81,7 +82,7 @@ final class ClockOffsets {
     return periods.get(index).offsetMillis;
   }
 
-  /// Begins the period of a new run of the node.
+  /// Returns the offsets after the node has started, which begins a new period with its own offset.
   ClockOffsets afterStart(long logTimeMillis, long offsetMillis) {
     return with(new Period(logTimeMillis, matches(offsetMillis) ? currentMillis() : offsetMillis));
   }

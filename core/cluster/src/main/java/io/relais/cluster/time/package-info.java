@@ -1,5 +1,5 @@
-/// Converts between log time, which never runs backwards, and the time of the system clock. Start
-/// with `CalendarTime`.
+/// Converts between the store's clock ("log time"), which never runs backwards, and the system
+/// clock. Start with `CalendarTime`.
 ///
 /// This package is internal.
 @NullMarked

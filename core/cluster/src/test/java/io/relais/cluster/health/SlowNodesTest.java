@@ -53,8 +53,9 @@ class SlowNodesTest {
     assertThat(slow.names()).isEmpty();
   }
 
-  /// Simulates that this node applies the entry with the index `second` at that second, while the
-  /// other node has reached `appliedByOther`. Then checks for slow nodes.
+  /// Simulates that this node applies one log entry per second: `second` is both the time and the
+  /// entry's index. The other node has reached the index `appliedByOther`. Then checks for slow
+  /// nodes.
   private void apply(int second, int bytes, long appliedByOther) {
     long nanos = Duration.ofSeconds(second).toNanos();
     applied = appliedByOther;

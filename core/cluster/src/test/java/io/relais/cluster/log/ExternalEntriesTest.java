@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Tests which entries an [ExternalLog] passes to its replica when its server fails.
+/// Tests which log entries an [ExternalLog] delivers to its node when the log server fails.
 @Tag("modules")
 class ExternalEntriesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

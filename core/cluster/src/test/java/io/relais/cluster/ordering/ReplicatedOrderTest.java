@@ -109,8 +109,8 @@ class ReplicatedOrderTest {
     }
   }
 
-  /// Submits a new command from the callback of the previous one, which runs on the applier's
-  /// thread. So a command is always waiting whenever the applier could send a log entry.
+  /// Submits a new command from the callback of the previous one, which runs on the store's apply
+  /// thread. So a command is always waiting whenever that thread could send a log entry.
   private static void submitContinuously(Lane lane, Store store) {
     if (!store.clientIds().isEmpty()) {
       lane.submit(new Command.EndSession("nobody"), _ -> submitContinuously(lane, store));
@@ -170,8 +170,9 @@ class ReplicatedOrderTest {
     order.close();
   }
 
-  /// An incarnation number has a random part, so a restarted node can get a lower number than in
-  /// its previous run. The node learns the previous number only from the log.
+  /// Each run of a node is identified by an incarnation number. The number has a random part, so a
+  /// restarted node can get a lower number than in its previous run. The node learns the previous
+  /// number only from the log.
   @Test
   void a_restarted_node_frees_exclusive_filters_even_if_its_last_incarnation_was_higher()
       throws InterruptedException {

@@ -365,7 +365,7 @@ class PeersTest {
     String added = "\0\4raft\1" + "\377".repeat(Long.BYTES);
     String later = "\0\0"; // the `requests` field is 0, and `limits` is empty
     String health = "\0".repeat(16);
-    // the fields for the log time and the last entry
+    // the fields for the time on the store's clock and for the last log entry
     String since13 = "\0".repeat(Long.BYTES) + "\377".repeat(Long.BYTES);
     var bytes = new ByteArrayOutputStream();
 

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The members in these tests have no log files, as if their log were external or they had not
-/// copied it yet.
+/// The cluster nodes in these tests have no log files, as if their log were external or they had
+/// not copied it yet.
 class MembershipFilesTest {
   private final Path data;
   private final MembershipFiles files;

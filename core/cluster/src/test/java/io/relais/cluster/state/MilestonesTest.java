@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MilestonesTest {
-  /// Returns the milestones of one branch of a forked log. All branches share the entries up to
-  /// index 600, in term 1.
+  /// Returns the [Milestones] (the first entry of each Raft term, and the last entry) of one branch
+  /// of a forked log. All branches share the entries up to index 600, in term 1.
   private static Milestones afterFork(long term, long firstIndex, long lastIndex, long millis) {
     var milestones = new Milestones(new Position(1, 600), 1_000);
     for (long index = firstIndex; index <= lastIndex; index++) {

@@ -67,8 +67,8 @@ class ReplicaCheckTest {
     assertThat(check.onReport("n3", new Report(1, 777), true)).isEmpty();
   }
 
-  /// If reports from earlier runs counted, then after a restart of all nodes, each node could find
-  /// a majority against itself.
+  /// If the data digests that nodes reported in earlier runs counted, then after a restart of all
+  /// nodes, each node could find a majority that contradicts its own digest.
   @Test
   void a_node_ignores_reports_from_before_its_start() {
     check.onReport("n3", OTHER, false);

@@ -200,7 +200,7 @@ class CalendarTimeTest {
         clock, () -> logTimeMillis, () -> documents, clusterNode, logTimeMillis + 1);
   }
 
-  /// Simulates a restart. Log time advances across the downtime as it does in `NodeState`.
+  /// Simulates a restart. The store's clock advances by the downtime, as it does in `NodeState`.
   private void restart(Duration downtime, Duration clockError) {
     long stoppedMillis = clock.millis();
     trueTime = trueTime.plus(downtime);

@@ -18,7 +18,7 @@ public interface Directory {
   interface Settings {
     Directory directory();
 
-    /// Directories with a lower rank are queried first.
+    /// The position of this directory server in the login order. Lower ranks are queried first.
     int rank();
   }
 

@@ -285,7 +285,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       Finding found =
           links.runQuery(link -> link.ask(username, clientId, password), () -> !next.isDone());
       if (found instanceof Finding.Wrong) {
-        // count it now, so that a client cannot get a free guess by disconnecting early
+        // count the wrong password now, so that a client cannot get a free guess by disconnecting
+        // early
         endGuess(true);
       }
       return switch (found) {

@@ -48,7 +48,9 @@ public record Envelope(
     return origin.arrivalMillis();
   }
 
-  /// Returns the prefix that all record IDs of one stream share.
+  /// Returns the prefix that all record IDs of one data rule share.
+  ///
+  /// @param stream the ID of the rule's stored message stream
   static String idPrefix(long stream) {
     return Long.toHexString(stream) + "-";
   }

@@ -67,7 +67,8 @@ public enum Packing {
   private List<UserProperty> headers(String id, Batch.Entry origin, Message message) {
     List<UserProperty> all = new ArrayList<>();
     all.add(new UserProperty(Envelope.ID, id));
-    // no topic header for points, because one message can become thousands of records
+    // no topic header if each record is one data point, because one message can then become
+    // thousands of records
     if (this != POINT) {
       all.add(new UserProperty(Envelope.TOPIC, message.topic()));
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Formats points as JSON, in the same form for every sink.
+/// Formats time series data points as JSON, in the same form for every sink.
 public final class PointJson {
   private PointJson() {}
 

@@ -28,7 +28,7 @@ public final class CachedPermissions {
 
   private static final class Cached {
     final CompletableFuture<Permissions> result = new CompletableFuture<>();
-    final long generation; // the cache's count of clear() calls when the request was made
+    final long generation; // how often clear() had been called when this entry was requested
     final boolean isRefreshed; // whether this entry replaced one that had not expired
     volatile long completedNanos; // set before the future completes
     volatile long expiryNanos; // set before the future completes
@@ -96,8 +96,9 @@ public final class CachedPermissions {
     return known == null ? null : known.result;
   }
 
-  /// Requests a cached response again, because it would deny an operation. The old response stays
-  /// in use in the meantime, and until it expires if the request fails.
+  /// Refreshes a cached response, because that response would deny an operation. The old response
+  /// stays in use during the request. If the request fails, the old response stays in use until it
+  /// expires.
   ///
   /// The first refresh of an entry is always allowed. Further refreshes are rate-limited, so that
   /// clients that keep being denied cannot flood the source.

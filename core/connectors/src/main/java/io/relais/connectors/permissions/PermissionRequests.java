@@ -28,8 +28,9 @@ final class PermissionRequests {
   private static final Logger LOG = LoggerFactory.getLogger(PermissionRequests.class);
   private static final Duration PROBLEM_SHOWN = Duration.ofMinutes(1);
 
-  /// The key under which all background requests, for which no client is waiting, are scheduled.
-  /// Other requests use the client's address or mount point, which never has this name.
+  /// The key for fair scheduling that all background requests share. No client is waiting for these
+  /// requests. Other requests use the client's address or its tenant's topic prefix as their key,
+  /// which never equals this name.
   private static final String BACKGROUND = "$background";
 
   private record Failure(String reason, long atNanos) {}

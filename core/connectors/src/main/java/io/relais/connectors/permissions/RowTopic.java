@@ -94,8 +94,8 @@ final class RowTopic {
     Client client = query.client();
     String unmountedTopic =
         client.mount() == null ? query.topic() : client.mount().unmounted(query.topic());
-    // Rows written for EMQX omit the tenant's mount point. So a deny row is also matched against
-    // the topic without the mount point, to make sure that it takes effect.
+    // Rows written for EMQX omit the tenant's topic prefix (mount point). So a deny row is also
+    // matched against the topic without that prefix, to make sure that it takes effect.
     return !isWithinMount && matches(query.topic(), client)
         || (isWithinMount || !allows) && matches(unmountedTopic, client);
   }

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The metric names and types that a Sparkplug birth message declares, which later messages may
 /// omit. Immutable.
 ///
-/// A birth is stored as its summary, which is a string with one line per metric: the alias or `-`,
-/// the type, and the name.
+/// They are stored as a string with one line per metric: the alias or `-`, the type, and the name.
 public final class Birth {
   private static final int NAME_MAX = 250;
   private static final int SUMMARY_CHARS_MAX = 2_000_000;

@@ -8,9 +8,9 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the line of a metric in the summary string of a [Birth], by alias or by name. The index
-/// takes only 16 bytes per metric, so it is cached for as long as the summary is referenced.
-/// Immutable.
+/// Finds a metric by alias or by name in the summary of a Sparkplug [Birth], a string with one line
+/// per metric. The index takes only 16 bytes per metric, so it is cached for as long as that string
+/// is referenced. Immutable.
 final class BirthIndex {
   private static final Map<String, BirthIndex> KNOWN =
       Collections.synchronizedMap(new WeakHashMap<>());
@@ -47,7 +47,8 @@ final class BirthIndex {
   }
 
   /// Finds the line with the given key. If a key occurs more than once, the last line wins. The
-  /// search stops after 64 hash collisions, which only a deliberately crafted birth has.
+  /// search stops after 64 hash collisions, which only a deliberately crafted Sparkplug birth
+  /// message has.
   private static @Nullable Line find(
       String summary, long[] index, String key, Function<Line, String> keyOf) {
     int last = -2 - Arrays.binarySearch(index, (long) key.hashCode() << 32 | Integer.MAX_VALUE);

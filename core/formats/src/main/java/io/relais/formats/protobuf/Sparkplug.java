@@ -24,9 +24,9 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
   /// Matches a Sparkplug topic. The length of each level is limited, so that the topic is still
   /// valid with the [#CERTIFICATES] prefix.
   ///
-  /// The topic may start with the mount point of a tenant. The pattern accepts any prefix that
-  /// could be a mount point, instead of looking up the tenants. So a stored message is read the
-  /// same way on every node, and by programs that do not know the tenants.
+  /// The topic may start with a tenant's topic prefix. The pattern accepts any prefix that a tenant
+  /// could have, instead of looking up the tenants. So a stored message is read the same way on
+  /// every node, and by programs that do not know the tenants.
   private static final Pattern TOPIC =
       Pattern.compile(
           "((?:[^$\\n]{0,127}?/)??spBv1\\.0/LEVEL/[ND])(BIRTH|DATA|CMD|DEATH)((?:/LEVEL){1,2})"
@@ -45,8 +45,8 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
       @Nullable Object value,
       List<Metric> members) {}
 
-  /// Returns the levels of a topic or filter that precede [#NAMESPACE], such as the mount point of
-  /// a tenant. Returns null if the topic does not contain the namespace.
+  /// Returns the levels of a topic or filter that precede [#NAMESPACE], such as a tenant's topic
+  /// prefix. Returns null if the topic does not contain the namespace.
   public static @Nullable String prefixOf(String topic) {
     if (topic.startsWith(NAMESPACE)) {
       return "";

@@ -25,8 +25,8 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the authentication sources that are queried after the built-in users: first JWT, then
-/// directories, then plugin authenticators, then an HTTP service.
+/// Opens the authentication sources that are queried after the built-in users: first JWT, then user
+/// directories (SQL, Redis, LDAP), then plugin authenticators, then an HTTP service.
 public record SourceOpener(Passwords passwords, RunningPlugins plugins) {
   /// @param closedAfter collects the resources that must be closed after the broker
   /// @throws IOException with a message that names the file at fault

@@ -12,9 +12,9 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks every second whether the system clock was stepped (set forward or back). After a step, it
-/// adjusts the bans, and stores the new offset between the system clock and log time
-/// ([CalendarTime]).
+/// Checks every second whether the system clock was set forward or back. If so, it adjusts the
+/// bans, and saves the new offset between the system clock and the store's clock (see
+/// [CalendarTime]).
 ///
 /// Owner: the `relais-clock` thread.
 public final class ClockWatch implements Feature {

@@ -44,7 +44,8 @@ record FormerMemberEndpoints(TenantMembers members, RunningConfiguration running
   private List<FormerMember> release(Call call) {
     running.follow();
     if (running.rejectionReason()
-        // with an outdated configuration, this node could release members that still have a tenant
+        // with an outdated configuration, this node could treat users, groups or listeners as
+        // having lost their tenant although they still have one
         != null) {
       throw ApiException.conflict(
           "This node cannot apply the newest configuration; fix that, or use another node");

@@ -36,8 +36,7 @@ public final class Isolation implements Feature {
   }
 
   /// Returns the names of the webhooks, bridges, sinks and other items that contact other systems.
-  /// It reads only the store's documents, so it can miss items that are defined in the
-  /// configuration file.
+  /// It reads only the store, so it can miss items that are defined in the configuration file.
   public static List<String> outgoingIn(Function<String, NavigableMap<String, String>> documents) {
     Set<String> names = new TreeSet<>();
     ConfigurationRevision newest = Revisions.newest(documents.apply(Revisions.COLLECTION));

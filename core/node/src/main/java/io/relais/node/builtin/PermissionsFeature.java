@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the permission sources in `authorization.sources`. This feature is part of the kernel, so
-/// that a missing jar cannot disable them.
+/// Runs the permission sources in `authorization.sources`. This feature is part of the core rather
+/// than a plugin, so that a missing jar cannot disable them.
 public final class PermissionsFeature implements Feature {
   private static final AlarmKind FAILING = AlarmKind.critical("permissions-failing");
 

@@ -16,7 +16,8 @@ import io.relais.storage.ClusterFormats;
 import java.time.Duration;
 import java.util.List;
 
-/// Manages the [Secrets] of a node. This feature starts before any document is stored.
+/// Manages the [Secrets] of a node. This feature starts before anything that could contain a secret
+/// is stored.
 ///
 /// Owner: the thread that starts and stops the node.
 public final class SecretsFeature implements Feature {

@@ -1,4 +1,4 @@
-/// The features that are part of the kernel, so that every node has them.
+/// The features that are part of the core rather than of a plugin, so that every node has them.
 ///
 /// This package is internal.
 @NullMarked

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Checks how a valid configuration change would affect stored data and the members of tenants.
+/// Checks how a valid configuration change would affect stored data, and the users, groups and
+/// listeners that are assigned to tenants.
 public record ChangeReview(
     RunningConfiguration running,
     TenantMembers members,

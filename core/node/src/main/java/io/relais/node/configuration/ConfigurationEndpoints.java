@@ -82,8 +82,9 @@ public final class ConfigurationEndpoints {
     return reloads;
   }
 
-  /// Applies `replacement` to each secret in a configuration revision. Secrets of older revisions
-  /// are passed without a name, because they are no longer in use, so nobody has to re-enter them.
+  /// Applies `replacement` to each secret in a configuration revision. It normally also receives
+  /// the name under which an operator would re-enter the secret. For older revisions that name is
+  /// null, because their secrets are no longer in use.
   private ConfigurationRevision replaceSecrets(
       ConfigurationRevision revision, SecretFields.Replacement replacement) {
     boolean isOld = revisions.hasNewerThan(revision.number());
@@ -107,7 +108,8 @@ public final class ConfigurationEndpoints {
         .getOrDefault(key, value);
   }
 
-  /// Applies a revision that another node has stored, if this node has not done that yet.
+  /// Applies a configuration change that was made on another node, if this node has not done that
+  /// yet.
   public synchronized void refresh() {
     running.follow();
   }

@@ -88,8 +88,8 @@ record DeclaredConfiguration(
     }
   }
 
-  /// Merges the declared webhooks into the stored list. Webhooks are stored as one list, but
-  /// declared individually.
+  /// Merges the webhooks from the files of `relais ctl apply` into the stored list. Webhooks are
+  /// stored as one list, but `relais ctl apply` tracks them individually.
   private static Map<String, JsonNode> withWholeWebhooks(
       Map<String, JsonNode> declared, Set<String> removed, Map<String, JsonNode> before) {
     Predicate<String> isWebhook = WebhookEntries::isEntry;
@@ -158,8 +158,8 @@ record DeclaredConfiguration(
   }
 
   /// Checks the effect of the new configuration on tenants and stored data. The check is deferred
-  /// until all sections of the declaration are planned, because other sections can also remove a
-  /// user from a tenant.
+  /// until the changes for all sections of the applied files are known, because other sections can
+  /// also remove a user from a tenant.
   private void review(Configuration next, ChangeSet changes) {
     changes.afterAllSections(
         () -> {

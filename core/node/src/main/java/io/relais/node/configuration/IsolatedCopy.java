@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
 ///
 /// @param isIsolated false for a normal node, which has no such restrictions
 public record IsolatedCopy(boolean isIsolated, Store store) {
-  /// Returns the function that turns the access rules as written into the rules to enforce. On an
-  /// isolated copy that lacks a listener, it can extend deny rules to all listeners (see
-  /// [MissingListeners#restrict]).
+  /// Returns the function that turns the access rules as written into the rules to enforce. If the
+  /// node runs a backup restored with `--isolated` and lacks a listener of the original node, the
+  /// function can extend deny rules to all listeners (see [MissingListeners#restrict]).
   public UnaryOperator<List<Rule>> ruleRestriction(Configuration configuration) {
     return written ->
         isIsolated ? MissingListeners.restrict(written, configuration, recordedTenants()) : written;

@@ -412,7 +412,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
       change(desired, desired.withStored(next, parts.isolatedCopy().recordedTenants()), next);
-      // record the tenants' members here, in case the change came from a 1.1.0 node, which does not
+      // record which users, groups and listeners belong to tenants, in case the change came from a
+      // 1.1.0 node, which does not record them
       parts.tenantMembers().record(desired.configuration());
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
@@ -477,8 +478,8 @@ public final class LiveConfiguration implements RunningConfiguration {
       throw new IOException("somebody else changed the configuration at the same time; try again");
     }
     // Hold clients back during the change, because a new listener must not accept them before its
-    // tenant is set. On an isolated copy of a backup, the new listener must also first get the deny
-    // rules of the listener that it replaces.
+    // tenant is set. On a node that runs a backup restored with `--isolated`, the new listener must
+    // also first get the deny rules of the listener that it replaces.
     boolean holds =
         !broker.holdsClients()
             && (parts.isolatedCopy().isIsolated()

@@ -6,7 +6,7 @@ import io.relais.rest.CatchUp;
 import io.relais.rest.NodeRpc;
 import io.relais.rest.http.Refusals;
 
-/// The objects shared by the REST endpoints of the kernel and of features.
+/// The objects shared by the REST endpoints of the core and of optional features.
 public record ApiParts(
     AuditLog audit,
     NodeRpc questions,

@@ -75,7 +75,7 @@ public final class FeatureContext {
     return DocumentStore.of(broker());
   }
 
-  /// Returns the storage for documents that contain passwords, tokens or private keys.
+  /// Returns the storage for data that contains passwords, tokens or private keys.
   public Secrets secrets() {
     return node.secrets();
   }
@@ -147,7 +147,8 @@ public final class FeatureContext {
     features.limits.add(counts);
   }
 
-  /// Lets `relais ctl apply` manage the documents of a feature.
+  /// Lets `relais ctl apply` manage a feature's stored entries, as one section of the files that it
+  /// applies.
   public void declares(Declarable section) {
     features.declarable.add(section);
   }

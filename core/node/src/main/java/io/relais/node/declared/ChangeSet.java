@@ -34,8 +34,8 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// Owner: one request.
 public final class ChangeSet {
-  /// The mapper for declaration files, which use kebab case (`client-id`), as the configuration
-  /// does.
+  /// The mapper for the files of `relais ctl apply`, which use kebab case (`client-id`), as the
+  /// configuration does.
   static final JsonMapper FILES =
       Json.MAPPER
           .rebuild()
@@ -81,8 +81,8 @@ public final class ChangeSet {
     return allowsOrphans;
   }
 
-  /// Defers a check of the current section until all sections have been planned. The check runs
-  /// only if no section has errors.
+  /// Defers a check of the current section of the applied files until the changes for all sections
+  /// are known. The check runs only if no section has errors.
   public void afterAllSections(Runnable check) {
     String name = section;
     finalChecks.add(() -> inSection(name, check));
@@ -239,8 +239,9 @@ public final class ChangeSet {
     aroundCommit.add(wrapper);
   }
 
-  /// Whether another section has recorded this change. Sections are planned in alphabetical order,
-  /// so the result is valid only for a section that sorts before the current one.
+  /// Whether another section of the applied files has recorded this change. Sections are processed
+  /// in alphabetical order, so the result is valid only for a section that sorts before the current
+  /// one.
   public boolean has(String action, String otherSection, String name) {
     return changes.stream()
         .anyMatch(

@@ -30,10 +30,11 @@ public interface Declarable {
     return all;
   }
 
-  /// Adds to `changes` whatever is needed to make the stored entries match the declared ones.
+  /// Adds to `changes` whatever is needed to make the stored entries match the `declared` entries
+  /// from the files of `relais ctl apply`.
   ///
-  /// @param removed the entries that an earlier declaration contained, but this one does not.
-  ///   Somebody may already have deleted them
+  /// @param removed the entries that previously applied files contained, but the current files do
+  ///   not. Somebody may already have deleted them
   void plan(Map<String, JsonNode> declared, Set<String> removed, ChangeSet changes);
 
   static void requireAtMost(

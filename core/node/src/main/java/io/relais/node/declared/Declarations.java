@@ -54,14 +54,14 @@ public final class Declarations {
     sections.forEach(
         (name, section) -> all.set(name, ChangeSet.FILES.valueToTree(section.export())));
     // Omit empty sections from the export. The exception is a list of access rules that was
-    // explicitly declared as empty, which the export must still declare.
+    // explicitly set to empty with `relais ctl apply`, which the export must still contain.
     return all.remove(
         sections.keySet().stream()
             .filter(name -> all.get(name).isEmpty() && !isDeclared(store, name, ""))
             .toList());
   }
 
-  /// A valid declaration that is not applied yet.
+  /// The validated changes of one `relais ctl apply` request, which are not applied yet.
   public record Plan(Difference difference, Runnable apply) {}
 
   /// @throws ApiException with all errors
@@ -92,8 +92,9 @@ public final class Declarations {
       throw ApiException.invalid(changes.errors);
     }
     changes.changes.forEach(change -> fresh.remove(change.section() + "/" + change.name()));
-    // `fresh` holds the newly declared entries that are unchanged. Leave out list items such as
-    // `webhooks[office]`, because their changes are recorded only for the list as a whole.
+    // `fresh` holds the entries that appear in the applied files for the first time, but already
+    // exist with the same content. Leave out list items such as `webhooks[office]`, because their
+    // changes are recorded only for the list as a whole.
     fresh.removeIf(id -> id.endsWith("]"));
     var difference =
         new Difference(

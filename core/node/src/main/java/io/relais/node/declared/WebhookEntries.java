@@ -2,7 +2,7 @@ package io.relais.node.declared;
 
 import tools.jackson.databind.JsonNode;
 
-/// The names under which a declaration tracks single webhooks, like `webhooks[office]`.
+/// The names under which `relais ctl apply` tracks single webhooks, like `webhooks[office]`.
 public final class WebhookEntries {
   /// The setting that stores all webhooks as one list.
   public static final String WEBHOOKS = "webhooks";

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Wraps a plugin's [Sink]. After a call throws an unchecked exception or times out, the sink is
 /// closed and reopened, so it never receives two concurrent writes.
 ///
-/// Owner: the thread of the sink's follower.
+/// Owner: the thread that delivers data to this sink.
 final class GuardedSink implements Sink {
   record Settings(Sink.Settings settings, PluginGuard guard, Duration limit)
       implements Sink.Settings {
@@ -69,8 +69,8 @@ final class GuardedSink implements Sink {
         });
   }
 
-  /// Returns the value that the sink reported when it was opened. [#offset] opens the sink, and is
-  /// always called before the first batch.
+  /// Returns what the wrapped sink's `needsPoints` returned when the sink was opened. [#offset]
+  /// opens the sink, and is always called before the first batch.
   @Override
   public boolean needsPoints() {
     return needsPoints;

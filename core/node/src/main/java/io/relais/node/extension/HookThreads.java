@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The thread pool for one method of one extension. It starts a new thread only if all existing
-/// threads are busy.
+/// The thread pool for calls to one method of one plugin extension, such as an authenticator. It
+/// starts a new thread only if all existing threads are busy.
 ///
 /// Owner: any thread. Limits: [#THREADS] concurrent calls, and [#WAITING_MAX] queued calls.
 final class HookThreads extends ThreadPoolExecutor {

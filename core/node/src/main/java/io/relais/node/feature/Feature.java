@@ -4,8 +4,8 @@ import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.util.List;
 
-/// An optional service that runs in a node, such as webhooks. The kernel does not depend on its
-/// class, and calls it only through this interface and the other interfaces in
+/// An optional service that runs in a node, such as webhooks. The broker's core does not depend on
+/// the service's class, and calls it only through this interface and the other interfaces in
 /// [io.relais.node.feature] that it implements. To add settings, use
 /// [io.relais.server.config.FeatureKeys].
 public interface Feature extends AutoCloseable {

@@ -18,8 +18,8 @@ public record Trouble(
     @Nullable Origin origin) {
   /// An alarm condition that a user has defined in a data rule.
   ///
-  /// @param tags the tags of the affected series, or null if the problem concerns the condition as
-  ///   a whole
+  /// @param tags the tags that identify the affected time series, or null if the problem concerns
+  ///   the condition as a whole
   public record Origin(String rule, String condition, @Nullable SortedMap<String, String> tags) {}
 
   public Trouble(AlarmKind kind, @Nullable String subject, String message) {

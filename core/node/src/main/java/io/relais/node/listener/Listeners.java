@@ -81,8 +81,8 @@ public final class Listeners {
     return open.stream().map(Open::handle).toList();
   }
 
-  /// Opens or closes the ports of the listeners with `only-when-ready`. May be called from any
-  /// thread that may block.
+  /// Opens the ports of the listeners that have `only-when-ready` set if this node accepts clients,
+  /// and closes them otherwise. May be called from any thread that may block.
   ///
   /// @return the delay until the next call
   public synchronized Duration followReadiness() {
@@ -102,10 +102,10 @@ public final class Listeners {
     return pause;
   }
 
-  /// Returns this node's address, to which a draining node can redirect its clients. It is empty if
-  /// this node has only Unix sockets. It is also empty if the listeners belong to different
-  /// tenants, because sending all clients to one listener would put some of them into the wrong
-  /// tenant.
+  /// Returns this node's address, to which another node can redirect its clients, for example
+  /// before it stops. The address is empty if this node has only Unix sockets. It is also empty if
+  /// the listeners belong to different tenants, because sending all clients to one listener would
+  /// put some of them into the wrong tenant.
   public String clientAddress(String node, ClusterConfiguration cluster) {
     List<Open> listeners = open;
     Tenancy tenancy = broker.administration().access().tenancy();

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The document that records which key encrypts new secrets.
+/// The stored record of which key encrypts new secrets.
 ///
 /// @param id the key's ID, or null if no secret has been stored yet
 /// @param key the key itself, if it is kept in the store
@@ -14,7 +14,7 @@ record CurrentKey(Place place, @Nullable String id, @Nullable String key) {
   static final String COLLECTION = "secrets";
   static final String ID = "key";
 
-  /// The document that a new installation starts with. `FIRST_TEXT` is the same document as a JSON
+  /// The value that a new installation starts with. `FIRST_TEXT` is the same value as a JSON
   /// literal, so that startup need not load Jackson.
   static final CurrentKey FIRST = new CurrentKey(Place.OUTSIDE, null, null);
 
@@ -30,8 +30,8 @@ record CurrentKey(Place place, @Nullable String id, @Nullable String key) {
     OUTSIDE
   }
 
-  /// Reads the document. An installation from before 1.1.0 has none, and defaults to keeping the
-  /// key in the store.
+  /// Reads from the store which encryption key is current. An installation from before 1.1.0 has no
+  /// such record, and defaults to keeping the key in the store.
   static CurrentKey in(Function<String, NavigableMap<String, String>> collections) {
     String text = collections.apply(COLLECTION).get(ID);
     if (FIRST_TEXT.equals(text)) {

@@ -90,8 +90,8 @@ public final class Keyring {
     }
   }
 
-  /// @param collections the documents of the store, which may contain an encryption key that is not
-  ///   in this keyring
+  /// @param collections looks up the store's JSON records by collection name. They may contain an
+  ///   encryption key that is not in this keyring
   /// @return the plaintext, or `value` unchanged if it is not encrypted or its key is missing
   public String decrypt(String value, Function<String, NavigableMap<String, String>> collections) {
     String id = EncryptionKey.idIn(value);

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Encrypts the secrets in documents, and chooses the encryption key. A secret whose key is missing
-/// is read and written in its encrypted form, so it works again once the key is restored.
+/// Encrypts the secrets, such as passwords, in the store's JSON documents, and chooses the
+/// encryption key. A secret whose key is missing is read and written in its encrypted form, so it
+/// works again once the key is restored.
 ///
 /// Owner: any thread. A write may wait for the other nodes.
 public final class Secrets {
@@ -162,7 +163,9 @@ public final class Secrets {
         Objects.requireNonNullElseGet(
             keyring.configured(), () -> new EncryptionKey(EncryptionKey.randomText()));
     if (place != Place.STORE) {
-      share(List.of()); // check for a majority first, so that failed attempts leave no unused keys
+      // first check that a majority of the nodes is reachable, so that failed attempts leave no
+      // unused keys
+      share(List.of());
       share(current.key() == null ? List.of(key.text) : List.of(current.key(), key.text));
     }
     var next = new CurrentKey(place, key.id, place == Place.STORE ? key.text : null);
@@ -263,7 +266,7 @@ public final class Secrets {
                       text, (unused, value) -> isCurrent(value) ? value : encrypt(decrypt(value)));
               if (next != null) {
                 var unused =
-                    // if the document has changed in the meantime, it keeps that change
+                    // does nothing if the stored JSON has changed since it was read
                     replace(documents.collection, id, text, next);
               }
             });
@@ -285,9 +288,8 @@ public final class Secrets {
     for (Protected<?> documents : collections) {
       for (String text : store.texts(documents.collection).values()) {
         List<StoredSecret> found = known.get(text);
-        // Do not trust the cache for a document with secrets that have a name, which means that
-        // they are in use. A secret can go out of use, and so lose its name, even if its document
-        // has not changed.
+        // Parse the JSON again if any of its cached secrets is in use, which a non-null name
+        // indicates. A secret can go out of use even if the JSON has not changed.
         next.put(
             text,
             found == null || found.stream().anyMatch(secret -> secret.name != null)

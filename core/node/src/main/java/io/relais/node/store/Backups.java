@@ -71,8 +71,8 @@ public final class Backups {
           history,
           () -> Json.MAPPER.writeValueAsBytes(secrets.forBackup(passphrase)),
           to);
-      // record the time of the last backup only with a quorum, because its data may otherwise be
-      // stale
+      // record the time of the last backup only if this node has a quorum, because the backup may
+      // otherwise contain stale data
       if (store.hasQuorum()) {
         times().putLater(LAST, clock.instant().getEpochSecond());
       }

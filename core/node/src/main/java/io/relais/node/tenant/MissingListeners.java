@@ -11,23 +11,23 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// Handles access rules that name a listener that this node does not have. This matters most on an
-/// isolated copy of a backup, which usually has different listeners from the original node. The
-/// copy cannot know which of the original listeners a client would have used, so it applies the
-/// deny rules of all listeners to each of its own.
+/// Handles access rules that name a listener that this node does not have. This matters most on a
+/// node that runs a backup restored with `--isolated`, which usually has different listeners from
+/// the original node. Such a node cannot know which of the original listeners a client would have
+/// used, so it applies the deny rules of all listeners to each of its own.
 public final class MissingListeners {
   private MissingListeners() {}
 
-  /// Returns the access rules for an isolated copy of a backup. If the copy lacks a listener that
-  /// access rules or tenants refer to, the clients of that listener may connect through any other,
-  /// so every deny rule is extended to all listeners. That includes the deny rules of listeners
-  /// that the copy does have, because their clients may have been unable to use the missing
-  /// listener.
+  /// Returns the access rules for a node that runs a backup restored with `--isolated`. If this
+  /// node lacks a listener that access rules or tenants refer to, the clients of that listener may
+  /// connect through any other, so every deny rule is extended to all listeners. That includes the
+  /// deny rules of listeners that this node does have, because the missing listener may have been
+  /// closed to their clients.
   ///
-  /// The rules stay unchanged if each of the copy's listeners is named by an access rule, because
+  /// The rules stay unchanged if each of this node's listeners is named by an access rule, because
   /// none of them is then a substitute for the missing listener.
   ///
-  /// @param configuration the configuration of the copy
+  /// @param configuration the configuration of this node
   public static List<Rule> restrict(
       List<Rule> rules, Configuration configuration, RecordedTenants recorded) {
     Set<String> listeners = namesIn(configuration);

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses a change that would give the stored data of one customer to another. Data belongs to a
-/// mount point, so a tenant that takes over the mount point of another also gets its data.
+/// tenant's topic prefix (mount point), so a tenant that takes over the prefix of another also gets
+/// its data.
 public final class MountHandover {
   private MountHandover() {}
 
@@ -23,7 +24,8 @@ public final class MountHandover {
   public static void check(List<TenantSettings> withData, List<TenantSettings> next) {
     NavigableMap<String, TenantSettings> owners = byPrefix(withData);
     NavigableMap<String, TenantSettings> heirs = byPrefix(next);
-    // Check in both directions, because a new mount point can lie within an old one, or contain it.
+    // Check in both directions, because a tenant's new topic prefix can lie within an old prefix,
+    // or contain it.
     owners.forEach((prefix, owner) -> checkPair(owner, Mount.find(heirs, prefix)));
     heirs.forEach((prefix, heir) -> checkPair(Mount.find(owners, prefix), heir));
   }

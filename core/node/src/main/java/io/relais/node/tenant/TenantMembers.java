@@ -62,8 +62,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   public record KnownUsers(
       Supplier<Collection<String>> names, Function<String, List<String>> groups) {}
 
-  /// @param records the commands that record the members of tenants. They must be stored together
-  ///   with the change, and before any users that the change stores
+  /// @param records the commands that record which users, groups and listeners belong to tenants.
+  ///   They must be stored together with the change, and before any users that the change stores
   public record Plan(List<Command> records, List<String> warnings) {}
 
   private record Entry(String tenant) {}
@@ -97,8 +97,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return entries.isEmpty();
   }
 
-  /// Reads the recorded tenants directly from the documents, so it also works before the broker is
-  /// running.
+  /// Reads which tenant assignments have been recorded. It reads the store directly, so it also
+  /// works before the broker is running.
   public static RecordedTenants recordedIn(Documents documents) {
     Set<String> ids = documents.all(COLLECTION).keySet();
     String prefix = id(TenantMember.listener(""));
@@ -114,7 +114,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return member.kind().label() + "/" + member.name();
   }
 
-  /// Maps each member to the name of its tenant.
+  /// Maps each user, group and listener that is assigned to a tenant to the name of that tenant.
   private static Map<TenantMember, String> membersIn(Configuration configuration) {
     Map<TenantMember, String> members = new LinkedHashMap<>();
     configuration
@@ -128,13 +128,14 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return members;
   }
 
-  /// Records the tenants' members in a configuration that did not come through this node's API,
-  /// such as one from the file. Does not block.
+  /// Records which users, groups and listeners belong to tenants, for a configuration that did not
+  /// come through this node's API, such as one from the file. Does not block.
   public void record(Configuration configuration) {
     var unused = tryRecord(configuration).thenAccept(TenantMembers::logFailures);
   }
 
-  /// @return the members that were not recorded, each with the reason
+  /// @return the users, groups and listeners whose tenant could not be recorded, each with the
+  ///   reason
   CompletableFuture<List<String>> tryRecord(Configuration configuration) {
     List<CompletableFuture<Optional<String>>> failures = new ArrayList<>();
     unrecorded(membersIn(configuration))
@@ -264,9 +265,11 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   private final class Change {
     final Map<TenantMember, String> before;
     final Map<TenantMember, String> after;
-    // users who would lose their tenant, so that the change is refused; each with that tenant
+    // maps each user who would lose their tenant to that tenant; any such user makes the change
+    // fail
     final SortedMap<String, String> orphans = new TreeMap<>();
-    // users who leave a tenant's group, and so must be recorded individually; each with that tenant
+    // maps each user who leaves a tenant's group to that tenant, which must now be recorded for the
+    // user individually
     final Map<TenantMember, String> unprotected = new LinkedHashMap<>();
     private final boolean allowsOrphans;
 
@@ -287,8 +290,9 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
         orphans.put(username, lost);
         return;
       }
-      // A user who leaves a tenant's group is no longer locked out by that group's record, so the
-      // user needs an individual record.
+      // Users without a tenant are refused if a former tenant is recorded for them or for one of
+      // their groups. A group's record no longer covers a user who leaves the group, so that user
+      // needs an individual record.
       String last = tenantOf(username, oldGroups, this::lastTenantOf);
       if (last != null && tenantOf(username, groups, this::lastTenantOf) == null) {
         unprotected.put(TenantMember.user(username), last);

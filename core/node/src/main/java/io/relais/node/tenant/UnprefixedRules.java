@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Finds deny rules that stop applying to a client when it gets a tenant. Access rules are matched
-/// against the full topic, including the tenant's mount point. For example, `deny firmware/#` does
-/// not match `acme/firmware/x`, so a later `allow #` lets the tenant `acme` use its `firmware/`
-/// topics.
+/// Finds deny rules that stop applying to a client when the client is assigned to a tenant. Access
+/// rules are matched against the full topic, including the tenant's mount point (topic prefix). For
+/// example, `deny firmware/#` does not match `acme/firmware/x`, so a later `allow #` lets the
+/// tenant `acme` use its `firmware/` topics.
 public final class UnprefixedRules {
   private static final int FOUND_MAX = 20;
 
@@ -22,8 +22,8 @@ public final class UnprefixedRules {
   /// Returns a warning for each deny rule that does not apply to tenants, keyed by rule number.
   public static Map<Integer, String> warnings(List<Rule> rules, List<TenantSettings> tenants) {
     Set<String> firstLevels = new HashSet<>(Set.of("+", "#"));
-    // the tenants' mount points with each level as a wildcard: `+/` for `acme/`, `+/+/` for
-    // `eu/acme/`
+    // the tenants' topic prefixes, with each level replaced by a wildcard: `+/` for `acme/`, `+/+/`
+    // for `eu/acme/`
     Set<String> anyMountPoint = new TreeSet<>();
     for (TenantSettings tenant : tenants) {
       String prefix = tenant.mount().prefix();

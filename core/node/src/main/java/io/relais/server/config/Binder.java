@@ -53,7 +53,8 @@ final class Binder {
     return section(root, table, "", settings);
   }
 
-  /// Binds one named section, or returns null if it has problems.
+  /// Binds one section with a user-chosen name, such as a data rule, to its record. Returns null if
+  /// the section has problems.
   @Nullable Object bindNamed(
       Schema.Section section,
       String parent,
@@ -150,8 +151,8 @@ final class Binder {
     }
   }
 
-  /// Whether a value equals the default of its setting. A section may contain settings that belong
-  /// to a different `type` than its own, as long as they have their default values.
+  /// Whether a value equals the default of its setting. A section with a `type` key, such as a
+  /// sink, may contain the settings of other types, but only with their default values.
   private static boolean isDefaultValue(Schema.Entry entry, Value value) {
     return switch (value) {
       case Value.Text text -> !text.text().isEmpty() && text.text().equals(entry.defaultValue());
@@ -173,7 +174,8 @@ final class Binder {
     if (given != null
         && given.value() instanceof Value.Nothing
         && entry.schema() instanceof Schema.Section inner) {
-      // An extension without mandatory settings is enabled by its name alone.
+      // A plugin's extension that has no mandatory settings can be enabled by writing just its
+      // name, as a key without a value.
       boolean isOn =
           inner.chosen() != null && inner.entries().stream().noneMatch(Schema.Entry::mandatory);
       given =

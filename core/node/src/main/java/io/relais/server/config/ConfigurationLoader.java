@@ -109,7 +109,8 @@ public final class ConfigurationLoader {
     return load(sources, Stored.NONE, written -> schema(sources, written, plugins));
   }
 
-  /// Reads all sources without checking the files that settings refer to.
+  /// Loads the configuration from all its sources, without checking the files that settings refer
+  /// to.
   public static Loaded loadWithoutFiles(Sources sources) {
     return load(
         sources,

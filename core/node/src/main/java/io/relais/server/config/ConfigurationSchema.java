@@ -236,10 +236,12 @@ public final class ConfigurationSchema {
     return any.variant(value.path(Schema.Section.TYPE).asString(null));
   }
 
-  /// Returns the first key in a value from the API that needs a newer cluster format than `format`.
-  /// A key needs a newer format if [NewKey] says so for the key itself, or for the extension that
-  /// its section selects with `type`. The API stores a whole list, or a section such as
-  /// `telemetry.sinks.NAME`, as one value, so this method checks every nested key.
+  /// Finds a setting that the cluster cannot use yet. Returns the first key in `value` that needs a
+  /// newer cluster format (the version of the data that nodes exchange) than `format`.
+  ///
+  /// The required format comes from the [NewKey] annotation on the key, or on the plugin settings
+  /// that the `type` of the key's section selects. Nested keys are checked too, because the API
+  /// stores a whole list, or a section such as `telemetry.sinks.NAME`, as one value.
   ///
   /// @param format the format that the cluster has enabled
   public Optional<String> newKeyIn(String key, JsonNode value, int format) {
@@ -264,8 +266,8 @@ public final class ConfigurationSchema {
         .findFirst();
   }
 
-  /// Returns the settings of an extension, including the settings that Relais adds to every
-  /// extension of that kind.
+  /// Returns the settings of a plugin's extension, such as a sink type, including the settings that
+  /// Relais adds to every extension of that kind.
   public List<PluginKey> keysOf(Extension extension) {
     return sectionOf(root, extension).stream()
         .flatMap(section -> section.entries().stream())

@@ -24,7 +24,8 @@ public final class EntrySchema {
     this.isList = isList;
   }
 
-  /// @return empty if the section is not a list or map of entries, or if its plugin is missing
+  /// @return empty if the configuration section is not a list or map of entries, as `listeners` and
+  ///   `bridges` are, or if the plugin that provides the section is missing
   public static Optional<EntrySchema> of(ConfigurationSchema whole, String section) {
     Schema schema = whole.root.entry(section).map(Schema.Entry::schema).orElse(null);
     if (schema instanceof Schema.Many(Schema.Section element)) {
@@ -70,8 +71,9 @@ public final class EntrySchema {
     return keys;
   }
 
-  /// Parses an entry that was sent to the API. Omitted settings are not taken from a saved entry of
-  /// the same name, so a caller cannot make Relais send a saved secret to another address.
+  /// Parses a configuration entry, such as one bridge, that was sent to the API. Omitted settings
+  /// are not taken from a saved entry of the same name, so a caller cannot make Relais send a saved
+  /// secret to another address.
   ///
   /// @return the settings record of the entry
   /// @throws InvalidConfiguration if the entry is invalid, or contains a setting that only the file

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param type the type, as shown in `docs/configuration.md`
 /// @param unit the unit of a plain number, `bytes` or `seconds`; null if there is none
 /// @param standard the default, as a value or as a description; null if there is none
-/// @param format the first cluster format that supports the setting, see [NewKey]
+/// @param format the first cluster format (version of the data that nodes exchange) that supports
+///   the setting, see [NewKey]
 public record KnownKey(
     String key,
     @Nullable String list,

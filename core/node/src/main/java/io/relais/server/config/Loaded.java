@@ -65,9 +65,9 @@ public record Loaded(
     return withStored(stored, RecordedTenants.NONE);
   }
 
-  /// Like `withStored(stored)`, but for a node that may have been restored from a backup with
-  /// `--isolated`. Such a node uses `recorded` to decide whether its listeners refuse clients
-  /// without a tenant by default.
+  /// Combines the same configuration sources with different values from the API. On a test node
+  /// that was restored from a backup with `--isolated`, the tenant assignments in `recorded` decide
+  /// whether the listeners refuse clients without a tenant by default.
   public Loaded withStored(Stored stored, RecordedTenants recorded) {
     return ConfigurationLoader.load(sources, files, stored, recorded, true, unused -> schema);
   }

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Merges individual values, each identified by a path, into the values from the configuration
-/// file.
+/// Merges individual settings, such as those from environment variables and `--set`, into the
+/// values from the configuration file.
 ///
 /// Owner: one load of the configuration.
 final class Overlay {
@@ -93,14 +93,14 @@ final class Overlay {
             });
   }
 
-  /// Whether a key is in the `tenants` section, whose entries are merged differently from other
-  /// user-named entries.
+  /// Whether a key is in the `tenants` section. Tenants are merged differently from other sections
+  /// with user-chosen names, such as sinks.
   ///
   /// If a tenant was created through the API, environment variables and options can override its
-  /// settings one by one. If they set part of any other entry, such as a sink, the API's version of
-  /// that entry is ignored completely. They must supply all required settings of such an entry
-  /// anyway, and merging would let an API caller choose the address to which a secret from the
-  /// environment is sent.
+  /// settings one by one. But if variables or options set part of a sink, for example, the sink
+  /// that was saved through the API is ignored completely. They must supply all required settings
+  /// of the sink anyway, and merging would let an API caller choose the address to which a secret
+  /// from the environment is sent.
   static boolean isTenant(String key) {
     return key.startsWith("tenants.");
   }
@@ -355,7 +355,8 @@ final class Overlay {
     }
   }
 
-  /// Converts the name of an environment variable into a path. An `_` can stand for `.` or for `-`.
+  /// Converts the name of an environment variable into the path of a setting, such as `[limits,
+  /// payload-bytes]`. An `_` can stand for `.` or for `-`.
   private static Optional<List<String>> path(Schema schema, @Nullable Value present, String rest) {
     return switch (schema) {
       case Schema.One unused -> Optional.empty();

@@ -6,7 +6,8 @@ import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import java.time.Duration;
 
-/// An entry of `authorization.sources`.
+/// An entry of `authorization.sources`: a web service or database that Relais queries for topic
+/// permissions.
 public record PermissionSection(
     @Key("Source type.") String type,
     @Embedded PermissionSource.Settings settings,

@@ -4,7 +4,8 @@ import io.relais.protocol.Topics;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 
-/// An entry of `queues`.
+/// An entry of the `queues` section: a queue that clients consume from with a `$queue/`
+/// subscription.
 
 public record QueueConfiguration(
     @Key("Topic filter. The queue stores matching QoS 1 and 2 messages.") String filter) {
@@ -14,7 +15,7 @@ public record QueueConfiguration(
     violations.throwIfAny();
   }
 
-  /// Validates the filter of a queue or a stream.
+  /// Validates the topic filter of an entry in the `queues` or `streams` section.
   static void checkFilter(Violations violations, String filter) {
     String problem = Topics.problemWithFilter(filter);
     violations.require(problem == null, "filter", "is not a topic filter: " + problem);

@@ -12,7 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Supports programs written for earlier releases, which read and pass settings that now belong to
-/// plugins. The kernel does not know the plugins' records, so it finds these settings by name.
+/// plugins. The core modules do not know the plugins' settings records, so this class finds the
+/// settings by name.
 final class ReleasedKeys {
   private ReleasedKeys() {}
 
@@ -53,8 +54,9 @@ final class ReleasedKeys {
     return Map.copyOf(all);
   }
 
-  /// Creates the settings record of the extension `name`. Each component is copied from the
-  /// component with the same name in the record `keys`, or gets its default if there is none.
+  /// Creates the settings record of the plugin extension called `name`, such as `ldap`. Each record
+  /// component is copied from the component with the same name in the record `keys`, or gets its
+  /// default if there is none.
   static <T> T ofPlugin(Class<T> point, String name, Object keys) {
     Extension extension =
         Plugins.onClassPath().extensions(point).stream()

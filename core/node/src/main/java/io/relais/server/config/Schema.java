@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 sealed interface Schema {
 
   /// A section of the configuration, whose keys are the components of a record. In some sections,
-  /// such as a sink, the `type` key selects an extension that adds its own keys. Such a section has
-  /// one variant for each extension.
+  /// such as a sink, the `type` key selects an extension (an implementation from a plugin) that
+  /// adds its own keys. Such a section has one variant for each extension.
   ///
   /// @param entries the section's keys, including the keys of all variants
   /// @param hasVariants whether the `type` key selects an extension. True even if no such extension
   ///   is installed
   /// @param variants the schema of this section for each value of the `type` key
   /// @param chosen the extension whose keys this section contains, if the section is a variant or
-  ///   has the extension's name as its key; otherwise null
+  ///   is named after the extension, like `authentication.ldap`; otherwise null
   record Section(
       Class<? extends Record> type,
       List<Entry> entries,
@@ -184,13 +184,14 @@ sealed interface Schema {
     }
   }
 
-  /// One key of a section.
+  /// One key of a configuration section.
   ///
   /// @param defaultValue the default, or empty if there is none
   /// @param derived a description of the default that [DerivedDefaults] computes, or empty if there
   ///   is none
   /// @param setBy who may set the key through the API
-  /// @param format the first cluster format that supports the key, see [NewKey]
+  /// @param format the first cluster format (version of the data that nodes exchange) that supports
+  ///   the key, see [NewKey]
   /// @param optional whether the value is null if the key is not set
   record Entry(
       String name,

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the [Schema] from the configuration records of the kernel and the plugins.
+/// Builds the [Schema] from the configuration records of the core modules and the plugins.
 ///
 /// A record component whose type is an interface is an extension point for plugins. The component
 /// becomes a section with the settings of the single extension that implements the interface. If
@@ -102,10 +102,10 @@ final class SchemaReader {
     return new Schema.Section(type, List.copyOf(all.values()), point != null, variants, null);
   }
 
-  /// Returns the keys of the record `type`.
+  /// Returns the configuration keys that the record `type` defines.
   ///
-  /// @param chosen the extension whose keys take the place of the record's [Embedded] interface
-  ///   component, or null to add no extension's keys
+  /// @param chosen the plugin extension, such as a sink type, whose keys are inserted where the
+  ///   record has an [Embedded] component of an interface type. Null to insert no keys there
   private List<Schema.Entry> entries(Class<?> type, Around around, @Nullable Extension chosen) {
     List<Schema.Entry> entries = new ArrayList<>();
     collect(type, around, chosen, false, entries);

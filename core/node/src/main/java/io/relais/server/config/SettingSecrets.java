@@ -55,7 +55,8 @@ public final class SettingSecrets {
   }
 
   /// Replaces each secret that this node could not decrypt with a placeholder that passes
-  /// validation. The sink or bridge with that secret then stays configured, and keeps its backlog.
+  /// validation. The sink or bridge with that secret then stays configured, and keeps its
+  /// undelivered messages.
   public Map<String, JsonNode> usable(Map<String, JsonNode> values) {
     return visit(
         values, secret -> SecretFields.isMissing(secret.text) ? Secret.MISSING : secret.text);

@@ -67,7 +67,8 @@ public interface SourceConfiguration {
     return ReleasedKeys.require(settings(), "timeout", Duration.class);
   }
 
-  /// @param name unused, because a source learns its name when it runs
+  /// @param name unused, because the message source, such as a Kafka consumer, is given its name
+  ///   when it runs
   default Connector connector(String name) {
     return new SourceConnector(
         type(), settings(), new SourcePublisher(new Template(to()), qos(), retain()));

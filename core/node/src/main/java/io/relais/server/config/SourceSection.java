@@ -7,7 +7,8 @@ import io.relais.spi.Source;
 import io.relais.spi.Violations;
 import io.relais.spi.toolkit.Template;
 
-/// An entry of `telemetry.sources`.
+/// An entry of `telemetry.sources`: an external source, such as a Kafka topic, whose records Relais
+/// publishes as MQTT messages.
 public record SourceSection(
     @Key("Source type.") String type,
     @Embedded Source.Settings settings,

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// Where state is kept.
+/// Whether the store keeps its data on disk or only in memory.
 public enum StoreKind {
   DISK,
   MEMORY

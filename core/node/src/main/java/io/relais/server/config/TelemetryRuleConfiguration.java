@@ -189,7 +189,8 @@ public record TelemetryRuleConfiguration(
         false);
   }
 
-  /// Creates a rule that detects the payload format, and has no expressions.
+  /// Creates a data rule that detects the payload format automatically, and has no JSONata
+  /// expressions.
   public TelemetryRuleConfiguration(
       String filter,
       List<String> to,
@@ -303,7 +304,7 @@ public record TelemetryRuleConfiguration(
     }
   }
 
-  /// An entry of `fields`.
+  /// An entry of a data rule's `fields` list, which says how to store one field of the payload.
   public record Field(
       @Key(
               "Field name in the payload, like `ENERGY.Power`. The name of an object selects all values in that object.")
@@ -366,9 +367,10 @@ public record TelemetryRuleConfiguration(
       this(from, name, scale, offset, type, map, unit, null);
     }
 
-    /// Returns the value to compare when checking a rule's fields for duplicates. Normally this is
-    /// `key`, which is the field's `from` or its stored name. A field with a template is a
-    /// duplicate only if both its `from` and its `name` are the same as another field's.
+    /// Returns the value to compare when checking a data rule's fields for duplicates. Normally
+    /// this is `key`, which is either the field's name in the payload or the name under which it is
+    /// stored. A field with a template is a duplicate only if both names are the same as another
+    /// field's.
     private String unique(String key) {
       return template == null ? key : name + " of " + from;
     }
@@ -391,7 +393,7 @@ public record TelemetryRuleConfiguration(
     }
   }
 
-  /// An entry of `computed`.
+  /// An entry of a data rule's `computed` list: a field whose value is calculated by an expression.
   public record Computed(
       @Key("Name to store the field under.") String name,
       @Key("A JSONata expression, like `volts * amperes`.") String expression) {

@@ -18,7 +18,8 @@ public record ThreadsConfiguration(
   /// Returns the default number of loops. One processor is left for the store's thread, the garbage
   /// collector and the JIT compiler. On two processors, one loop costs less per message than two
   /// loops that hand messages to each other. The heap size also limits the number, because each
-  /// loop has its own buffers and caches, and each pair of loops has its own batches.
+  /// loop has its own buffers and caches, and each pair of loops needs memory for the message
+  /// batches that they exchange.
   static int defaultLoops(int processors, long heapBytes) {
     // Rounded up, because the JVM reports a little less than -Xmx.
     return Math.clamp(Math.min(processors - 1, Math.ceilDiv(heapBytes, 64L << 20)), 1, 16);

@@ -154,10 +154,9 @@ public record WebhookConfiguration(
         .anyMatch(event -> WebhookEvent.of(event) != WebhookEvent.MESSAGE_PUBLISHED);
   }
 
-  /// Rejects topic filters that begin with the mount point (topic prefix) of the webhook's tenant.
-  /// The filters are relative to that prefix, so such a filter would silently match none of the
-  /// intended topics. An unknown tenant is not an error here, because the API can add the tenant
-  /// later.
+  /// Rejects topic filters that begin with the topic prefix of the webhook's tenant. The filters
+  /// are relative to that prefix, so such a filter would silently match none of the intended
+  /// topics. An unknown tenant is not an error here, because the API can add the tenant later.
   void checkTopics(String key, Map<String, TenantConfiguration> tenants, Violations violations) {
     TenantConfiguration owner = tenant == null ? null : tenants.get(tenant);
     if (tenant == null || owner == null) {

@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// An in-memory document store for testing features. Changes are stored immediately.
+/// An in-memory [DocumentStore] (the data that all nodes share) for testing features. Changes are
+/// stored immediately.
 public final class MemoryDocuments implements DocumentStore {
   public final ManualClock clock;
   public boolean leads = true;
@@ -36,7 +37,7 @@ public final class MemoryDocuments implements DocumentStore {
 
   public int format = ClusterFormats.OWN.newest();
 
-  /// How far calendar time is ahead of log time.
+  /// How far the system clock is ahead of the store's clock.
   public Duration clockOffset = Duration.ZERO;
 
   private final String node;
@@ -67,8 +68,8 @@ public final class MemoryDocuments implements DocumentStore {
         () -> null);
   }
 
-  /// Returns the store of a follower node in the same cluster, which shares the documents and the
-  /// clock.
+  /// Returns the store of another node in the same cluster that is not the leader. Both stores
+  /// share their data and their clock.
   public MemoryDocuments follower(String name) {
     var other = new MemoryDocuments(name, clock, collections);
     other.leads = false;

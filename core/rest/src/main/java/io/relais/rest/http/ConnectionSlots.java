@@ -55,8 +55,8 @@ final class ConnectionSlots {
 
   /// Returns the oldest connection that may be evicted, or `otherwise` if there is none.
   ///
-  /// @param address the [AddressBlock] whose connections to consider, or null to consider all
-  ///   connections
+  /// @param address the IPv4 address or IPv6 /64 network whose connections to consider (see
+  ///   [AddressBlock]), or null to consider all connections
   private HttpConnection oldest(@Nullable String address, HttpConnection otherwise) {
     Iterator<HttpConnection> iterator = replaceable.iterator();
     while (iterator.hasNext()) {

@@ -35,7 +35,7 @@ public record Aggregate(Kind kind, double argument) {
     INTEGRAL,
     /// The number of distinct values.
     COUNT_DISTINCT,
-    /// The first point of each distinct value.
+    /// For each distinct value, the first point that has this value.
     DISTINCT,
     /// The points with the largest values. Among equal values, the earlier point wins.
     TOP,

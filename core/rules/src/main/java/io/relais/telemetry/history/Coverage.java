@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Describes which messages a history contains. The nodes of a cluster compare their coverages, so
-/// that a node with gaps can copy a more complete history.
+/// Describes which messages a node's time series database has recorded. The nodes of a cluster
+/// compare their coverages, so that a node with gaps can copy a more complete database.
 ///
 /// @param parts the coverage of each measurement, by measurement name
 public record Coverage(Map<String, Part> parts) {
   public static final Coverage NONE = new Coverage(Map.of());
 
-  /// The coverage of one measurement.
+  /// Describes which messages of one measurement have been recorded.
   ///
-  /// @param offset the stream offset up to which the history contains all messages, except for the
-  ///   gaps
+  /// @param offset the message sequence number up to which all messages have been recorded, except
+  ///   for the gaps
   public record Part(long stream, long offset, List<Curves.Gap> gaps) {
-    /// Whether each gap of this part lies within a gap of `other`. If so, up to its own stream
-    /// offset, this part contains every message that `other` contains.
+    /// Whether each gap (period with missing messages) of this part lies within a gap of `other`.
+    /// If so, this part has recorded every message that `other` has, up to this part's `offset`.
     private boolean includes(Part other) {
       return gaps.stream()
           .allMatch(
@@ -34,8 +34,9 @@ public record Coverage(Map<String, Part> parts) {
     }
   }
 
-  /// Whether this coverage has every measurement of `other`, and each of its gaps in those
-  /// measurements lies within a gap of `other`.
+  /// Whether this coverage is at least as complete as `other`: it has every measurement of `other`,
+  /// and in those measurements, it misses messages only in periods in which `other` misses them
+  /// too.
   public boolean includes(Coverage other) {
     return other.parts.entrySet().stream()
         .allMatch(

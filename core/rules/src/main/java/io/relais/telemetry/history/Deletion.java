@@ -10,12 +10,12 @@ public record Deletion(TagFilter tags, @Nullable String field, long fromMillis, 
   /// A time later than any point. Nanoseconds since 1970 fit into 64 bits only until 2262.
   public static final long END_MILLIS = Long.MAX_VALUE / 1_000_000;
 
-  /// What a deletion removes. After points have expired, their values may remain as 15-minute
-  /// summaries. A summary cannot be deleted in part, so the deleted time range can be wider than
-  /// requested.
+  /// What a deletion removes. After points have expired, their values may remain as summaries
+  /// (15-minute aggregates). A summary cannot be deleted in part, so the deleted time range can be
+  /// wider than requested.
   ///
   /// @param points the number of points that lose at least one value
-  /// @param summaries the number of summaries of expired points that are deleted
+  /// @param summaries the number of deleted summaries whose points have already expired
   /// @param fromMillis the start of the requested range, or the start of the first deleted summary
   ///   if that is earlier
   /// @param belowMillis the end of the requested range, or the end of the last deleted summary if

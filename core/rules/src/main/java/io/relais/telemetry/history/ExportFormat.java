@@ -1,6 +1,6 @@
 package io.relais.telemetry.history;
 
-/// The file formats in which the history can export data.
+/// The file formats in which recorded time series data can be exported.
 public enum ExportFormat {
   /// CSV in which a `'` is put before any string that a spreadsheet would interpret as a formula.
   CSV("FORMAT csv, HEADER"),

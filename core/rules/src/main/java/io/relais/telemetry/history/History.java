@@ -16,23 +16,24 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The points that this node keeps for charts and queries. The history is a sink that stores its
-/// offset together with the points, so it receives each point exactly once. A plugin provides the
-/// implementation.
+/// The node's time series database, called the history, which keeps points for charts and queries.
+/// It is a sink that stores its position in the sequence of messages together with the points, so
+/// it receives each point exactly once. A plugin provides the implementation.
 ///
-/// Owner: the history's follower calls the methods of [Sink]. Any thread may call the other
-/// methods.
+/// Owner: the thread that delivers points to the history calls the methods of [Sink]. Any thread
+/// may call the other methods.
 public interface History extends Sink {
   /// The settings under `telemetry.history`.
   interface Settings extends HistoryConfiguration {
-    /// Opens the history.
+    /// Opens the time series database.
     ///
-    /// @param folder the folder for the history's files, or null to keep everything in memory
+    /// @param folder the folder for the database files, or null to keep everything in memory
     /// @param spareBytes returns how many more bytes the disk can hold
     /// @param heapBytes how much of the heap the node may use
     History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes);
 
-    /// Checks a history that is not open by reading all data in its folder. Changes nothing.
+    /// Checks a closed time series database for damage, by reading all data in its folder. Changes
+    /// nothing.
     ///
     /// @return the damage that was found, or an empty list
     default List<Damage> check(Path folder) throws IOException {
@@ -40,8 +41,8 @@ public interface History extends Sink {
     }
   }
 
-  /// Downloads the files of another node's history into an empty folder. The other node provides
-  /// them through [History#lend].
+  /// Downloads the files of another node's time series database into an empty folder. The other
+  /// node provides them through [History#lend].
   interface Download {
     void into(Path folder) throws IOException;
   }
@@ -53,15 +54,15 @@ public interface History extends Sink {
   void change(Settings settings, List<Rule> rules);
 
   /// Names the data rules that record only one device each. There can be thousands of these rules,
-  /// so the history should use few resources for each of their measurements. Call this before
+  /// so the database should use few resources for the data of each rule. Call this before
   /// [#change].
   default void expectSmall(Set<String> rules) {}
 
   /// A batch, and the callback that is notified of its rejected points.
   record Write(Batch batch, Rejections rejections) {}
 
-  /// Writes batches of different rules, more efficiently than one at a time. After a failure, some
-  /// of the batches may have been stored.
+  /// Writes batches of points from different data rules, more efficiently than one at a time. After
+  /// a failure, some of the batches may have been stored.
   default void write(List<Write> all) throws IOException, InterruptedException {
     for (Write pendingWrite : all) {
       write(pendingWrite.batch, pendingWrite.rejections);
@@ -92,12 +93,12 @@ public interface History extends Sink {
     throw new QueryException(NoHistory.MISSING);
   }
 
-  /// Returns how long the history keeps any data of a data rule, either as points or as the
-  /// 15-minute summaries that can outlive them.
+  /// Returns how long any data of a data rule is kept, either as individual points or as the
+  /// 15-minute aggregates that can outlive them.
   long keptMillis(String rule);
 
-  /// Returns how long the history keeps the individual points of a data rule. After that, the
-  /// points are deleted, and at most their 15-minute summaries remain.
+  /// Returns how long the individual points of a data rule are kept. After that, the points are
+  /// deleted, and at most their 15-minute aggregates remain.
   default long keptPointsMillis(String rule) {
     return keptMillis(rule);
   }
@@ -105,7 +106,8 @@ public interface History extends Sink {
   /// Whether any data rule writes to the history, or has done so before.
   boolean isUsed();
 
-  /// Returns the folders to which damaged history files were moved when a new history was started.
+  /// Returns the folders to which damaged database files were moved when a new, empty database was
+  /// started.
   List<Path> damaged() throws IOException;
 
   /// Returns all damage that an operator should know about. Does not block.
@@ -113,15 +115,16 @@ public interface History extends Sink {
     return damaged().stream().map(Damage::ofFilesSetAside).toList();
   }
 
-  /// Makes the history record a gap, because it has lost messages that it confirmed as stored
-  /// before the node restarted. The stream has already deleted these messages, so they cannot be
-  /// written again.
+  /// Records a gap in the data, because this database has lost messages that it confirmed as stored
+  /// before the node restarted. The broker has already deleted its copy of these messages, so they
+  /// cannot be written again.
   ///
-  /// @param emptyBatch an empty batch at the offset from which the stream continues
+  /// @param emptyBatch an empty batch whose offset is the sequence number of the next message to be
+  ///   delivered
   default void reportLoss(Batch emptyBatch) throws IOException {}
 
-  /// Keeps the files readable by the previous version as long as the condition is true. Call this
-  /// before [#change].
+  /// Keeps the database files readable by the previous Relais version as long as the condition is
+  /// true. Call this before [#change].
   default void keepOldFormatWhile(BooleanSupplier condition) {}
 
   /// Returns the expired data whose deletion is being delayed, as found by the last background
@@ -142,9 +145,9 @@ public interface History extends Sink {
   /// @param measurement the name of the measurement, or null for all measurements
   default void applyRetention(@Nullable String measurement) throws IOException {}
 
-  /// Confirms that the system clock is correct, so that points expire by its time from now on.
-  /// Otherwise, the history distrusts a clock that has jumped ahead, because a wrong time would
-  /// delete data.
+  /// Confirms that the system clock is correct, so that points expire according to that clock from
+  /// now on. Without this confirmation, a clock that has jumped ahead is distrusted, because a
+  /// wrong time would delete data.
   default void trustClock() throws IOException {}
 
   /// Returns the interface for changing stored values, or null if this history can delete only
@@ -159,8 +162,8 @@ public interface History extends Sink {
   /// of new points wait until `to` has finished.
   void lend(Backup.Reader to) throws IOException;
 
-  /// Replaces all data with the history of another node. Only this history's follower may call this
-  /// method.
+  /// Replaces all data with a copy of another node's time series database. Only the thread that
+  /// delivers points to this database may call this method.
   void replace(Download download) throws IOException;
 
   /// Whether the disk can hold this many more bytes and still have room for new points.

@@ -3,7 +3,8 @@ package io.relais.telemetry.history;
 import java.util.List;
 import java.util.NavigableMap;
 
-/// The columns and series of one rule's points.
+/// A measurement, which is like a table of time series data: the columns and series of the points
+/// that one data rule produces.
 public interface Measurement {
   String name();
 

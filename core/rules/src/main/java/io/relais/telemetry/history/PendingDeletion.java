@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /// Data of a measurement that is older than its retention, but whose deletion is delayed because
 /// the cause may be an accident: the retention was shortened, or the system clock has jumped ahead.
 ///
-/// @param summaries the number of 15-minute summaries to be deleted, counting those whose points
-///   have already expired
+/// @param summaries the number of summaries (15-minute aggregates) to be deleted, counting those
+///   whose points have already expired
 /// @param keepsSummaries whether summaries of the points will remain after the deletion
 /// @param fromMillis the time of the oldest point or summary
 /// @param belowMillis the earliest time that is not deleted

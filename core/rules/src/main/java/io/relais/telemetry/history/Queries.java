@@ -6,7 +6,8 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads a [History]. A query that is invalid or takes too long throws [QueryException].
+/// Queries the node's time series database, [History]. A query that is invalid or takes too long
+/// throws [QueryException].
 ///
 /// Owner: any thread that may block.
 public interface Queries {

@@ -42,8 +42,9 @@ public record Query(
       Pattern.compile("mean|time-weighted-mean|min|max|last|count|sum|increase|none|p[1-9]\\d?");
   private static final int POINTS = 600;
 
-  /// The step lengths that [#stepFor] chooses from. Where possible, they are whole minutes, quarter
-  /// hours or hours, because the history precomputes aggregates for these periods.
+  /// The lengths of time buckets that [#stepFor] chooses from. Where possible, they are whole
+  /// minutes, quarter hours or hours, because the database precomputes aggregates for these
+  /// periods.
   private static final int[] STEP_SECONDS = {
     1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 14_400,
     21_600, 43_200
@@ -71,8 +72,8 @@ public record Query(
     return AGGREGATE.matcher(name).matches();
   }
 
-  /// Returns a round step length in milliseconds, such as 5 minutes, that divides the time range
-  /// into about 600 steps.
+  /// Returns a round length in milliseconds, such as 5 minutes, that divides the time range into
+  /// about 600 time buckets.
   public static long stepFor(long rangeMillis) {
     long minStepMillis = rangeMillis / (POINTS + POINTS / 4);
     return LongStream.concat(
@@ -83,7 +84,8 @@ public record Query(
         .orElse(TimeUnit.DAYS.toMillis(TimeUnit.MILLISECONDS.toDays(minStepMillis) + 1));
   }
 
-  /// The number of calendar months in a step, or 0 if steps have a fixed length.
+  /// The number of calendar months in each time bucket of the query, or 0 if the buckets have a
+  /// fixed length.
   public int stepMonths() {
     return stepMillis % MONTH_MILLIS == 0 ? (int) (stepMillis / MONTH_MILLIS) : 0;
   }

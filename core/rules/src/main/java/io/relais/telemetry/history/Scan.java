@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///   series is in two groups
 /// @param toNanos the end of the time range, inclusive
 /// @param filter the condition on points, or null for all points of these series
-/// @param budget the budget that is charged for every value that the scan returns
+/// @param budget the query's memory budget, which is charged for every value that the scan returns
 public record Scan(
     Measurement measurement,
     List<List<Series>> groups,

@@ -5,8 +5,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the points of a [History] within one transaction, for a query language. This interface is
-/// internal.
+/// Reads points from the node's time series database within one transaction. Query languages are
+/// implemented on top of this internal interface.
 ///
 /// A value is a `Double`, a `Long`, a `String` or null. Results arrive in no particular order.
 /// Every method can throw [QueryException].
@@ -17,7 +17,7 @@ public interface Snapshot {
   long NO_LIMIT = Long.MAX_VALUE;
 
   interface PointConsumer {
-    /// @param group an index into [Scan#groups]
+    /// @param group the group of series that the point belongs to, as an index into [Scan#groups]
     /// @param values one value for each requested field
     void accept(int group, Series series, long timeNanos, @Nullable Object[] values);
   }
@@ -50,7 +50,7 @@ public interface Snapshot {
   List<Measurement> measurements();
 
   /// Returns the measurements that InfluxDB clients have written to the data rule named `database`.
-  /// The history stores them together, distinguished by the tag
+  /// These measurements are stored together, distinguished by the tag
   /// [io.relais.telemetry.rule.Rule#MEASUREMENT_TAG]. Each returned measurement has only its own
   /// series, tags and fields. Its series still have that tag, but the tag is not listed as a
   /// column.
@@ -76,23 +76,23 @@ public interface Snapshot {
       boolean newest,
       PointConsumer consumer);
 
-  /// Fails if points of these fields in the scan's range have expired and remain only as 15-minute
-  /// summaries.
+  /// Fails if points of these fields in the scan's time range have expired and remain only as
+  /// 15-minute aggregates.
   ///
   /// @param purpose the part of the query that needs the individual points, for the error message
   void requirePoints(Scan scan, List<Column> fields, String purpose);
 
-  /// Whether a 15-minute summary, which has replaced expired points, has values in two of the time
-  /// buckets. Such a summary cannot be divided between the buckets.
+  /// Whether a stored 15-minute aggregate, which has replaced expired points, covers values from
+  /// two of the time buckets. Such an aggregate cannot be divided between the buckets.
   boolean splitsSummary(Scan scan, long[] bucketStarts, Column field);
 
-  /// Finds the new points that would lose values when they are written, because their time falls
-  /// within a 15-minute summary that has replaced expired points.
+  /// Finds the new points that would lose values when they are written, because they fall into a
+  /// period whose points have expired and remain only as a 15-minute aggregate.
   ///
   /// @return the indexes of these points in `points`
   BitSet findSummarized(String measurement, List<Point> points);
 
-  /// Aggregates a field for each group and time bucket that has values.
+  /// Aggregates a field for each group of series and each time bucket that has values.
   ///
   /// @param bucketStarts ascending times in nanoseconds. The buckets must cover the scan's range
   void aggregate(
@@ -102,11 +102,12 @@ public interface Snapshot {
       List<Aggregate> aggregates,
       BucketConsumer consumer);
 
-  /// Reads the area under the curve of a numeric field, for each group and time bucket that has
-  /// values.
+  /// Reads the area under the curve of a numeric field, for each group of series and each time
+  /// bucket that has values.
   void areas(Scan scan, long[] bucketStarts, Column field, AreaConsumer consumer);
 
-  /// Reads the points that a selector, such as the maximum, chooses in each group and time bucket.
+  /// Reads the points that a selector function, such as `MAX`, chooses in each group of series and
+  /// each time bucket.
   ///
   /// @param fields the fields to read. The selector applies to the first field
   void select(

@@ -20,7 +20,7 @@ public final class ValueBudget {
     return limit - used;
   }
 
-  /// Charges for a timestamp and its values.
+  /// Counts one result row, which is a timestamp and its values, against the query's limit.
   public void chargeRow(@Nullable Object[] values) {
     long cost = 1L + values.length;
     for (Object value : values) {

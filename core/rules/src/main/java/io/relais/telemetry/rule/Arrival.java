@@ -20,9 +20,9 @@ public record Arrival(Message message, long nanos, UnaryOperator<String> births)
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   public static Arrival of(StreamBlock.Entry entry, long stream, Births births) {
-    // Use the stream offset as the sub-millisecond part, so that messages from the same millisecond
-    // get different times. Unlike a clock, the offset gives the same time on every retry and on
-    // every node.
+    // Use the message's offset (its sequence number among the rule's stored messages) as the
+    // sub-millisecond part, so that messages from the same millisecond get different times. Unlike
+    // a clock, the offset gives the same time on every retry and on every node.
     long nanos = entry.arrivalMillis() * NANOS_PER_MILLI + entry.offset() % NANOS_PER_MILLI;
     return new Arrival(entry.message(), nanos, topic -> births.at(topic, stream, entry.offset()));
   }
@@ -31,7 +31,8 @@ public record Arrival(Message message, long nanos, UnaryOperator<String> births)
     return new Arrival(message, System.currentTimeMillis() * NANOS_PER_MILLI, births);
   }
 
-  /// Creates an arrival for a message that has not passed through the broker.
+  /// Creates an `Arrival` with the current time from a topic and a payload, for example to preview
+  /// a data rule on a sample message.
   public static Arrival now(
       String topic, byte[] payload, @Nullable String contentType, UnaryOperator<String> births) {
     Properties.Builder properties = Properties.builder();

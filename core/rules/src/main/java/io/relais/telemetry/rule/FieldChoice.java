@@ -27,8 +27,8 @@ public final class FieldChoice {
   /// in the list must not overwrite them.
   private final Set<String> targets = new HashSet<>();
 
-  /// The paths that supply the time, the tags and the name of a reading, and are not stored as
-  /// fields.
+  /// The payload paths that supply a data point's time, its tags or a field name. The values at
+  /// these paths are not stored as fields.
   private final Set<String> used = new HashSet<>();
 
   private final Set<String> ignored;
@@ -64,10 +64,12 @@ public final class FieldChoice {
     return !watched.isEmpty() && watched.contains(name);
   }
 
-  /// Returns how the rule stores the single value at a path of a reading.
+  /// Returns the field name and conversion with which the data rule would store the value at a
+  /// path.
   ///
   /// @param prefix the prefix for all field names
-  /// @param path the path of the value, or an empty string if the reading is a single value
+  /// @param path the path of the value within one record of the payload (a [Reading]), or an empty
+  ///   string if the record is a single value
   /// @return null if the rule does not keep the value
   public @Nullable Mapping mappingOf(String prefix, String path) throws Unreadable {
     Object tree = 0;

@@ -60,8 +60,8 @@ public record Layout(
         format, proto, protoMessage, null, null, null, List.of(), List.of(), null, null);
   }
 
-  /// Whether the data rule says where to find the individual readings in a payload that contains
-  /// several.
+  /// Whether the data rule splits a payload into several records, such as the elements of an array,
+  /// with its `readings` or `reading-path` setting.
   public boolean hasReadings() {
     return readings != null || readingPath != null;
   }

@@ -45,8 +45,9 @@ public final class NamedFilter {
   /// If the set is empty, any value is allowed.
   private final SortedSet<String> endings = new TreeSet<>();
 
-  /// Creates the filter of a rule. If the filter ends with [#FIELD_LEVELS] and the rule lists its
-  /// fields, only the topics of those fields match.
+  /// Creates the topic filter of a data rule. If the filter ends with `{field...}` and the rule
+  /// keeps only the fields that it lists, a topic matches only if its last levels name one of those
+  /// fields.
   public static NamedFilter of(Rule rule) {
     var filter = new NamedFilter(rule.filter());
     if (rule.filter().endsWith(FIELD_LEVELS) && !rule.otherFields()) {
@@ -166,16 +167,17 @@ public final class NamedFilter {
     }
   }
 
-  /// Whether this filter derives this tag from topics, even if the level is empty in a particular
-  /// topic. The comparison ignores case, because SQL does.
+  /// Whether this filter produces a tag with this name from topics, as `plant/{site}` produces the
+  /// tag `site`. This is true even if the level is empty in a particular topic. The comparison
+  /// ignores case, because SQL does.
   public boolean givesTag(String tag) {
     return tagsTopic && TOPIC.equalsIgnoreCase(tag)
         || levels.stream()
             .anyMatch(level -> tag.equalsIgnoreCase(level.name) && !FIELD.equals(level.name));
   }
 
-  /// Whether this filter can produce a series with these tags. If not, the series was recorded
-  /// before the data rule's filter was changed.
+  /// Whether this filter can produce data points with these tags. If not, stored points with these
+  /// tags were recorded before the data rule's filter was changed.
   public boolean fits(Map<String, String> tags) {
     if (levels.isEmpty()) {
       return tags.containsKey(Rule.MEASUREMENT_TAG);

@@ -2,7 +2,8 @@ package io.relais.telemetry.rule;
 
 import org.jspecify.annotations.Nullable;
 
-/// A placeholder for the [Libraries] on a node that has no plugin for them.
+/// The stand-in for [Libraries] (Protobuf, JSONata, JSON Schema and so on) on a node without the
+/// plugin that provides them.
 public record NoLibraries() implements Libraries {
   public static final String MISSING = "needs io.relais:relais-payloads on the class path";
 

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Converts messages into points according to a rule. The same message always yields the same
-/// points.
+/// Converts MQTT messages into time series data points according to a data rule. The same message
+/// always yields the same points.
 ///
 /// Owner: one thread at a time. Limits: the limits of [Points] apply.
 public final class PointReader {
@@ -87,7 +87,7 @@ public final class PointReader {
     return decoded == null ? List.of() : read(arrival, decoded, false).points();
   }
 
-  /// Whether the rule has a schema or a condition.
+  /// Whether the data rule accepts only some messages, because it has a JSON Schema or a condition.
   public boolean isSelective() {
     return schema != null || condition != null;
   }
@@ -117,8 +117,8 @@ public final class PointReader {
     };
   }
 
-  /// Evaluates an expression on a payload. A payload that is a single value has the name `value` in
-  /// the expression, as it has in a point.
+  /// Evaluates a JSONata expression on a payload. If the payload is a single value, such as `21.5`,
+  /// the expression sees it as the field `value`, which is also the name under which it is stored.
   public @Nullable Object evaluate(
       Libraries.Expression expression, Arrival arrival, @Nullable Object tree) throws Unreadable {
     return expression.evaluate(
@@ -244,10 +244,10 @@ public final class PointReader {
       }
     }
 
-    /// Stores the values that belong to the whole message rather than to one reading, such as a
-    /// battery level next to an array of readings. They are added to the message's newest point, so
-    /// that they are stored only once. They get a separate point if there is no other point, or if
-    /// the newest point has different numbers under the same names.
+    /// Stores the values that belong to the whole message, such as a battery level next to an array
+    /// of measurements. They are added to the message's newest data point, so that they are stored
+    /// only once. They get a separate point if there is no other point, or if the newest point has
+    /// different numbers under the same names.
     private void completeNewest(boolean areNamed) throws Unreadable {
       Points.Row newest =
           points.rows().stream().max(Comparator.comparingLong(Points.Row::timeNanos)).orElse(null);
@@ -271,11 +271,11 @@ public final class PointReader {
       }
     }
 
-    /// Whether the payload's values outside its readings belong to a different series than `row`.
-    /// For example, a gateway's own numbers must not be stored with one of the devices that it
-    /// reports on. This applies only to data rules with `reading-path`. Rules with the `readings`
-    /// setting have always stored such numbers with a device, and their existing series must
-    /// continue.
+    /// Whether the message-wide values in `around` have different tags than `row`, and so need a
+    /// data point of their own. For example, a gateway's own numbers must not be stored with one of
+    /// the devices that it reports on. This applies only to data rules with the `reading-path`
+    /// setting. Rules with the `readings` setting have always stored such numbers with a device,
+    /// and their existing time series must continue.
     private boolean isOtherSeries(Map<String, Object> around, Reading whole, Points.Row row) {
       return rule.layout().readingPath() != null
           && around.values().stream().anyMatch(Number.class::isInstance)
@@ -302,8 +302,8 @@ public final class PointReader {
               points.put(values, field.name(), converted(field, value, payload.isTyped())));
     }
 
-    /// Adds the data rule's computed fields. Once an expression has failed with `too-large`, the
-    /// remaining readings of the message get no computed fields.
+    /// Adds the data rule's computed fields to `values`. Once an expression has failed with the
+    /// `too-large` error, later calls for the same message add nothing.
     private void compute(@Nullable Object tree, Map<String, Object> values) throws Unreadable {
       if (!computes || tree == null) {
         return;

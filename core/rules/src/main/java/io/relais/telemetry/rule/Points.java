@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the points of one message.
+/// Collects the time series data points that a data rule extracts from one message.
 ///
 /// Owner: the thread that reads the message.
 ///
@@ -62,7 +62,8 @@ public final class Points {
     return points;
   }
 
-  /// Why a value or a reading was left out, or null if nothing was.
+  /// Why a value or a larger part of the payload was left out of the data points, or null if
+  /// nothing was.
   public @Nullable Unreadable problem() {
     return problem;
   }

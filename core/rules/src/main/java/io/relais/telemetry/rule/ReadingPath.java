@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// stands for each member of an object: with `{device}`, the member's key is stored in the field
 /// `device`. Immutable.
 public record ReadingPath(List<Step> steps) {
-  /// The path prefix that refers to the element around a reading. For example, `parent.id` is the
-  /// `id` of that element.
+  /// The path prefix that refers to the enclosing element in a nested payload. For example, if a
+  /// rule reads the records at `sites.*.log.*`, then `parent.id` is the `id` of the record's site.
   public static final String PARENT = "parent.";
 
   /// The placeholder `{time}` is special: it matches only object keys that could be times, because
@@ -50,12 +50,13 @@ public record ReadingPath(List<Step> steps) {
     }
   }
 
-  /// One reading that the path has found in a payload.
+  /// One record that the path has found in a payload, such as one element of a `log` array for
+  /// `sites.*.log.*`.
   ///
-  /// @param values the reading's own values, and the values of the enclosing elements. If a name
+  /// @param values the record's own values, and the values of the enclosing elements. If a name
   ///   occurs at several levels, the innermost value wins
-  /// @param levels the nesting around the reading: first the whole payload, then one element for
-  ///   each step of the path. The element is null if its step found nothing
+  /// @param levels the nesting around the record: first the whole payload, then one element for
+  ///   each wildcard of the path. The element is null if its wildcard matched nothing
   public record Element(@Nullable Object values, List<@Nullable Object> levels) {
     /// Returns the value at a path like `parent.id`, or null if there is no value or the path does
     /// not start with [ReadingPath#PARENT].
@@ -122,23 +123,24 @@ public record ReadingPath(List<Step> steps) {
     return new ReadingPath(steps);
   }
 
-  /// Returns the container that the first step iterates over, or null if the payload has nothing at
-  /// that path.
+  /// Returns the array or object that the path's first wildcard iterates over, such as `sites` for
+  /// `sites.*.log.*`, or null if the payload has nothing there.
   public @Nullable Object outermost(@Nullable Object tree) {
     return container(tree, steps.getFirst());
   }
 
-  /// Returns the readings of a payload. If the path ends early, the last element that it reached
-  /// becomes a reading. For example, with `sites.*.log.*`, a site without a `log` is one reading.
+  /// Returns the parts of a payload that this path selects. If the payload contains only the
+  /// beginning of the path, the last element that was reached is returned instead. For example,
+  /// with `sites.*.log.*`, a site without a `log` is itself returned.
   ///
-  /// @throws Unreadable if the readings have too many values in total
+  /// @throws Unreadable if the selected parts have too many values in total
   public List<Element> elements(@Nullable Object tree) throws Unreadable {
     List<Element> found = new ArrayList<>();
     collect(Collections.singletonList(tree), Map.of(), new Trees.Budget(), found);
     return found;
   }
 
-  /// The payload without its readings.
+  /// Returns the rest of the payload, without the elements that this path iterates over.
   public @Nullable Object surroundings(@Nullable Object tree) {
     return remainder(tree, 0);
   }
@@ -188,10 +190,10 @@ public record ReadingPath(List<Step> steps) {
     return joined;
   }
 
-  /// Returns the elements or members that a step of the path iterates over, by position or key. If
-  /// an object has both scalar and nested members, the scalars are skipped, because they are not
-  /// readings. If the next step is `*`, only members that are arrays of objects or arrays are
-  /// returned.
+  /// Returns the array elements or object members that the path's wildcard number `index` iterates
+  /// over, by position or key. If an object has both scalar and nested members, the scalars are
+  /// skipped, because they are not records of their own. If the wildcard is directly followed by
+  /// `*`, a member is returned only if it is an array whose elements are objects or arrays.
   private Map<?, ?> children(@Nullable Object tree, int index) {
     Object container = container(tree, steps.get(index));
     if (container instanceof List) {

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the readings of a payload, with their times, tags and names, according to a rule.
+/// Splits a payload into readings as a data rule specifies, and finds their times, tags and names.
+/// A [Reading] is the part of a payload that yields one data point, or some of its fields.
 /// Immutable.
 final class Readings {
   private final Rule rule;
@@ -25,9 +26,9 @@ final class Readings {
     path = ReadingPath.of(layout);
   }
 
-  /// Returns the readings of a payload.
+  /// Splits a payload into the parts that become data points.
   ///
-  /// @param points is notified of readings that are left out
+  /// @param points is notified of parts that are left out
   List<Reading> of(Decoded payload, Points points) throws Unreadable {
     List<Reading> formatReadings = payload.readings();
     if (formatReadings != null && rule.timeField() == null && layout.tags().isEmpty()) {
@@ -67,8 +68,8 @@ final class Readings {
     return readings;
   }
 
-  /// Whether the data rule's path finds the readings nested inside the payload. If so, the payload
-  /// may have other values outside the readings.
+  /// Whether the payload has nested records at the path in the data rule's `readings` or
+  /// `reading-path` setting. If so, the payload may also have values outside those records.
   boolean areInside(Decoded payload) {
     if (payload.readings() != null || path == null) {
       return false;
@@ -78,13 +79,14 @@ final class Readings {
         : Trees.isContainer(Trees.at(payload.tree(), path.steps().getFirst().path()));
   }
 
-  /// The payload without its readings.
+  /// Returns the rest of the payload, without the records that the data rule's `readings` or
+  /// `reading-path` setting selects. Null if the rule has neither setting.
   @Nullable Object surroundings(Decoded payload) {
     return path == null ? null : path.surroundings(payload.tree());
   }
 
-  /// Returns the whole payload as one [Reading]. Values that are outside the individual readings
-  /// get their time and tags from the result.
+  /// Returns the whole payload as one [Reading]. It supplies the time and tags for message-wide
+  /// values, such as a battery level next to an array of measurements.
   Reading ofWhole(Decoded payload) {
     Object tree = payload.tree();
     List<@Nullable Object> levels = new ArrayList<>();

@@ -6,18 +6,21 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A data rule, which defines which messages become points and where the points are sent.
+/// A data rule, which defines which messages become time series data points and where the points
+/// are sent.
 ///
-/// @param name the name of the rule, which is also the name of the measurement
-/// @param filter a topic filter with named levels, like `plant/{site}/{machine}`. Empty for a
-///   [database][#isDatabase]
-/// @param to the destinations: names of sinks, or [#HISTORY]
-/// @param retention how long the history keeps the points, or null for the history's default
+/// @param name the name of the rule, which is also the InfluxDB-style measurement name of its
+///   points
+/// @param filter a topic filter with named levels, like `plant/{site}/{machine}`. Empty if InfluxDB
+///   clients write the points, see [#isDatabase]
+/// @param to the destinations: names of sinks, or [#HISTORY] for the built-in time series database
+/// @param retention how long the built-in database keeps the points, or null for its default
 /// @param fields the fields to keep. If the list is empty, all fields are kept unchanged
 /// @param otherFields whether fields that are not listed are kept too
 /// @param timeField the field that contains the time of a point, or null to use the arrival time
 /// @param timeUnit the unit of a numeric time, or null to infer it from the magnitude
-/// @param summaryRetention how long the history keeps summaries, or null for as long as the points
+/// @param summaryRetention how long the built-in database keeps precomputed aggregates, or null for
+///   as long as the points
 /// @param schema a JSON Schema that each payload must match
 /// @param condition an expression. The rule skips messages for which it is not true
 public record Rule(
@@ -42,8 +45,9 @@ public record Rule(
   /// the measurement name that the client wrote.
   public static final String MEASUREMENT_TAG = "_measurement";
 
-  /// The name of the InfluxDB database in which InfluxDB clients find the points of all rules that
-  /// read MQTT messages. Any other rule is a database of its own, see [#isDatabase].
+  /// The database name under which InfluxDB clients find the points of all data rules that read
+  /// MQTT messages. A rule to which InfluxDB clients write appears as a separate database, see
+  /// [#isDatabase].
   public static final String DEFAULT_DATABASE = "relais";
 
   /// The maximum number of fields in a point.

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The input that templates get for one message. Data rules and device pages both use this class,
-/// so that they show the same values. Immutable.
+/// The variables that Jinja templates get for one message. Data rules and the dashboard's device
+/// pages both use this class, so that they show the same values. Immutable.
 public record TemplateInput(Map<String, ?> variables, long millis) {
   /// Creates the input for a payload. As in Home Assistant, the payload is available as `value`,
   /// and also as `value_json` if it is JSON.

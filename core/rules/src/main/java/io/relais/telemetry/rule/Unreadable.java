@@ -2,8 +2,8 @@ package io.relais.telemetry.rule;
 
 import java.util.Locale;
 
-/// Thrown if a rule cannot turn a message into points. The exception has no stack trace, because a
-/// device can send thousands of such messages per second.
+/// Thrown if a data rule cannot turn a message into data points. The exception has no stack trace,
+/// because a device can send thousands of such messages per second.
 public final class Unreadable extends Exception {
   private static final long serialVersionUID = 1;
 

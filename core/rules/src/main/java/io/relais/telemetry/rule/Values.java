@@ -6,7 +6,7 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
-/// Converts a single value of a payload to the type that its rule specifies.
+/// Converts a single value of a payload to the type that the data rule specifies for its field.
 public final class Values {
   public static final int TEXT_MAX = 1_024;
 

@@ -1,4 +1,5 @@
-/// Reads points from topics and payloads.
+/// Applies data rules, which extract time series data points from the topics and payloads of MQTT
+/// messages.
 @NullMarked
 package io.relais.telemetry.rule;
 

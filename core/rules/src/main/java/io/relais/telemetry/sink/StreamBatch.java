@@ -9,7 +9,8 @@ import io.relais.telemetry.rule.NamedFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A [Batch] from the stream of a rule.
+/// A [Batch] for a sink: consecutive messages that were stored for one data rule, with the data
+/// points that were read from them.
 public record StreamBatch(
     String measurement,
     long stream,
@@ -45,7 +46,7 @@ public record StreamBatch(
         false);
   }
 
-  /// A message from the stream, with the points that were read from it.
+  /// A message that was stored for a data rule, with the data points that were read from it.
   ///
   /// @param filter the data rule's topic filter, which gives names to the levels of the topic
   public record Recorded(StreamBlock.Entry stored, NamedFilter filter, List<Point> points)

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Fuzzes payload parsing. Each input is a payload in any format that needs no library. Several
-/// rules read the payload, and the resulting points must meet the guarantees that [Point] gives to
-/// the sinks.
+/// Fuzzes payload parsing. Each input is a payload in any format that needs no third-party library.
+/// Several data rules read the payload, and the resulting data points must meet the guarantees that
+/// [Point] gives to the sinks.
 class PayloadsFuzzTest implements FuzzTarget {
   /// 2026-01-01T00:00:00Z.
   private static final long ARRIVAL_NANOS = 1_767_225_600_000_000_000L;

@@ -36,7 +36,8 @@ public sealed interface Action {
     /// refusal is final. The items are sent once more because the server may have been fixed in the
     /// meantime.
     LAST_TRY,
-    /// An attempt to isolate the failing item that an operator wants to skip.
+    /// An attempt to find out which item of a failing batch causes the failure, because an operator
+    /// has asked to skip that item.
     ISOLATE
   }
 }

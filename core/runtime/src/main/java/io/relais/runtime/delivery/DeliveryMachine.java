@@ -37,8 +37,8 @@ public final class DeliveryMachine {
     PAUSED,
     /// The server has refused the first items. They are retried after a pause.
     REFUSED,
-    /// The server has refused the first items again. Later items are sent until one of them gets a
-    /// response.
+    /// The server has refused the oldest items a second time. To find out whether it accepts
+    /// anything, later items are sent until one of them gets a response.
     PROBING
   }
 
@@ -55,8 +55,9 @@ public final class DeliveryMachine {
   private long overtakenBelow;
   private long postponedBelow;
   private long skippableBelow;
-  // The number of items in a PROBE or ISOLATE attempt. It restarts at 1 and then doubles, because
-  // one bad item can make a whole attempt fail.
+  // The number of items per attempt while testing whether the server accepts later items (PROBE),
+  // or searching for a failing item (ISOLATE). It restarts at 1 and then doubles, because one bad
+  // item can make a whole attempt fail.
   private long width = WIDTH_MAX;
   private int failures;
   private long retryNanos;
@@ -267,7 +268,8 @@ public final class DeliveryMachine {
     }
     retryNanos = now + pause;
     if (send.purpose() != Purpose.REPEAT) {
-      // The attempt failed without a refusal, so its items still count as untried.
+      // The attempt failed, but the server did not refuse its items, so do not count them among the
+      // refused items.
       refusedBelow = Math.min(refusedBelow, send.from());
     }
     postponedBelow = Math.max(postponedBelow, send.below());

@@ -31,7 +31,7 @@ final class Ranges {
     }
   }
 
-  /// Returns the lowest member that is at least `number`, or [#NONE].
+  /// Returns the lowest number in the set that is at least `number`, or [#NONE].
   long ceiling(long number) {
     Map.Entry<Long, Long> range = starts.higherEntry(number);
     return range == null ? NONE : Math.max(number, range.getValue());

@@ -51,8 +51,8 @@ class DeliveryModelTest {
 
   /// A request in flight.
   ///
-  /// @param highestTaken the first item of the furthest attempt that the server had accepted when
-  ///   this request was sent, or -1 if there was none
+  /// @param highestTaken the highest sequence number that began a request that the server had
+  ///   already accepted when this request was sent, or -1 if it had accepted none
   private record Attempt(Send send, List<Long> items, long highestTaken) {}
 
   private static final class History {

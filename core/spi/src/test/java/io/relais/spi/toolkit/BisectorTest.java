@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The items in these tests are numbers. The bisector first splits refused items by *shape*, a key
-/// that is equal for similar items. Here, even numbers have one shape and odd numbers another.
+/// Tests the [Bisector], which splits a refused request to find the invalid items. It first
+/// separates items by *shape*, a key that is equal for similar items. The items in these tests are
+/// numbers: even numbers have one shape and odd numbers another.
 class BisectorTest {
   private static final Refused BAD = new Refused("bad", Fault.SOME_ITEMS);
 

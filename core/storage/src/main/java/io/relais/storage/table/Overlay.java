@@ -6,12 +6,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A view of the tables that includes the changes of the current batch. A batch is written only
-/// after its last command, so a command may need to read changes that are not in the tables yet.
-/// Sorting these changes by key takes time, so they become visible only when a command calls
-/// [#see].
+/// A view of the key-value store that includes the unwritten changes of the current batch of
+/// commands. A batch is written only after its last command, so a command may need to read changes
+/// that are not stored yet. Sorting these changes by key takes time, so they become visible only
+/// when a command calls [#see].
 ///
-/// Owner: the applier. Limits: the size of the batch.
+/// Owner: the store's apply thread. Limits: the size of the batch.
 public final class Overlay {
   private static final byte[] DELETED = new byte[0]; // sentinel, compared by identity
 

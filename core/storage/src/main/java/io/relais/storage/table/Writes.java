@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// has a tag and a key, and a value unless it deletes the key. Keys and values are prefixed with
 /// their lengths.
 ///
-/// The first record is the *head*, which has the key [#HEAD_KEY]. It contains the position of the
-/// batch, the last position that was synced, and the state's timestamps and counts. When the
-/// write-ahead log is checked after a crash, the two positions show whether an unreadable part had
-/// already been synced. If so, the log is damaged; otherwise only its tail is incomplete.
+/// The first record is the *head*, which has the key [#HEAD_KEY]. It contains the number of
+/// commands applied so far, the number of commands known to be synced to disk, and the store's
+/// timestamps and totals. When the write-ahead log is checked after a crash, the two command counts
+/// show whether an unreadable part had already been synced. If so, the log is damaged; otherwise
+/// only its tail is incomplete.
 ///
-/// Owner: the applier.
+/// Owner: the store's apply thread.
 public final class Writes {
   public static final int HEADER = 12;
   static final int DELETE = 0;
@@ -31,7 +32,7 @@ public final class Writes {
   /// The byte offset in the batch at which the value of the first record (the head) begins.
   public static final int HEAD_AT = HEADER + 4;
 
-  /// The byte offset of the first record after the head.
+  /// The byte offset of the batch's second record, which follows the metadata record (the head).
   private static final int FIRST_AT = HEAD_AT + HEAD_NUMBERS * Long.BYTES;
 
   private ByteWriter bytes = new ByteWriter(64 * 1024);
@@ -53,8 +54,8 @@ public final class Writes {
     count = 1;
   }
 
-  /// Sets the head: first the position of the batch, then the last synced position, then the other
-  /// numbers.
+  /// Sets the values of the batch's metadata record: first the number of commands applied so far,
+  /// then the number known to be synced to disk, then the other numbers.
   public void head(long... numbers) {
     if (numbers.length != HEAD_NUMBERS) {
       throw new IllegalArgumentException("The head has " + HEAD_NUMBERS + " numbers");
@@ -92,7 +93,7 @@ public final class Writes {
     bytes.u1(DELETE_ONCE).variable(key.length()).bytes(key.array(), 0, key.length());
   }
 
-  /// Passes all records except the head to a visitor.
+  /// Passes the records to a visitor, except for the metadata record at the start of the batch.
   ///
   /// @param from the result of the previous call, or 0 to start with the first record
   /// @return the offset at which the next record will begin

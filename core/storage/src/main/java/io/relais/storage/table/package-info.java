@@ -1,5 +1,5 @@
-/// The sorted key-value store that holds the state: its interfaces, an implementation on the heap,
-/// and helpers that encode keys and values. See ARCHITECTURE.md.
+/// The sorted key-value store that holds the broker's persistent data: its interfaces, an
+/// implementation on the heap, and helpers that encode keys and values. See ARCHITECTURE.md.
 @NullMarked
 package io.relais.storage.table;
 

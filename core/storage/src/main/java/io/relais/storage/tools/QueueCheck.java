@@ -23,15 +23,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: one thread. Limits: the IDs of all queues are in memory.
 final class QueueCheck {
-  /// The session or shared group that a queue belongs to.
+  /// The session or shared subscription that a queue belongs to.
   record Place(String name, boolean isSession) {}
 
   private final CheckedTables tables;
   private final StoreCheck.Findings found;
   private final ByteWriter key = new ByteWriter(64);
   private final Map<Long, Place> places = new HashMap<>(); // keyed by queue ID
-  private final Set<Long> gone = new HashSet<>(); // deleted queues whose entries are not swept yet
-  private final Set<String> nonEmptyGroups = new HashSet<>(); // shared groups with entries
+  // deleted queues whose entries have not been removed yet
+  private final Set<Long> gone = new HashSet<>();
+  // shared subscriptions whose queues are not empty
+  private final Set<String> nonEmptyGroups = new HashSet<>();
 
   QueueCheck(CheckedTables tables, StoreCheck.Findings found) {
     this.tables = tables;
@@ -52,7 +54,7 @@ final class QueueCheck {
     require(place != null && place.isSession(), "queue %d belongs to no session", queue);
   }
 
-  /// Whether a shared group's queue has entries. Valid only after [#run].
+  /// Whether a shared subscription's queue has entries. Valid only after [#run].
   boolean hasEntries(String group) {
     return nonEmptyGroups.contains(group);
   }

@@ -30,7 +30,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Reads every record of a state and checks that it is consistent with the other records. Every
+/// Reads every record of a store and checks that it is consistent with the other records. Every
 /// referenced record must exist, and all counts must be correct.
 ///
 /// Owner: one thread, while nothing is written. Limits: the client IDs of all sessions are in
@@ -41,7 +41,7 @@ final class RecordCheck {
   private final ByteWriter key = new ByteWriter(64);
   private final QueueCheck queues;
   private final Set<String> clients = new HashSet<>();
-  // member count, keyed by shared filter
+  // number of subscribers, keyed by the filter of the shared subscription
   private final Map<String, Integer> members = new HashMap<>();
   private Meta meta = Meta.EMPTY;
 
@@ -235,8 +235,8 @@ final class RecordCheck {
     }
   }
 
-  /// Checks that a stored shared group should still exist. A group without persistent members is
-  /// deleted when its queue is empty, unless it is a named queue (`$queue`).
+  /// Checks that a stored shared subscription should still exist. One that no persistent session
+  /// subscribes to is deleted when its queue is empty, unless its filter starts with `$queue`.
   private void checkGroupIsNeeded(String filter, int count) {
     tables.expect(
         "group '" + filter + "'",

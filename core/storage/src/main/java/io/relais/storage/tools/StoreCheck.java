@@ -34,8 +34,9 @@ public final class StoreCheck {
   /// The contents of a store, and the problems found in it.
   ///
   /// @param position the number of commands that were applied
-  /// @param logTimeMillis the latest log time of a command
-  /// @param wallMillis when the last batch was committed, or 0 if never
+  /// @param logTimeMillis the time on the store's clock: the highest timestamp of all applied
+  ///   commands
+  /// @param wallMillis the system time when the last batch was committed, or 0 if never
   /// @param queues the number of queues that have or had entries
   /// @param bytes the size of all messages, each counted once
   /// @param diskBytes the size of all files

@@ -34,9 +34,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the contents of the tables as a sequence of [StoredItem]s. It omits the remaining entries
-/// of deleted queues and the streams that only sinks read. It also omits the store's limits,
-/// because a node sets them when it starts.
+/// Reads the contents of a store as a sequence of [StoredItem]s. It omits the leftover entries of
+/// deleted queues, and the messages that are stored only for delivery to sinks. It also omits the
+/// store's limits, because a node sets them when it starts.
 ///
 /// Owner: one thread, while nothing is written. Limits: one session or entry at a time is in
 /// memory, in addition to the IDs of deleted queues and what [PoolReferences] needs.
@@ -147,7 +147,8 @@ public final class StoreReader {
     return new String(key, 1, key.length - 1, UTF_8);
   }
 
-  /// Reads the pooled messages, except those that only deleted queues refer to.
+  /// Reads the pooled messages, which are stored once and shared by reference. Skips those that
+  /// only deleted queues refer to.
   private void messages() {
     new PoolReferences(tables, PoolReferences.WINDOW, queue -> !gone.contains(queue))
         .count(

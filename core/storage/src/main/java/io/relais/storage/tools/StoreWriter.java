@@ -33,10 +33,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Fills empty tables with [StoredItem]s, which must arrive in the order in which [StoreReader]
-/// reads them. The writer derives the totals, the reference counts of pooled messages and the
-/// schedule of timed events from the items. A state cannot be opened on the tables until [#finish]
-/// has completed.
+/// Fills an empty store with [StoredItem]s, which must arrive in the order in which [StoreReader]
+/// reads them. The writer derives the totals, the reference counts of messages that several records
+/// share, and the schedule of timed events from the items. A node cannot open the store until
+/// [#finish] has completed.
 ///
 /// Owner: one thread. Limits: a batch of [#BATCH_BYTES], in addition to what [PoolReferences]
 /// needs.
@@ -53,7 +53,7 @@ public final class StoreWriter {
   private StoredItem.@Nullable QueueBounds queue; // the queue that the next entries belong to
   private @Nullable StreamState stream; // the stream that the next messages belong to
   private boolean isGroup;
-  private long lastSequence; // the sequence of the last entry
+  private long lastSequence; // the sequence number of the last queue entry
   private int queueCount;
   private long queueBytes;
   private long lastNumber; // highest ID of a queue, message or scheduled event
@@ -435,9 +435,10 @@ public final class StoreWriter {
     writes.put(Keys.number(key, Keys.STREAM, s.id()), value);
   }
 
-  /// Counts the references, and completes the state on disk.
+  /// Counts the references to each message, and completes the store on disk.
   ///
-  /// @throws InvalidItemException if there was no header, or a pooled message is never referenced
+  /// @throws InvalidItemException if there was no header, or nothing refers to a
+  ///   [StoredItem.PooledMessage]
   public void finish() throws InvalidItemException {
     if (header == null) {
       throw new InvalidItemException("the input is empty; the first line must be the header");

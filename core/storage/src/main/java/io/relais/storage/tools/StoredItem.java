@@ -7,27 +7,29 @@ import io.relais.storage.StoredSubscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One item of a store's contents, in a form that does not depend on the layout of the tables.
-/// Exports and imports consist of items. [StoreReader] reads them in the order that [StoreWriter]
-/// needs: the header first, pooled messages before the items that refer to them, and each session
-/// or group followed by the entries of its queue.
+/// One item of a store's contents, in a form that does not depend on the storage layout. Exports
+/// and imports consist of items. [StoreReader] reads them in the order that [StoreWriter] needs:
+/// the header first, messages that several items share ([PooledMessage]) before the items that
+/// refer to them, and each session or shared subscription followed by the entries of its queue.
 ///
-/// There are no items for totals, for the reference counts of pooled messages, or for the schedule
-/// of timed events, because an import derives these from the other items.
+/// There are no items for totals, for the reference counts of messages, or for the schedule of
+/// timed events, because an import derives these from the other items.
 public sealed interface StoredItem {
 
-  /// The first item, which records how far the state has advanced.
+  /// The first item, which contains the store's format, counters and clock.
   ///
   /// @param format the store format; see [DataDirectory#FORMAT]
-  /// @param position the number of commands that were applied. A session's epoch is a position too,
-  ///   so it cannot exceed this number
-  /// @param logTimeMillis the log time of the last command. Times in other items are log time too
-  /// @param wallMillis when the last batch was committed, or 0 if never
+  /// @param position the number of commands that were applied. A session's `epoch` is the number of
+  ///   the command that last connected its client, so it cannot exceed this number
+  /// @param logTimeMillis the time of the last command on the store's clock, which never runs
+  ///   backwards. Times in other items use that clock too
+  /// @param wallMillis the system time when the last batch was committed, or 0 if never
   /// @param lastNumber the highest number assigned to a queue, a message or a scheduled event
   record Header(int format, long position, long logTimeMillis, long wallMillis, long lastNumber)
       implements StoredItem {}
 
-  /// @param incarnation the node's latest known incarnation
+  /// @param incarnation the number of the node's latest known run, which increases with every
+  ///   restart
   record Node(String node, long incarnation) implements StoredItem {}
 
   record User(String username, String passwordHash, List<String> groups) implements StoredItem {
@@ -41,7 +43,7 @@ public sealed interface StoredItem {
     }
   }
 
-  /// A document that administrators have stored.
+  /// An object that the REST API has stored, such as an account or an API key.
   record Document(String collection, String id, String content) implements StoredItem {
     @Override
     public String toString() {
@@ -72,8 +74,8 @@ public sealed interface StoredItem {
   ///
   /// @param owedAfter how far the store has got with queuing the retained messages that match the
   ///   subscription: the topic of the last one queued, or an empty string if none has been queued
-  ///   yet. Null if all have been queued, or the subscription gets none. For a replay, this string
-  ///   instead contains the [ReplayPosition]
+  ///   yet. Null if all have been queued, or the subscription gets none. For a `$replay`
+  ///   subscription, this string instead contains the client's read position ([ReplayPosition])
   record Subscription(StoredSubscription options, @Nullable String owedAfter) {}
 
   /// A session without the entries of its queue.
@@ -115,16 +117,18 @@ public sealed interface StoredItem {
   /// @param name the topic. A long topic is replaced by `#` followed by the topic's hash
   record WillTopic(String name, long publishedMillis) implements StoredItem {}
 
-  /// The queue of a shared group.
+  /// The queue of a shared subscription.
   record Group(SubscriptionFilter filter, QueueBounds queue) implements StoredItem {}
 
-  /// @param queue the ID of the queue, which must belong to the most recent session or group item
+  /// @param queue the ID of the queue, which must belong to the most recent [Session] or [Group]
+  ///   item
   /// @param released whether the client has sent PUBREC for this QoS 2 message
   /// @param otherPacketId the assigned packet ID, or 0 if the packet ID is derived from the
-  ///   sequence
-  /// @param from the filter of the shared group that the entry came from, or null
-  /// @param pooledId the ID of the message in the pool, or 0 if the message is in this item
-  /// @param message the message, or null if it is in the pool
+  ///   sequence number
+  /// @param from the filter of the shared subscription that the queue entry came from, or null
+  /// @param pooledId the ID of the [PooledMessage] that contains the message, or 0 if the message
+  ///   is in this item
+  /// @param message the message, or null if `pooledId` refers to it
   record Entry(
       long queue,
       long sequence,
@@ -138,10 +142,11 @@ public sealed interface StoredItem {
       @Nullable Message message)
       implements StoredItem {}
 
-  /// @param pooledId the ID of the message in the pool, or 0 if the message is in this item
-  /// @param message the message, or null if it is in the pool
-  /// @param expiryNumber the number of the expiry event in the schedule. 0 if the message does not
-  ///   expire, or if the number is to be assigned when the item is written
+  /// @param pooledId the ID of the [PooledMessage] that contains the message, or 0 if the message
+  ///   is in this item
+  /// @param message the message, or null if `pooledId` refers to it
+  /// @param expiryNumber the number of the scheduled event that expires the message. 0 if the
+  ///   message does not expire, or if the number is to be assigned when the item is written
   record Retained(
       String topic,
       long storedAtMillis,
@@ -150,7 +155,8 @@ public sealed interface StoredItem {
       long expiryNumber)
       implements StoredItem {}
 
-  /// A stream that clients can replay, without its messages.
+  /// Describes a stream: a stored list of messages that clients can read again with a `$replay`
+  /// subscription. The messages follow as separate items.
   ///
   /// @param first the offset of the stream's first message
   /// @param nodes the nodes that have requested the stream
@@ -167,8 +173,8 @@ public sealed interface StoredItem {
   /// The client that holds an exclusive subscription.
   ///
   /// @param filter the filter without the `$exclusive/` prefix
-  /// @param node the node that the client is connected to if its session is transient, or null if
-  ///   its session is persistent
+  /// @param node the node that the client is connected to if its session ends with the connection,
+  ///   or null if its session is persistent
   record Exclusive(String filter, String clientId, @Nullable String node, long incarnation)
       implements StoredItem {}
 }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Implements `relais cluster recover`, which turns the data of one stopped member into the initial
-/// data of a new cluster or a single node; see [Recovery].
+/// Implements `relais cluster recover`, which turns the data of one stopped cluster node into the
+/// initial data of a new cluster or a single node; see [Recovery].
 public final class ClusterRecovery {
   private static final long CACHE_BYTES = 32 << 20;
 

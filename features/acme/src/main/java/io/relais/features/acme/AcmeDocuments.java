@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/// The documents that the nodes store about their certificates. Most are keyed by a certificate ID,
-/// which is derived from the CA, the domains and the key type. The times that Relais records in the
-/// documents are in log time, so a wrong system clock on one node does not matter.
+/// The records that the nodes keep in the store about their certificates. Most are keyed by a
+/// certificate ID, which is derived from the CA, the domains and the key type. The times that
+/// Relais writes to these records come from the store's clock, so a wrong system clock on one node
+/// does not matter.
 ///
 /// Owner: any thread.
 final class AcmeDocuments {
@@ -57,13 +58,13 @@ final class AcmeDocuments {
     return Instant.ofEpochMilli(store.logTimeMillis());
   }
 
-  /// Converts a stored log time to calendar time, for display.
+  /// Converts a time on the store's clock to wall-clock time, for display.
   Instant toCalendarTime(Instant logTime) {
     return store.toInstant(logTime.toEpochMilli());
   }
 
-  /// Deletes the documents of certificates that no node uses. Otherwise, reverting to old settings
-  /// could bring back a private key that was replaced after a leak.
+  /// Deletes the stored records of certificates that no node uses. Otherwise, reverting to old
+  /// settings could bring back a private key that was replaced after a leak.
   void dropUnused(Set<String> otherNodes) {
     if (!store.hasFormat(FOURTH)) {
       return; // delete nothing: a 1.0.0 node does not record which certificate it uses

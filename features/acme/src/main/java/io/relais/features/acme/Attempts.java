@@ -15,8 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Lets only one node at a time order a certificate, and makes all nodes back off after a failure.
-/// A node starts an attempt by creating a document with the next attempt number, and the store lets
-/// only one node create that document.
+/// A node starts an attempt by creating a record with the next attempt number in the store, which
+/// lets only one node create that record.
 ///
 /// Owner: the `relais-acme` thread. Any thread may call [#problem].
 final class Attempts {

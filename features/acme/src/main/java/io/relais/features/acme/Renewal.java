@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The renewal schedule of a certificate, in log time.
+/// The renewal schedule of a certificate. Its times are on the store's clock.
 ///
 /// @param fingerprint the fingerprint of the certificate
-/// @param skew how far the CA's clock is behind the log time. Zero if the clocks are close enough
-///   to use the certificate's dates as they are
+/// @param skew how far the CA's clock is behind the store's clock. Zero if the clocks are close
+///   enough to use the certificate's dates as they are
 /// @param early the number of consecutive certificates that were replaced early on the CA's advice
 /// @param requested the number of certificates that an operator has replaced in quick succession
 /// @param askAt when to next ask the CA for its suggested renewal time (RFC 9773)
@@ -81,8 +81,8 @@ record Renewal(
   /// Returns this schedule, adjusted to the renewal time that the CA suggests.
   ///
   /// @param systemNow the system time. The current time is taken to be the median of the system
-  ///   time, the CA's clock and the log time. This corrects a log time that is behind, as on a
-  ///   machine that starts before it knows the date
+  ///   clock, the CA's clock and the store's clock. This compensates for a store clock that is
+  ///   behind, as on a machine that starts before it knows the date
   Renewal advised(Issued issued, Issuer.Advice advice, Instant now, Instant systemNow) {
     Instant caNow = requireNonNullElse(advice.now(), systemNow);
     Instant medianNow =

@@ -13,12 +13,12 @@ interface Solver {
   /// The type of challenge that this solver handles, such as `http-01`.
   String type();
 
-  /// Publishes the proof, and returns once the CA can see it.
+  /// Publishes the challenge response (a file or DNS record), and returns once the CA can see it.
   void present(Proof proof) throws IOException, InterruptedException;
 
-  /// Removes the proof. Also called if [#present] has failed.
+  /// Removes the published challenge response. Also called if [#present] has failed.
   void cleanUp(Proof proof) throws IOException, InterruptedException;
 
-  /// Returns advice on what to check if the CA cannot see the proof.
+  /// Returns advice on what to check if the CA cannot see the challenge response for this domain.
   String advice(String domain);
 }

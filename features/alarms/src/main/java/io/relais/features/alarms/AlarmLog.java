@@ -19,12 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records when alarms are raised and cleared: in the node's log, as events, and as stored
-/// documents. It never waits for the store, because an alarm may be reporting that the store is
-/// slow.
+/// Records when alarms are raised and cleared: in the node's log, as events, and in the store. It
+/// never waits for the store, because an alarm may be reporting that the store is slow.
 ///
-/// Owner: any thread. The documents are in the state. Limits: [#KEPT_MAX] alarms, unless more than
-/// that are active.
+/// Owner: any thread. The alarms are kept in the store. Limits: [#KEPT_MAX] alarms, unless more
+/// than that are active.
 final class AlarmLog implements Alarms.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(AlarmLog.class);
   private static final String COLLECTION = "alarms";
@@ -113,8 +112,8 @@ final class AlarmLog implements Alarms.Listener {
     }
   }
 
-  /// Converts the timestamps of an active or stored alarm from log time to calendar time, for
-  /// display.
+  /// Converts the timestamps of an active or stored alarm from the store's clock to wall-clock
+  /// time, for display.
   Alarm inCalendarTime(Alarm alarm) {
     CalendarTime calendar = broker.store().calendar();
     Instant clearedAt = alarm.clearedAt();
@@ -133,7 +132,7 @@ final class AlarmLog implements Alarms.Listener {
   }
 
   /// Deletes the oldest cleared alarms beyond the limit. Active alarms are never deleted, because
-  /// other nodes learn of them only from these documents.
+  /// other nodes learn of them only from the store.
   void trim() {
     broker.store().documents().all(COLLECTION).entrySet().stream()
         .filter(document -> isCleared(document.getValue()))

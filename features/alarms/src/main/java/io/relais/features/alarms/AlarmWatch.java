@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the thread `relais-alarms`.
 final class AlarmWatch {
-  // the alarm subject for the cluster certificate
+  // the name by which alarms refer to the cluster certificate
   private static final String CLUSTER_SUBJECT = "cluster.tls";
   private static final int DISK_CHECK_SECONDS = 5;
 
@@ -86,7 +86,8 @@ final class AlarmWatch {
   private CompletableFuture<List<DeviceFacts>> devices =
       CompletableFuture.completedFuture(List.of());
   private List<Cause> refusalSample = List.of();
-  private @Nullable FileStore fileSystem; // cached: looking it up reads the list of mounts
+  // cached: looking it up reads the list of mounted file systems
+  private @Nullable FileStore fileSystem;
   private long seconds;
 
   AlarmWatch(

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// The active alarms. An alarm is raised after several bad checks in a row, and cleared after
 /// several good ones. A value is bad once it reaches the threshold, but good only when it is
 /// clearly better than the threshold. A value in between changes nothing, which keeps an alarm from
-/// flapping. An alarm's timestamps are in log time until [AlarmLog#inCalendarTime] converts them
-/// for display.
+/// flapping. An alarm's timestamps are on the store's clock until [AlarmLog#inCalendarTime]
+/// converts them for display.
 ///
 /// Owner: any thread; guarded by this object's lock. Limits: [#SUBJECTS_MAX] subjects, which are
 /// the things being checked, such as nodes.
@@ -167,7 +167,8 @@ final class Alarms {
     report(kind, subject, problem != null, problem == null, 0, 1, () -> String.valueOf(problem));
   }
 
-  /// Clears the alarms of this kind whose subject is not in `subjects`.
+  /// Clears the alarms of this kind whose subject (the thing being checked, such as a node) is not
+  /// in `subjects`.
   synchronized void keepOnly(AlarmKind kind, Collection<? extends @Nullable String> subjects) {
     List<Key> gone = new ArrayList<>();
     states.forEach(

@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/// Checks the kernel and polls the other features for problems every second, and sends
-/// notifications to the channels.
+/// Checks the broker core and polls the other features for problems every second, and sends
+/// notifications to channels such as e-mail or Slack.
 ///
 /// Owner: the `relais-alarms` thread. Any thread may call the public methods.
 public final class AlarmsFeature implements Feature {
@@ -148,7 +148,8 @@ public final class AlarmsFeature implements Feature {
     channels.put(name, channels.completed(name, channel));
   }
 
-  /// Returns the condition and series of each ongoing alarm that a data rule has raised.
+  /// For each ongoing alarm that a data rule has raised, returns the alarm condition and the time
+  /// series that meets it.
   public List<Alarm.Watch> watches() {
     return incidents.watches();
   }

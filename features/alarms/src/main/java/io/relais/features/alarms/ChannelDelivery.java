@@ -53,7 +53,7 @@ final class ChannelDelivery {
   /// Telegram about twice as many.
   private static final int MESSAGE_BYTES_MAX = 1_500;
 
-  /// @param id the ID of the notification's document
+  /// @param id the ID under which the notification is stored
   record Item(String id, Waiting sentence) {
     String title() {
       return Objects.requireNonNullElse(sentence.title(), "Relais");

@@ -178,8 +178,9 @@ final class Channels {
         given.certificate(),
         given.certificateKey(),
         given.ehloName(),
-        // Drop these two fields while a node may still run 1.0.0, which cannot read them. They
-        // cannot be rejected instead, because the dashboard always sends them.
+        // Drop the language and the dashboard URL while a node may still run 1.0.0, which cannot
+        // read these fields. They cannot be rejected instead, because the dashboard always sends
+        // them.
         store.hasFormat(FOURTH) ? given.language() : null,
         store.hasFormat(FOURTH) ? given.dashboardUrl() : null);
   }

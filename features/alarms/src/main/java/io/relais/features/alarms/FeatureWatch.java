@@ -38,8 +38,8 @@ final class FeatureWatch {
 
   /// Polls the sources, and raises or clears their alarms.
   ///
-  /// @return for each alarm on a value, the data rule, condition and series that raised it, keyed
-  ///   by the alarm's subject
+  /// @return for each alarm about a recorded value, the data rule, condition and time series that
+  ///   raised it, keyed by [Trouble#subject]
   Map<String, Trouble.Origin> check(List<AlarmSource> sources) {
     Map<String, Trouble.Origin> origins = new HashMap<>();
     for (AlarmSource source : sources) {

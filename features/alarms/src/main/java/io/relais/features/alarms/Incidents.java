@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread; calls may block. Only the leader's [Notifier] writes the [Incident] records.
 public final class Incidents {
-  /// @param origin the data rule, condition and series that raised the alarm, or null for an alarm
-  ///   about Relais itself
-  /// @param told the channels that have been notified, or for which a notification is queued
+  /// @param origin the data rule, condition and time series that raised the alarm, or null for an
+  ///   alarm about Relais itself
+  /// @param told the notification channels that have been notified, or for which a notification is
+  ///   queued
   record Incident(
       String title,
       Trouble.@Nullable Origin origin,
@@ -63,7 +64,8 @@ public final class Incidents {
         mutedUntil(key));
   }
 
-  /// Returns the condition and series of each ongoing alarm that a data rule has raised.
+  /// For each ongoing alarm that a data rule has raised, returns the alarm condition and the time
+  /// series that meets it.
   public List<Alarm.Watch> watches() {
     return open.all().values().stream().map(Incident::watch).filter(Objects::nonNull).toList();
   }

@@ -4,7 +4,8 @@ import io.relais.api.AlarmSeverity;
 import io.relais.node.feature.AlarmKind;
 import java.util.Locale;
 
-/// The kinds of alarms about the kernel.
+/// The kinds of alarms about the broker itself, such as a nearly full disk or an unreachable
+/// cluster node.
 enum NodeAlarm {
   MEMORY_HIGH(AlarmSeverity.WARNING, 10, 30),
   DISK_NEARLY_FULL(AlarmSeverity.CRITICAL, 1, 10),

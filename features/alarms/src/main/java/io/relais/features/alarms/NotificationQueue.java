@@ -57,7 +57,7 @@ final class NotificationQueue {
 
   /// A pending notification. Nodes that run 1.0.0 can read only the first three fields.
   ///
-  /// @param millis when the notification becomes due, in log time
+  /// @param millis when the notification becomes due, by the store's clock
   /// @param recipient the only address that still needs the notification, or null for all
   ///   recipients
   record Waiting(
@@ -239,8 +239,8 @@ final class NotificationQueue {
     return sentence.recipient == null || Mail.isRecipient(channel, sentence.recipient);
   }
 
-  /// Returns the due notifications, grouped by [Waiting#line]. Drops notifications that are too old
-  /// or have no channel.
+  /// Returns the due notifications, grouped by the name of their send queue ([Waiting#line]). Drops
+  /// notifications that are too old or whose channel no longer exists.
   private Map<String, List<Item>> waiting(Predicate<Waiting> isWanted, long now) {
     Map<String, List<Item>> byLine = new HashMap<>();
     for (var document : documents.all().entrySet()) {

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// On the leader, compares the active alarms with the [Incidents], and notifies the channels of
-/// alarms that have begun or ended. Sleeps while there are no alarms.
+/// On the cluster leader, compares the active alarms with the alarms that were already reported
+/// ([Incidents]). It sends a notification for each alarm that has begun or ended. Sleeps while
+/// there are no alarms.
 ///
 /// Owner: the `relais-notifier` thread for [#step]. Any thread may call the other methods.
 final class Notifier implements Worker.Task {
@@ -37,8 +38,8 @@ final class Notifier implements Worker.Task {
   private static final long SETTLED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
   /// If an alarm has been inactive for this long, but its values are not known to be back to
-  /// normal, its series is assumed to be deleted. The alarm is then forgotten without a
-  /// notification.
+  /// normal, the monitored time series is assumed to be deleted. The alarm is then forgotten
+  /// without a notification.
   private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   private static final Set<String> VALUE_ALARMS =
@@ -78,9 +79,10 @@ final class Notifier implements Worker.Task {
 
   /// Receives the active alarms. Called every second, and does not block.
   ///
-  /// @param origins for each alarm on a value, the data rule, condition and series that raised it,
-  ///   keyed by the alarm's subject. An alarm that an earlier leader raised is not in this map
-  /// @return whether a [#step] is needed
+  /// @param origins for each alarm about a recorded value, the data rule, condition and time series
+  ///   that raised it, keyed by [Alarm#subject]. An alarm that an earlier leader raised is not in
+  ///   this map
+  /// @return whether [#step] has work to do
   boolean onActiveAlarms(List<Alarm> active, Map<String, Trouble.Origin> origins) {
     activeKeys = active.stream().map(Incidents::key).collect(Collectors.toSet());
     for (Alarm alarm : active) {
@@ -98,7 +100,8 @@ final class Notifier implements Worker.Task {
     return queue.problems();
   }
 
-  /// Returns the channel names that the alarms of data rules refer to.
+  /// Returns the names of the notification channels that the alarm conditions of data rules refer
+  /// to.
   Set<String> referencedChannels() {
     return conditions.stream()
         .flatMap(source -> source.channels().stream())

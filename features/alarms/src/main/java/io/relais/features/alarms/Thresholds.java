@@ -120,11 +120,11 @@ final class Thresholds {
         () -> "%d MiB free on the disk of %s%s".formatted(freeBytes >> 20, folder, effect));
   }
 
-  /// Raises an alarm for each other node whose full disk makes this node refuse messages. That node
-  /// is the alarm's subject.
+  /// Raises an alarm for each other node whose full disk makes this node refuse messages. The alarm
+  /// names the node with the full disk.
   void onFullNodes(List<NodeProblem> problems) {
     List<@Nullable String> subjects = new ArrayList<>();
-    subjects.add(null); // null is the subject of the alarm about this node's disk
+    subjects.add(null); // null stands for the alarm about this node's own disk
     for (NodeProblem problem : problems) {
       if (problem.kind() == NodeProblem.Kind.FULL && limits.diskFreeBytes() > 0) {
         subjects.add(problem.node());

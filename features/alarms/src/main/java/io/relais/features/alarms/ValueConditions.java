@@ -15,16 +15,17 @@ public interface ValueConditions {
 
   /// What a notification needs to know about an alarm condition.
   ///
-  /// @param watch the series that has raised the alarm, or null if the alarm is about the condition
-  ///   as a whole rather than one series
+  /// @param watch the time series that has raised the alarm, or null if the alarm is about the
+  ///   condition as a whole rather than one time series
   record Condition(List<String> channels, Alarm.@Nullable Watch watch) {}
 
-  /// @return null if the condition was deleted, or the device of the series was removed
+  /// @return null if the alarm condition was deleted, or the device whose values raised the alarm
+  ///   was removed
   @Nullable Condition find(Trouble.Origin origin);
 
   /// Whether the values that caused an earlier alarm are known to be back to normal.
   boolean isNormal(Trouble.Origin origin);
 
-  /// Returns the channel names that any condition refers to.
+  /// Returns the names of the notification channels that any alarm condition refers to.
   Set<String> channels();
 }

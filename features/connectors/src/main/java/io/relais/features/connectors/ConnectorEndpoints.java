@@ -24,8 +24,8 @@ import io.relais.telemetry.LastError;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The REST endpoints that show the status of bridges and sources. In a cluster, the leader
-/// responds, because it runs them.
+/// The REST endpoints that show the status of bridges and telemetry sources. In a cluster, the
+/// leader responds, because only the leader runs the bridges and sources.
 record ConnectorEndpoints(
     Connectors connectors,
     Store store,

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the entries of `bridges` and `telemetry.sources`.
+/// Runs the connectors that are configured in the `bridges` and `telemetry.sources` settings.
 public final class ConnectorsFeature implements Feature, EntryTester {
   public static final class Factory implements FeatureFactory<ConnectorsFeature> {
     @Override

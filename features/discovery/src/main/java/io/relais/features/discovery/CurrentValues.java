@@ -35,11 +35,11 @@ final class CurrentValues {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final int PARSED_MAX = 256;
 
-  /// An entity's value, as read from a message.
+  /// One value of a device, as read from a message.
   ///
   /// @param value the value, or null if it is unknown
-  /// @param heard the message that the reading comes from, or null if no message has reported on
-  ///   the entity
+  /// @param heard the message that the value comes from, or null if no message has reported on this
+  ///   value
   record Reading(
       @Nullable JsonNode value,
       @Nullable String problem,

@@ -78,9 +78,9 @@ final class DeviceAlarms {
     long now = store.logTimeMillis();
     Map<String, DeviceAnnouncement> current = discovery.inventory().devices();
     for (DeviceAnnouncement device : known.values()) {
-      // Count only devices that have deleted a discovery message. A device also leaves the
-      // inventory if it is ignored or if its discovery messages expire, but that does not end its
-      // alarms.
+      // Count only devices that have deleted a discovery message. A device also leaves the list of
+      // discovered devices if it is ignored or if its discovery messages expire, but that does not
+      // end its alarms.
       if (!current.containsKey(device.id())
           && device.configs().stream().anyMatch(discovery.messages::isEmptied)) {
         withdrawals.put(device.id(), withdrawalOf(device));
@@ -120,8 +120,8 @@ final class DeviceAlarms {
             .anyMatch(config -> config.millis() > ending.logTimeMillis());
   }
 
-  /// Returns the announcement of a device that is in the inventory or has only just left it, or
-  /// null.
+  /// Returns the announcement of a device that is currently discovered or has only just
+  /// disappeared, or null.
   @Nullable DeviceAnnouncement lastAnnouncement(String deviceId) {
     DeviceAnnouncement device =
         discovery.inventory().devices().getOrDefault(deviceId, known.get(deviceId));

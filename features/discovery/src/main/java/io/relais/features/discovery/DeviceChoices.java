@@ -115,7 +115,8 @@ final class DeviceChoices {
         pattern -> pattern.isBlank() ? "is empty; write a pattern like Toyota-*" : null);
   }
 
-  /// The topic filters whose matching device values are recorded in the history automatically.
+  /// The topic filters that select which device values are automatically recorded in the built-in
+  /// time series database.
   List<String> recorded() {
     return list("filters");
   }
@@ -124,7 +125,7 @@ final class DeviceChoices {
     putList("filters", filters, Topics::problemWithFilter);
   }
 
-  /// The sinks that also receive the values that match the [#recorded] filters.
+  /// The sinks that also receive the automatically recorded device values; see [#recorded].
   List<String> sinks() {
     return list("sinks");
   }
@@ -175,8 +176,8 @@ final class DeviceChoices {
     owners.put(rule, device.id());
   }
 
-  /// Removes the ownership records of deleted rules, so that a new rule with the same name has no
-  /// owner.
+  /// Forgets which devices these deleted data rules belonged to, so that a new rule with the same
+  /// name belongs to no device.
   void disown(List<String> rules) {
     owners.dropAll(rules);
     automatic.dropAll(rules);

@@ -76,7 +76,7 @@ record DeviceDestinations(
         .allMatch(topic -> filters.stream().anyMatch(filter -> Topics.covers(filter, topic)));
   }
 
-  /// Adds sinks to the rules of one device.
+  /// Adds sinks to the data rules of one device.
   void add(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     DeviceRules rules = choices.rules();
     List<Rule> deviceRules = rules.exclusive(device.id());
@@ -108,8 +108,8 @@ record DeviceDestinations(
               .toList();
       if (!to.isEmpty() && !to.equals(rule.to()) && !editor.isDeclared(rule.name())) {
         destinations.put(rule, to);
-        // Add the device and room tags only if the rule has had no sinks so far. In an existing
-        // sink, new tags would start new series.
+        // Add the device and room tags only if the data rule has had no sinks so far. In a sink
+        // that already has data, new tags would start new time series.
         if (rule.to().equals(List.of(Rule.HISTORY))) {
           DeviceAnnouncement device = ownerOf(rule.name(), rules);
           newTags.put(rule.name(), device == null ? Map.of() : tags(device));

@@ -26,10 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Starts recording a device's history on request. On the leader, it also starts recording all
-/// values that match the filters that an administrator has chosen.
+/// Starts recording a device's values on request. On the cluster leader, it also starts recording
+/// all values that match the topic filters that an administrator has chosen.
 ///
-/// Owner: any thread; guarded by this object's lock. Limits: [#DEVICES_PER_STEP] devices per step.
+/// Owner: any thread; guarded by this object's lock. Limits: [#DEVICES_PER_STEP] devices per call
+/// of [#step].
 final class DeviceHistory implements Worker.Task {
   private static final long CURRENT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final int DEVICES_PER_STEP = 50;
@@ -37,9 +38,10 @@ final class DeviceHistory implements Worker.Task {
 
   /// Access to the node's data rules.
   interface Recorder {
-    /// @param call the API request, or null if the rule is created automatically
-    /// @param sinks where a new rule sends its points, in addition to the history
-    /// @param sinkTags the tags that sinks receive with the points of a new rule
+    /// @param call the API request, or null if the data rule is created automatically
+    /// @param sinks where a new rule sends its data points, in addition to the built-in time series
+    ///   database
+    /// @param sinkTags the tags that sinks receive with the data points of a new rule
     void put(
         @Nullable Call call,
         RulePlan.Wanted rule,
@@ -67,7 +69,7 @@ final class DeviceHistory implements Worker.Task {
     this.recorder = recorder;
   }
 
-  /// @param sinks the sinks to add to the destinations of the device's rules
+  /// @param sinks the sinks to add to the destinations of the device's data rules
   synchronized void keep(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     destinations.check("sink", sinks);
     put(call, device, plan(choices.rules(), device, unused -> true), sinks, false);
@@ -89,7 +91,7 @@ final class DeviceHistory implements Worker.Task {
       destinations.choose(call, sinks.stream().distinct().toList());
     }
     var unused = step(); // set up the first devices before responding
-    discovery.onChosen(false); // wakes the worker for the devices beyond the first step
+    discovery.onChosen(false); // wakes the background worker, which sets up the remaining devices
   }
 
   /// The sinks that automatically created data rules send to.
@@ -190,7 +192,7 @@ final class DeviceHistory implements Worker.Task {
   }
 
   /// Deletes the data rules of these devices. A device keeps its rules if it is in use, for example
-  /// because a user has asked to record it or has put it on a board.
+  /// because a user has asked to record it or has put it on a dashboard page.
   synchronized void end(List<DeviceAnnouncement> devices) {
     Set<String> used = choices.selection().used();
     DeviceRules rules = choices.rules();

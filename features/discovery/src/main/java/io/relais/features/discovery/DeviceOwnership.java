@@ -23,8 +23,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a device's tiles, data rules and alarms in sync when the device is renamed, moved or
-/// removed.
+/// Keeps a device's dashboard tiles, data rules and alarms in sync when the device is renamed,
+/// moved to another room or removed.
 ///
 /// Owner: its worker for [#step]. The other methods may be called from any thread, and may block.
 final class DeviceOwnership implements Worker.Task {
@@ -67,8 +67,8 @@ final class DeviceOwnership implements Worker.Task {
     return new DeviceResourceFinder(discovery.inventory(), choices, alarms, tiles, editor);
   }
 
-  /// Renames a device, moves it to another room or hides it. Also updates its tiles, and the name
-  /// and room tags that sinks receive with its values.
+  /// Renames a device, moves it to another room or hides it. Also updates its dashboard tiles, and
+  /// the name and room tags that sinks receive with its values.
   synchronized void change(DeviceAnnouncement device, DeviceChange change) {
     DeviceTiles.Label before = label(device);
     choices.change(device, change);

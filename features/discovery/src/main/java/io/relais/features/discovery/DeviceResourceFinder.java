@@ -20,7 +20,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the tiles, data rules and alarms of devices, including devices that were removed.
+/// Finds the dashboard tiles, data rules and alarms of devices, including devices that were
+/// removed.
 ///
 /// Owner: one API request.
 final class DeviceResourceFinder {
@@ -33,7 +34,8 @@ final class DeviceResourceFinder {
   private final Map<String, Ending> endings;
   private final Map<String, Rule> rulesByName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  /// The tiles, keyed by device ID and then by board name.
+  /// The dashboard tiles, keyed by device ID and then by the name of the page (board) that they are
+  /// on.
   private final Map<String, Map<String, List<Board.Tile>>> tilesByDevice = new HashMap<>();
 
   DeviceResourceFinder(
@@ -63,14 +65,16 @@ final class DeviceResourceFinder {
     }
   }
 
-  /// Returns the ID of the device that a tile refers to. If the tile names no device, but its data
-  /// rule records only one device, returns that device's ID. Otherwise returns null.
+  /// Returns the ID of the device that a dashboard tile refers to. If the tile names no device, but
+  /// shows the values of a data rule that records only one device, returns that device's ID.
+  /// Otherwise returns null.
   @Nullable String ownerOf(Board.Tile tile) {
     Rule rule = rulesByName.get(tile.measurement());
     return tile.device() == null && rule != null ? rules.exclusiveOwner(rule) : tile.device();
   }
 
-  /// The IDs of the devices that are no longer announced, but still have tiles, rules or alarms.
+  /// The IDs of the devices that are no longer announced, but still have dashboard tiles, data
+  /// rules or alarms.
   NavigableSet<String> leftovers() {
     NavigableSet<String> ids = new TreeSet<>(tilesByDevice.keySet());
     ids.addAll(endings.keySet());

@@ -60,7 +60,7 @@ final class DeviceRules {
     return owner != null && new NamedFilter(rule.filter()).tags().isEmpty() ? owner : null;
   }
 
-  /// The rules that record only this device.
+  /// The data rules that record only this device.
   List<Rule> exclusive(String deviceId) {
     return byOwner.getOrDefault(deviceId, List.of()).stream()
         .filter(rule -> exclusiveOwner(rule) != null)
@@ -77,7 +77,7 @@ final class DeviceRules {
                 .toList());
   }
 
-  /// @return null if no rule stores the entity's value
+  /// @return null if no data rule stores the entity's value
   @Nullable Found find(DeviceAnnouncement device, Entity entity) {
     for (String owner : entity.sources().isEmpty() ? List.<String>of() : List.of(device.id(), "")) {
       for (Known candidate : known(owner)) {
@@ -147,7 +147,8 @@ final class DeviceRules {
     return new Found(new StoredField(match.rule.name(), field.name(), tags), field, isCurrent);
   }
 
-  /// Whether a rule reads none of the device's topics, for example because the device was renamed.
+  /// Whether a data rule reads none of the device's topics, for example because the device was
+  /// renamed.
   static boolean isDetached(Rule rule, DeviceAnnouncement device) {
     Set<String> topics = device.stateTopics().collect(Collectors.toSet());
     return rule.fields().stream()

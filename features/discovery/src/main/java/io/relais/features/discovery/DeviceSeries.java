@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Finds the series that no other device writes to, so that their alarms can be ended when a device
-/// is removed. It searches the device's own data rules, and the shared rules, which can record
-/// several devices.
+/// Finds the time series that only a given device writes to, so that their alarms can be ended when
+/// that device is removed. It searches the device's own data rules, and the shared rules, which can
+/// record several devices.
 ///
 /// Owner: the caller, for a single pass over some devices.
 final class DeviceSeries {
-  /// A placeholder field name that stands for the whole series. It is used for alarms that name no
-  /// field.
+  /// A placeholder field name that stands for all fields of a time series. It is used for alarms
+  /// that name no field.
   private static final String ANY_FIELD = "";
 
   private record SharedRule(Rule rule, NamedFilter filter) {}
@@ -60,9 +60,9 @@ final class DeviceSeries {
           .forEach(
               (tags, fields) -> {
                 Writers writers = writers(sharedRule).getOrDefault(tags, new Writers(Map.of()));
-                // Select only this device's fields if other devices may write to the same series.
-                // That is possible whenever the rule takes the field name from the topic, because
-                // some devices do not announce themselves.
+                // Select only this device's fields if other devices may write to the same time
+                // series. If the data rule takes the field name from the topic, always assume that
+                // they may, because some devices do not announce themselves.
                 if (writers.hasOthers(ANY_FIELD, device) || isFieldInTopic(sharedRule.rule)) {
                   fields.stream()
                       .filter(field -> !writers.hasOthers(field, device))
@@ -112,8 +112,8 @@ final class DeviceSeries {
     return bySeries;
   }
 
-  /// Returns the fields that a rule stores for a device, keyed by the tags extracted from the
-  /// device's topics.
+  /// Returns the names of the fields that a data rule stores for a device, keyed by time series. A
+  /// time series is identified by the tags that the rule extracts from the device's topics.
   private static Map<Map<String, String>, Set<String>> fieldsBySeries(
       SharedRule sharedRule, DeviceAnnouncement device) {
     Map<Map<String, String>, Set<String>> found = new HashMap<>();
@@ -121,9 +121,9 @@ final class DeviceSeries {
       for (ValueSource source : entity.sources()) {
         if (sharedRule.filter.matches(source.topic())) {
           NamedFilter.Match match = sharedRule.filter.read(source.topic());
-          // If the device's topic has + where the rule reads a tag (to match any gateway, for
-          // example), the tag can have any value. So drop that tag, and skip the source if no tag
-          // is left.
+          // The device may announce a topic with + (to match any gateway, for example) at a topic
+          // level that the data rule stores as a tag. That tag can then have any value. So drop the
+          // tag, and skip the topic if no tag is left.
           Map<String, String> tags = new HashMap<>(match.tags());
           if (tags.values().removeIf("+"::equals) && tags.isEmpty()) {
             continue;

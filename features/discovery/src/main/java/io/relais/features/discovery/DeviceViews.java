@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Describes devices for the API and for the tiles of boards.
+/// Describes devices for the API and for dashboard tiles.
 ///
 /// Owner: any thread.
 ///
@@ -44,10 +44,10 @@ record DeviceViews(
     return new RequestView(caller);
   }
 
-  /// The data that all tiles of a device share.
+  /// The data that all dashboard tiles of a device share.
   ///
-  /// @param hasAlert whether a diagnostic entity reports an alert, such as an overload. Such an
-  ///   entity has no tile of its own
+  /// @param hasAlert whether one of the device's diagnostic values reports an alert, such as an
+  ///   overload. Such a value has no tile of its own
   private record Summary(
       String name, Availability availability, boolean hasAlert, boolean isBatteryLow) {}
 
@@ -177,10 +177,10 @@ record DeviceViews(
           .toList();
     }
 
-    /// Returns the history field that stores the value of a tile's entity. Only data rules that
-    /// belong to the tile's device count. Otherwise, a forged discovery message could point the
-    /// entity at another measurement, and expose that measurement to viewers of a shared board
-    /// link.
+    /// Returns the time series field that stores the device value shown on a dashboard tile. Only
+    /// data rules that belong to the tile's device count. Otherwise, a forged discovery message
+    /// could point the tile at other recorded data, and expose that data to anyone who has a share
+    /// link to the dashboard page.
     @Override
     public @Nullable StoredField historyOf(Board.Tile tile) {
       DeviceAnnouncement device =
@@ -228,9 +228,10 @@ record DeviceViews(
           : new BoardValues.Source(name, entityName, List.of(entityName), false, true, null);
     }
 
-    /// Returns a tile's live state. A viewer with a shared board link gets a live value only if the
-    /// tile's data rule also records that value. Otherwise, a forged discovery message could point
-    /// the entity at another topic, and expose that topic to the viewer.
+    /// Returns the live state of a dashboard tile. Someone who views the page through a share link
+    /// gets a live value only if the tile's data rule also records that value. Otherwise, a forged
+    /// discovery message could point the tile at another topic, and expose that topic to the
+    /// viewer.
     private BoardValues.Live of(Board.Tile tile, DeviceAnnouncement device, Entity entity) {
       DeviceRules.Found found = rules.find(device, entity);
       Summary summary = summaries.computeIfAbsent(device.id(), unused -> summarize(device));

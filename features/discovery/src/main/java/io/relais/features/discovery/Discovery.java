@@ -48,7 +48,8 @@ final class Discovery implements Worker.Task {
   private static final long BYTES_MAX = 128 << 20;
   private static final int RETAINED_MAX = 100_000;
   private static final int PAGE = 200;
-  // A topic's earlier messages are checked for obsolete ones once it has this many.
+  // Once this many earlier messages are kept for a topic, those that no longer provide any current
+  // value are discarded.
   private static final int PRUNE_THRESHOLD = 4;
   private static final Duration PAUSE_MIN = Duration.ofMillis(200);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
@@ -194,7 +195,8 @@ final class Discovery implements Worker.Task {
     return isIdle ? Worker.UNTIL_WOKEN : PAUSE_MAX;
   }
 
-  /// Updates the inventory and the subscriptions, and saves the last messages.
+  /// Updates the list of discovered devices and the subscriptions to their topics, and saves the
+  /// last message of each topic.
   ///
   /// @return false if the store was unavailable
   private boolean turn() {
@@ -229,8 +231,8 @@ final class Discovery implements Worker.Task {
     return false;
   }
 
-  /// Starts listening in tenants that were added, and forgets the devices of tenants that were
-  /// removed.
+  /// Starts listening for the discovery messages of newly added tenants, and forgets the devices of
+  /// tenants that were removed.
   private synchronized void followTenants() {
     Tenancy current = tenancy.get();
     if (topics.isFor(current)) {
@@ -302,7 +304,7 @@ final class Discovery implements Worker.Task {
     }
   }
 
-  /// Rebuilds the inventory if the discovery messages have changed.
+  /// Rebuilds the list of discovered devices if the discovery messages have changed.
   synchronized void refresh() {
     if (hasChanged.getAndSet(false)) {
       SortedMap<String, String> payloads = new TreeMap<>();
@@ -429,7 +431,7 @@ final class Discovery implements Worker.Task {
                 + " Ignore or remove unwanted devices under Devices, Clean up"));
   }
 
-  /// Whether the inventory has the devices that were announced before this node started.
+  /// Whether the devices that were announced before this node started have been loaded.
   boolean isLoaded() {
     return isLoaded;
   }

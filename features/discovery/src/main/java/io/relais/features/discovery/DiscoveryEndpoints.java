@@ -292,8 +292,8 @@ final class DiscoveryEndpoints {
     return found;
   }
 
-  /// Removes a device. The flags `tiles` and `rules` also delete its tiles and data rules, which
-  /// works even if the device itself was removed earlier.
+  /// Removes a device. The flags `tiles` and `rules` also delete its dashboard tiles and data
+  /// rules, which works even if the device itself was removed earlier.
   private void remove(Call call) {
     boolean removesTiles = call.flag("tiles");
     boolean removesRules = call.flag("rules");

@@ -25,13 +25,13 @@ final class DiscoveryTopics {
   private final List<String> brokerFilters;
   private final List<String> tenantFilters;
 
-  /// The mount point of the tenant in which the Home Assistant discovery prefix lies, such as
-  /// `acme/` for the prefix `acme/homeassistant`. Empty if the prefix is outside all tenants.
+  /// If the Home Assistant discovery prefix lies within a tenant's topics, that tenant's topic
+  /// prefix, such as `acme/` for `acme/homeassistant`. Otherwise empty.
   private final String prefixMountPoint;
 
-  /// @param prefix the Home Assistant discovery prefix. Normally it applies outside tenants and
-  ///   within each tenant. If the prefix starts with a tenant's mount point, it applies only to
-  ///   that tenant
+  /// @param prefix the Home Assistant discovery prefix. Normally it applies to the topics outside
+  ///   tenants and to the topics of each tenant. If it starts with a tenant's topic prefix, it
+  ///   applies only to that tenant
   DiscoveryTopics(String prefix, Tenancy tenancy) {
     this.tenancy = tenancy;
     prefixLevels = Topics.levels(prefix);

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The topics of the devices that are in use or recorded, which must never be evicted by a limit.
-/// Their discovery topics are stored, so that after a restart a node can reserve room for these
-/// devices before unused devices fill its memory.
+/// The topics of the devices that are in use or recorded. Messages on these topics must never be
+/// evicted by a memory limit. The discovery topics of these devices are stored, so that after a
+/// restart a node can reserve room for them before unused devices fill its memory.
 ///
 /// Owner: the worker of [Discovery]. [#contains] may be called from any thread.
 final class KeptTopics {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The last message of a topic. [SavedMessages] writes this record to the store if the message is
 /// not retained.
 ///
-/// @param millis the time of the message, in log time
+/// @param millis the time of the message, by the store's clock
 /// @param earlier earlier messages of the topic, newest first. They are kept because many devices
 ///   send only some of their values in each message
 record LastMessage(

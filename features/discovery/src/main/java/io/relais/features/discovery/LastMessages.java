@@ -18,9 +18,10 @@ final class LastMessages {
   private static final int ENTRY_BYTES = 300;
   private static final int EARLIER_BYTES = 64;
 
-  /// How much of the memory limit may be in use, in eighths, when a new topic of each kind is
-  /// added. Topics that announce further devices stop at half, which leaves room for the value
-  /// topics of known devices. The last eighth is reserved for devices that are in use or recorded.
+  /// The share of the memory limit, in eighths, up to which new topics of each kind are accepted.
+  /// Topics that announce new devices are accepted only up to half of the limit, which leaves room
+  /// for the value topics of known devices. The last eighth is reserved for devices that are in use
+  /// or recorded.
   enum Share {
     NEWCOMER(4),
     VALUE(7),

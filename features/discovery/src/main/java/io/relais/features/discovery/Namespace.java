@@ -4,11 +4,11 @@ import io.relais.protocol.Mount;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the topics and IDs in a discovery message to the topics and IDs that the broker uses.
-/// If the message was published in a tenant, every topic that it refers to gets that tenant's mount
-/// point.
+/// If a tenant's client published the message, the tenant's topic prefix (its mount point) is added
+/// to every topic that the message refers to.
 ///
 /// The configured discovery prefix can itself include a mount point, as in `acme/homeassistant`.
-/// For messages under such a prefix, both flags are normally false.
+/// For messages under such a prefix, `hasLocalTopics` and `hasOwnIds` are normally false.
 ///
 /// @param mount the tenant's mount point, or null if the message belongs to no tenant
 /// @param hasLocalTopics whether the message's topics are always relative to the tenant. If false,
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///   one tenant uses, IDs cannot collide, so they stay unchanged, as release 1.1.0 stored them
 record Namespace(@Nullable Mount mount, boolean hasLocalTopics, boolean hasOwnIds) {
   /// Returns the topic of a discovery message as Home Assistant, Tasmota or Homie defines it, by
-  /// removing the tenant's mount point where necessary.
+  /// removing the tenant's topic prefix where necessary.
   String conventionTopic(String brokerTopic) {
     return mount != null && hasLocalTopics ? mount.unmounted(brokerTopic) : brokerTopic;
   }
@@ -29,7 +29,7 @@ record Namespace(@Nullable Mount mount, boolean hasLocalTopics, boolean hasOwnId
         : mount.mounted(topic);
   }
 
-  /// @throws IllegalArgumentException if the mount point makes a topic too long
+  /// @throws IllegalArgumentException if adding the tenant's topic prefix makes a topic too long
   DeviceAnnouncement apply(DeviceAnnouncement device) {
     if (mount == null) {
       return device;

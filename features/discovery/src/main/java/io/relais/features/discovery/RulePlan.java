@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the thread that sets up the device's history.
 final class RulePlan {
-  /// The desired state of a rule.
+  /// The desired state of a data rule.
   ///
   /// @param before the existing rule, or null if the rule is new
-  /// @param added the values that the rule did not store before
+  /// @param added the device's values that the rule did not store before
   record Wanted(
       String name, String filter, List<Field> fields, @Nullable Rule before, List<Entity> added) {}
 
@@ -41,8 +41,9 @@ final class RulePlan {
   private final Map<List<String>, Entity> stored = new HashMap<>(); // keyed by rule and field name
   private final List<Entity> unrecorded = new ArrayList<>();
 
-  /// @param hasTemplates whether rules may use templates. False until the upgrade of a cluster from
-  ///   1.0.0 is finalized. Without templates, each topic needs its own rule
+  /// @param hasTemplates whether data rules may use templates to extract values. False until the
+  ///   upgrade of a cluster from 1.0.0 is finalized. Without templates, each topic needs its own
+  ///   rule
   RulePlan(
       DeviceRules rules,
       DeviceAnnouncement device,
@@ -166,10 +167,10 @@ final class RulePlan {
     return Optional.of(new Wanted(rule.name(), filter, limited(fields), rule, added));
   }
 
-  /// Finds a replacement entity for each field that no longer receives a value, and returns the
-  /// replacements by field name. A replacement must have the field's unit and name. If the device's
-  /// topics have changed, the only entity with the same unit and the same template or JSON path
-  /// also qualifies.
+  /// For each field of a data rule that no longer receives a value, finds a value of the device (an
+  /// entity) to replace it. Returns the replacements by field name. A replacement must have the
+  /// field's unit and name. If the device's topics have changed, an entity also qualifies if it is
+  /// the only one with the same unit and the same template or JSON path.
   private Map<String, Entity> successors(Rule rule, List<Field> fields) {
     Map<String, Entity> found = new HashMap<>();
     List<Entity> free = new ArrayList<>(unrecorded);
@@ -234,9 +235,8 @@ final class RulePlan {
         : List.of(offAndOn.getFirst() + "=0", offAndOn.getLast() + "=1");
   }
 
-  /// Truncates the list to the maximum number of fields in a data rule. A value that is read from
-  /// several topics has one element per topic. The first element of every value is kept before any
-  /// further elements.
+  /// Truncates the list to the maximum number of fields in a data rule. A field that is read from
+  /// several topics appears in the list once per topic. Such repeats are dropped first.
   private static List<Field> limited(List<Field> fields) {
     Set<@Nullable String> names = new HashSet<>();
     Set<String> paths = new HashSet<>();

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /// topic is saved immediately by any node that has it, because the other nodes may have missed it.
 /// When a topic receives an empty message, the leader immediately deletes the saved message.
 ///
-/// Owner: guarded by its lock. Limits: the limits of a document collection.
+/// Owner: guarded by its lock. Limits: the store's limits for one [DocumentCollection].
 final class SavedMessages {
   private static final long SAVE_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(1);
   private static final String SINCE = "since";

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 ///
 /// @param topic the topic as the broker sees it
 /// @param template the template that extracts the value, or empty for the whole payload
-/// @param announcedTopic the topic as the device sees it. In a tenant, it lacks the mount point
+/// @param announcedTopic the topic as the device sees it. For a tenant's device, it lacks the
+///   tenant's topic prefix
 record ValueSource(String topic, String template, String announcedTopic) {
   private static final Pattern FIRST_LEVEL = Pattern.compile("^([+/]*[^/]+).*");
 
@@ -47,7 +48,8 @@ record ValueSource(String topic, String template, String announcedTopic) {
   }
 
   /// Returns a filter for everything below the announced topic's first non-wildcard level, such as
-  /// `zigbee2mqtt/#` for `zigbee2mqtt/lamp`. In a tenant, the filter starts with the mount point.
+  /// `zigbee2mqtt/#` for `zigbee2mqtt/lamp`. For a tenant's device, the filter starts with the
+  /// tenant's topic prefix.
   String coveringFilter() {
     String mountPoint = topic.substring(0, topic.length() - announcedTopic.length());
     return mountPoint + FIRST_LEVEL.matcher(announcedTopic).replaceFirst("$1/#");

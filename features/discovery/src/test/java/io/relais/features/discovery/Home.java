@@ -45,7 +45,7 @@ final class Home implements DeviceHistory.Recorder {
   final DeviceChoices choices =
       new DeviceChoices(store, () -> List.copyOf(rules.values()), List::of);
 
-  /// The latest values in the history, with keys like `rule.field`.
+  /// The latest values that the data rules have recorded, with keys like `rule.field`.
   final Map<String, Object> stored = new TreeMap<>();
 
   Discovery discovery;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Edits the data rules of a [Home].
+/// Edits the in-memory data rules of the [Home] test fixture.
 final class MemoryRuleEditor implements DeviceRuleEditor {
   final Set<String> declared = new HashSet<>();
   private final Map<String, Rule> rules;

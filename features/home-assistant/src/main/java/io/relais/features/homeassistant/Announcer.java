@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/// Announces the broker's address to the Supervisor. Home Assistant gets the address from a
-/// discovery message, and apps such as Zigbee2MQTT get it from the `mqtt` service.
+/// Announces the broker's address to the Home Assistant Supervisor, which manages Home Assistant's
+/// apps. Home Assistant gets the address from a discovery message, and apps such as Zigbee2MQTT get
+/// it from the Supervisor's `mqtt` service.
 ///
 /// Owner: the `relais-supervisor` thread.
 final class Announcer implements Worker.Task {

@@ -26,7 +26,8 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Announces the node to the Supervisor, and writes the backups of the app.
+/// Supports running Relais as a Home Assistant app: announces the node to the Home Assistant
+/// Supervisor, and writes backups when the app requests them.
 ///
 /// Owner: the thread that starts and stops the node.
 public final class HomeAssistantFeature implements Feature {

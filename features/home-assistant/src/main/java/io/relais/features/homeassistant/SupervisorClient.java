@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// A client for the Supervisor's API.
+/// A client for the API of the Home Assistant Supervisor.
 record SupervisorClient(AppKeys keys) implements Announcer.Supervisor {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int RESPONSE_BYTES_MAX = 1 << 20;

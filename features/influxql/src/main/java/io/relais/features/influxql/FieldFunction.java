@@ -206,8 +206,8 @@ record FieldFunction(
   }
 
   /// Whether the result would be wrong if a value were counted in a neighboring time bucket. That
-  /// can happen when the history has only 15-minute summaries, and a summary spans a bucket
-  /// boundary. A mean, minimum or maximum only becomes less precise in that case.
+  /// can happen when only precomputed 15-minute aggregates of the data remain, and one of them
+  /// spans a bucket boundary. A mean, minimum or maximum only becomes less precise in that case.
   boolean needsExactBuckets() {
     return !transformations.isEmpty()
         || (aggregate != null

@@ -23,9 +23,9 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads, from one measurement, the function results, fields and tags from which a [Projection]
-/// computes the result columns. The history filters and aggregates the points. This class then
-/// fills empty buckets and applies transformations like `derivative()`.
+/// Reads the inputs from which a [Projection] computes the result columns: the function results,
+/// fields and tags of one measurement. The time series database filters and aggregates the points.
+/// This class then fills empty buckets and applies transformations like `derivative()`.
 ///
 /// Owner: the query thread.
 final class InputReader {
@@ -139,8 +139,9 @@ final class InputReader {
     if (fields.isEmpty()) {
       return rows;
     }
-    // Fail if only summaries remain for part of the time range, because a chart would silently omit
-    // that part. Skip this check if the query has no time range or wants only the newest points.
+    // Fail if only precomputed aggregates remain for part of the time range, because a chart would
+    // silently omit that part. Skip this check if the query has no time range or wants only the
+    // newest points.
     boolean wantsNewest = statement.isDescending() && page.limit() > 0;
     if (!wantsNewest
         && (scan.fromNanos() != WhereClause.NO_START || scan.toNanos() != WhereClause.NO_END)) {

@@ -15,9 +15,9 @@ record Namespace(String database, String retentionPolicy) {
     return new Namespace(name, retentionPolicy);
   }
 
-  /// Whether this names a database other than the default one. The default database shows the
-  /// ordinary data rules, which record MQTT messages. Any other database holds points that InfluxDB
-  /// clients have written.
+  /// Whether this names a database other than the default one. The default database contains the
+  /// points that data rules have recorded from MQTT messages. Any other database holds points that
+  /// InfluxDB clients have written.
   boolean isDatabase() {
     return !database.isEmpty() && !database.equals(Rule.DEFAULT_DATABASE);
   }

@@ -40,8 +40,8 @@ final class QueryEndpoint implements InfluxEndpoint {
   private final Supplier<Instant> clock;
   private final long valuesMax;
 
-  /// @param flushedHistory takes a predicate on measurement names, and returns the history once the
-  ///   matching measurements are up to date
+  /// @param flushedHistory takes a predicate on measurement names, and returns the time series
+  ///   database once the matching measurements are up to date
   QueryEndpoint(
       Function<Predicate<String>, History> flushedHistory,
       Databases databases,

@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the conditions on tags to the series of one measurement, and turns the conditions on
-/// fields into a filter for the history. A missing tag counts as the empty string.
+/// Applies the `WHERE` conditions on tags to the series of one measurement, and turns the
+/// conditions on fields into a filter that the time series database applies to each point. A
+/// missing tag counts as the empty string.
 ///
 /// Owner: the query thread.
 final class SeriesSelector {
@@ -200,8 +201,8 @@ final class SeriesSelector {
         || (isString(left) && !isEquality(operator) && !operator.isMatch())) {
       return new Match(new BitSet(), null);
     }
-    // Evaluate a constant comparison like 1 = 1 here. Dashboards use it to disable a condition, and
-    // as a filter on points it would keep the history from using its summaries.
+    // Evaluate a constant comparison like 1 = 1 here. Dashboards use it to disable a condition. As
+    // a filter on points, it would keep the database from using its precomputed aggregates.
     if (left instanceof PointFilter.Constant && left.equals(right) && isEquality(operator)) {
       return seriesWhere(index -> operator == Operator.EQUAL);
     }

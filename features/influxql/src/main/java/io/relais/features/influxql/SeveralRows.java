@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// Orders the rows that `distinct()`, `top()` or `bottom()` has chosen for one group, as InfluxDB
-/// does.
+/// Orders the rows that `distinct()`, `top()` or `bottom()` has chosen for one `GROUP BY` group, as
+/// InfluxDB does.
 final class SeveralRows {
   private static final Comparator<Row> BY_TIME = Comparator.comparingLong(row -> row.timeNanos);
   private static final Comparator<Row> BY_VALUE =
@@ -19,7 +19,7 @@ final class SeveralRows {
   private SeveralRows() {}
 
   /// @param chosen the selected rows, with the timestamps of their points, in any order
-  /// @param starts the start times of the buckets
+  /// @param starts the start times of the `GROUP BY time()` buckets
   static List<Row> arrange(
       List<Row> chosen, Aggregate selector, long[] starts, boolean isDescending) {
     NavigableMap<Long, List<Row>> buckets = new TreeMap<>();

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// Lets a statement read the results of its subqueries as if they were stored points.
 ///
 /// This class does not filter rows by the start of the statement's time range, because the
-/// subqueries have already done so. A valid row can have an earlier timestamp, because its
-/// timestamp is the start of its bucket. Only rows before the enclosing statement's first bucket
-/// are excluded.
+/// subqueries have already done so. A valid row can be timestamped before that start, because its
+/// timestamp is the start of its `GROUP BY time()` bucket. Only rows before the enclosing
+/// statement's first bucket are excluded.
 ///
 /// Owner: the query thread. Limits: the rows count toward the number of values that the statement
 /// may read.
@@ -177,7 +177,7 @@ final class SubqueryResults implements Snapshot {
     }
   }
 
-  /// Returns the points of a group that match the filter, oldest first.
+  /// Returns the points of one `GROUP BY` group that match the filter, oldest first.
   private List<Point> matching(Scan scan, int group, Predicate<Point> filter) {
     List<Point> points = new ArrayList<>();
     for (Series series : scan.groups().get(group)) {

@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/// An in-memory history with a few points in the first minutes of 2024, which tests query through a
-/// [QueryEndpoint].
+/// In-memory time series database with a few points in the first minutes of 2024, which tests query
+/// through a [QueryEndpoint].
 final class SampleHistory implements AutoCloseable {
   static final String HOSTILE = "x'); DROP TABLE \"plant\"; --%s $1 ?";
 

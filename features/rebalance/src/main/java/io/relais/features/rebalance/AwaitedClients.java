@@ -40,7 +40,8 @@ final class AwaitedClients {
   private final Map<String, Long> disconnectedNanos = new LinkedHashMap<>();
   private int clientsBefore;
   private long lastDisconnectNanos;
-  private long lastUnsteadyNanos; // when the number of clients last differed from its old value
+  // when the number of connected clients last differed from `clientsBefore`
+  private long lastUnsteadyNanos;
 
   AwaitedClients(Sessions sessions) {
     this.sessions = sessions;

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /// previous round has helped.
 ///
 /// It first moves only a few clients as a trial, and continues once they have reconnected. It
-/// pauses while any client is late, and stops if a client does not reconnect.
+/// pauses while any moved client has been offline for [#LATE_AFTER], and stops if a client does not
+/// reconnect.
 ///
 /// Owner: the `relais-rebalance` thread. [#status] and [#stop] may be called from any thread.
 final class Rebalancing {
@@ -30,12 +31,12 @@ final class Rebalancing {
 
   private static final Duration STEP = Duration.ofSeconds(1);
 
-  /// A disconnected client is late after this time, which pauses the rebalancing. It is the time
-  /// that a client has to reconnect before its will is published.
+  /// The rebalancing pauses while a moved client has been offline for this long. This equals the
+  /// time that the client has to reconnect before its will is published.
   private static final Duration LATE_AFTER = Duration.ofSeconds(10);
 
-  /// The time after which a client counts as lost. Some devices wait ten seconds or more before
-  /// they reconnect.
+  /// The rebalancing stops if a moved client has been offline for this long. Some devices wait ten
+  /// seconds or more before they reconnect.
   private static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
   private static final int TRIAL_CLIENTS = 3;
@@ -49,7 +50,7 @@ final class Rebalancing {
   record Load(String node, String address, int clients) {}
 
   interface Cluster extends AwaitedClients.Sessions {
-    /// Returns the load of each node that accepts clients.
+    /// Returns the number of connected clients on each node that accepts clients.
     List<Load> loads() throws IOException;
 
     /// Makes the node `from` disconnect some of its clients, so that they reconnect to `address`.
@@ -65,7 +66,7 @@ final class Rebalancing {
   private final Deque<Move> moves = new ArrayDeque<>();
   private final AwaitedClients awaited;
   private boolean hasPassedTrial;
-  // the underloaded nodes, with their loads before this round
+  // the nodes that have too few clients, with their client counts before this round
   private List<Load> receivers = List.of();
   private long previousDeficit;
   private int rounds;

@@ -71,8 +71,8 @@ public final class SignOnFeature implements Feature, SessionProvider {
   private final Set<String> logged = new HashSet<>(); // failures logged in the current minute
 
   private SignOnFeature(FeatureContext context) throws IOException {
-    // An isolated node runs a trial copy of a backup. Sign-on is disabled there, because the copy
-    // would use up the refresh tokens of the real node.
+    // An isolated node runs a restored backup for testing. Sign-on is disabled there, because it
+    // would use up the refresh tokens that the real node still needs.
     OidcConfiguration settings =
         context.isIsolated() ? null : context.configuration().admin().oidc();
     Clock clock = context.clock();

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// The sessions of users who have signed in through an OpenID Connect provider. These users have no
 /// account. Their role is derived from their groups and this node's configuration.
 ///
-/// Owner: any thread. The sessions are stored in the state. Limits: [BearerTokens#SESSIONS_MAX] per
+/// Owner: any thread. The sessions are kept in the store. Limits: [BearerTokens#SESSIONS_MAX] per
 /// user.
 final class SignOnSessions {
   /// The prefix of single sign-on tokens and of their IDs. No other kind of token contains a dot.
@@ -55,7 +55,7 @@ final class SignOnSessions {
   /// The provider's latest information about the user of a session. It is not part of [Stored],
   /// because nodes of release 1.0.0 could not read a [Stored] with additional fields.
   ///
-  /// @param checkedMillis when the user was last checked with the provider, in log time
+  /// @param checkedMillis when the user was last checked with the provider, by the store's clock
   record Grant(OidcProvider.Tokens tokens, List<String> groups, long checkedMillis) {
     Grant with(OidcProvider.Tokens next) {
       return new Grant(next, groups, checkedMillis);

@@ -25,10 +25,10 @@ public final class BirthCertificates implements MessageCopier {
     if (topic.name().startsWith(Sparkplug.NAMESPACE)) {
       certificate = topic.mounted(Sparkplug.CERTIFICATES + topic.name());
     } else if (birth.topic().startsWith(Sparkplug.NAMESPACE)) {
-      // The full topic is a Sparkplug topic, and the tenant's mount point is its first levels.
+      // The full topic is a Sparkplug topic, and its first levels are the tenant's topic prefix.
       certificate = Sparkplug.CERTIFICATES + birth.topic();
     } else {
-      return null; // the levels before spBv1.0 are not a tenant's mount point
+      return null; // the levels before spBv1.0 are not a tenant's topic prefix
     }
     return Message.of(certificate, birth.payload(), birth.qos(), mayRetain);
   }

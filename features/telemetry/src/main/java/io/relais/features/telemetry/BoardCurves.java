@@ -25,9 +25,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Queries and caches the charts and sparklines of boards. At most two history queries run at once,
-/// and boards that are loading at the same time take turns after each query. Clients that show the
-/// same board share one result.
+/// Queries and caches the charts and sparklines of boards (pages of tiles that show device values).
+/// At most two queries of recorded values run at once, and boards that are loading at the same time
+/// take turns after each query. Clients that show the same board share one result.
 ///
 /// Owner: any thread that may block. Limits: about [#POINTS] points per curve. The device cards of
 /// a board have sparklines only if there are at most [#SPARKLINE_CARDS_MAX] cards.
@@ -36,8 +36,7 @@ final class BoardCurves {
   private static final int SPARKLINE_CARDS_MAX = 60;
   private static final long DAY_SECONDS = 86_400;
 
-  /// A board counts as open for this long after it was read. Reading an open board again does not
-  /// force a disk sync.
+  /// Reading a board forces a disk sync only if the board has not been read for this long.
   private static final long OPEN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /// @param problem why the history query failed, or null if it succeeded
@@ -58,8 +57,8 @@ final class BoardCurves {
   private final Map<Board, Long> lastReadNanos = new ConcurrentHashMap<>();
   private final Semaphore turns = new Semaphore(2, true);
 
-  /// @param flush makes the history write the waiting messages of some measurements, like
-  ///   [HistoryEndpoints#flushForBoard]
+  /// @param flush writes the waiting messages of the given measurements to the time series
+  ///   database, like [HistoryEndpoints#flushForBoard]
   BoardCurves(
       Function<Query, Curves> history, BiConsumer<Set<String>, Boolean> flush, Clock clock) {
     this.history = history;
@@ -87,7 +86,8 @@ final class BoardCurves {
   }
 
   private Recent query(Board board, List<BoardValues.Tile> current, long startNanos) {
-    // A board that stays open must not cause extra syncs, so only its first read forces a sync.
+    // A board that is read repeatedly must not cause extra disk syncs, so only its first read
+    // forces a sync.
     lastReadNanos.values().removeIf(nanos -> startNanos - nanos > OPEN_NANOS);
     flush.accept(BoardReader.measurementsOf(board), lastReadNanos.put(board, startNanos) == null);
     sparklines.values().removeIf(sparkline -> sparkline.untilMillis < clock.millis());
@@ -173,8 +173,8 @@ final class BoardCurves {
     return hasBand ? List.of(aggregate, "min", "max") : List.of(aggregate);
   }
 
-  /// Returns a sparkline of the last day, or of a shorter time if the history started recently. It
-  /// is cached for a hundredth of its time span, between 15 seconds and 5 minutes.
+  /// Returns a sparkline of the last day, or of a shorter time if recording started recently. It is
+  /// cached for a hundredth of its time span, between 15 seconds and 5 minutes.
   private List<List<Object>> sparkline(Board.Tile tile, LatestValues.Reading latest, long now) {
     var key =
         new StoredField(
@@ -189,15 +189,15 @@ final class BoardCurves {
     if (seconds < DAY_SECONDS) {
       points = points(tile, "mean", seconds, now);
     }
-    // For a state that is stored as 0 and 1, use the last value, because the mean is a value that
-    // the device never had.
+    // For an on/off value that is stored as 0 and 1, use the last value, because the mean is a
+    // value that the device never had.
     if (isZeroOrOne(latest.value().doubleValue())
         && points.stream().allMatch(point -> number(point) >= 0 && number(point) <= 1)) {
       List<List<Object>> states = points(tile, "last", seconds, now);
       points = states.stream().allMatch(point -> isZeroOrOne(number(point))) ? states : points;
     }
-    // Cache an empty sparkline only briefly, so that it appears soon after the history has written
-    // the first values.
+    // Cache an empty sparkline only briefly, so that it appears soon after the first values are
+    // stored.
     long cacheMillis = points.isEmpty() ? 15_000 : Math.clamp(10 * seconds, 15_000, 300_000);
     sparklines.put(key, new Sparkline(points, now + cacheMillis));
     return points;

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the data that a board shows. Values, statuses and alarms come from memory and are never
-/// cached. Only [BoardCurves] queries the history.
+/// Reads the data for a board (a page of tiles that show device values). Current values, statuses
+/// and alarms come from memory and are never cached. Only [BoardCurves] queries past values.
 ///
 /// Owner: any thread that may block. Limits: [#SERIES_MAX] series per tile.
 final class BoardReader {

@@ -23,7 +23,8 @@ record DeclaredBoards(
     DocumentCollection<String> choices,
     BiConsumer<String, Board> check)
     implements Declarable {
-  /// @param start whether this is the start board, or null to leave that choice to the dashboard
+  /// @param start whether this board is the dashboard's start page, or null to let users choose
+  ///   that in the dashboard
   record Entry(List<Board.Tile> tiles, @Nullable Boolean start) {}
 
   @Override

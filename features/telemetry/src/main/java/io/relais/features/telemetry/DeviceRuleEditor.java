@@ -15,7 +15,7 @@ public interface DeviceRuleEditor {
   /// Returns the names of the sinks that a device's rule can send to.
   Set<String> sinks();
 
-  /// Whether a rule comes from the configuration file, the environment or `relais ctl apply`.
+  /// Whether a data rule comes from the configuration file, the environment or `relais ctl apply`.
   boolean isDeclared(String rule);
 
   /// Sets where each of the given data rules sends its points.
@@ -24,15 +24,15 @@ public interface DeviceRuleEditor {
   ///   change must not modify rules that are in the configuration
   void setDestinations(@Nullable Call call, Map<Rule, List<String>> destinations);
 
-  /// Returns the extra tags that sinks receive with each point, by rule. The history and alarms do
-  /// not receive these tags.
+  /// Returns the extra tags that sinks receive with each point, by data rule. The built-in time
+  /// series database and the alarms do not receive these tags.
   Map<String, Map<String, String>> sinkTags();
 
-  /// Replaces the [#sinkTags] of these rules.
+  /// Replaces the extra tags that sinks receive with the points of these data rules.
   void setSinkTags(Map<String, Map<String, String>> byRule);
 
   void deleteAlarms(Call call, Rule rule, Set<String> alarms);
 
-  /// Deletes a rule. The rule's history is kept until it expires.
+  /// Deletes a data rule. The values that it has recorded are kept until they expire.
   void delete(Call call, String rule);
 }

@@ -16,9 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Stores the rules that each record the history of one device. They are stored as documents
-/// instead of in the configuration, because every configuration revision is a full copy. A
-/// configured rule with the same name takes precedence.
+/// Stores device rules, which are data rules that each record the values of one device. They are
+/// kept in the store instead of in the configuration, because every configuration revision is a
+/// full copy. A configured rule with the same name takes precedence.
 ///
 /// Owner: any thread that may block. Limits: [#RULES_MAX].
 final class DeviceRuleStore {
@@ -34,7 +34,8 @@ final class DeviceRuleStore {
 
   private final DocumentStore store;
   private final DocumentCollection<JsonNode> documents;
-  // by rule name; also holds the sink tags of rules that are in the configuration
+  // The extra tags that sinks receive with each point, by data rule name. Also covers the rules in
+  // the configuration.
   private final DocumentCollection<SinkTags> sinkTags;
   private Map<String, Parsed> parsed = Map.of();
   private Map<String, ParsedTags> parsedTags = Map.of();
@@ -45,11 +46,11 @@ final class DeviceRuleStore {
     sinkTags = new DocumentCollection<>(store, SINK_TAGS, SinkTags.class);
   }
 
-  /// Whether the data rule can be kept in this store. It must write to the history, use only the
-  /// given sinks, and not republish, and the cluster format must support it. Any other rule belongs
-  /// in the configuration, which validates it.
+  /// Whether the data rule can be kept here. It must write to the built-in time series database,
+  /// use only the given sinks, and not republish, and the cluster's format version must support it.
+  /// Any other rule belongs in the configuration, which validates it.
   ///
-  /// @param sinks the sinks that device rules can use, from [DeviceSinks#usable]
+  /// @param sinks the sinks that the data rules of devices can use, from [DeviceSinks#usable]
   boolean accepts(Rule rule, Set<String> sinks) {
     return store.hasFormat(rule.to().size() == 1 ? ClusterFormats.FOURTH : ClusterFormats.FIFTH)
         && rule.to().contains(Rule.HISTORY)
@@ -61,8 +62,8 @@ final class DeviceRuleStore {
     return documents.get(name);
   }
 
-  /// Returns the name of a stored rule that differs from `name` only in case, and therefore has the
-  /// same measurement.
+  /// Returns the name of a stored data rule that differs from `name` only in case, and would
+  /// therefore write to the same measurement.
   Optional<String> namesake(String name) {
     return documents.ids().stream()
         .filter(id -> id.equalsIgnoreCase(name) && !id.equals(name))
@@ -102,7 +103,8 @@ final class DeviceRuleStore {
     sinkTags.dropAll(rules.stream().filter(sinkTags.ids()::contains).toList());
   }
 
-  /// Returns the sink tags by rule. Parses only the documents that have changed.
+  /// Returns the extra tags that sinks receive with each point, by data rule. Parses only the
+  /// stored JSON that has changed since the last call.
   synchronized Map<String, Map<String, String>> sinkTags() {
     Map<String, ParsedTags> next = new HashMap<>();
     Map<String, Map<String, String>> byRule = new HashMap<>();
@@ -121,7 +123,7 @@ final class DeviceRuleStore {
     return byRule;
   }
 
-  /// Returns all rules. Parses only the documents that have changed.
+  /// Returns all stored data rules. Parses only the rules that have changed since the last call.
   synchronized List<Rule> all() {
     Map<String, Parsed> next = new LinkedHashMap<>();
     store

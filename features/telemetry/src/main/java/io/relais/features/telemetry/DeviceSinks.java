@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class DeviceSinks {
   private DeviceSinks() {}
 
-  /// Returns the names of the sinks that device rules can use. It excludes sinks that need a named
-  /// topic level, such as `{room}`, because the filter of a device rule has no named levels.
+  /// Returns the names of the sinks that the data rules of devices can use. It excludes sinks that
+  /// need a named topic level, such as `{room}`, because the topic filters of these rules have no
+  /// named levels.
   static Set<String> usable(TelemetryConfiguration configuration) {
     Set<String> names = new TreeSet<>(configuration.sinks().keySet());
     names.removeIf(name -> !isUsable(configuration.sinks().get(name)));
@@ -32,8 +33,8 @@ final class DeviceSinks {
     return sink != null && sink.settings().levels().isEmpty();
   }
 
-  /// Rejects a configuration that removes a sink that device rules use, or makes it unusable for
-  /// them.
+  /// Rejects a configuration that removes a sink that a device's data rule uses, or makes the sink
+  /// unusable for that rule.
   static void requireKept(
       TelemetrySettings current, List<Rule> deviceRules, TelemetryConfiguration next)
       throws IOException {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the series of removed devices, so that their alarms stay cleared after a restart or a
-/// change of leader.
+/// Remembers which time series belonged to removed devices, so that their alarms stay cleared after
+/// a restart or a change of leader.
 ///
 /// Owner: any thread that may block. Limits: the last [#DEVICES_MAX] removed devices.
 public final class EndedAlarms {
@@ -38,8 +38,8 @@ public final class EndedAlarms {
     return endings.get(deviceId);
   }
 
-  /// Returns an index of the series whose devices were removed. It is rebuilt only if a stored
-  /// document has changed.
+  /// Returns an index of the time series whose devices were removed. It is rebuilt only if the
+  /// stored list of removed devices has changed.
   synchronized EndedSeries index() {
     if (!indexedTexts.equals(store.texts(COLLECTION))) {
       indexedTexts = new HashMap<>(store.texts(COLLECTION));

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// API endpoints that delete data from the history, or show what retention is about to delete.
+/// API endpoints that delete recorded time series data, or show what retention is about to delete.
 record HistoryDeletionEndpoints(Telemetry telemetry, Store store, AuditLog audit, Clock clock) {
   private interface Work<T extends @Nullable Object> {
     T run() throws IOException, InterruptedException;

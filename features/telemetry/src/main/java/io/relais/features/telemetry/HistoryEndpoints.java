@@ -47,8 +47,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// The REST endpoints that read the telemetry history. Every node has the complete history, so the
-/// node that receives a request serves it.
+/// The REST endpoints that read recorded time series data. Every node has a complete copy of that
+/// data, so the node that receives a request serves it.
 final class HistoryEndpoints {
   static final String TAG_DESCRIPTION =
       "Only series with this tag, like `site:lyon`. Repeat it for other tags, or for more values of the"
@@ -182,7 +182,7 @@ final class HistoryEndpoints {
     }
   }
 
-  /// Makes the history write the messages that are waiting for its next commit.
+  /// Writes the waiting messages to the time series database now, instead of at its next commit.
   ///
   /// @param measurement the measurement to flush, or empty for all measurements
   private void flush(String measurement) {
@@ -190,8 +190,10 @@ final class HistoryEndpoints {
         name -> measurement.isEmpty() || name.equalsIgnoreCase(measurement), true);
   }
 
-  /// Brings the history up to date for the measurements that a board shows.
-  /// [Telemetry#flushHistory] explains `includesUnsynced`.
+  /// Writes the waiting messages of a board's measurements to the time series database.
+  ///
+  /// @param includesUnsynced whether to include messages that the store has not synced to disk yet,
+  ///   which forces a sync
   void flushForBoard(Set<String> measurements, boolean includesUnsynced) {
     telemetry.flushHistory(measurements::contains, includesUnsynced);
   }
@@ -264,8 +266,8 @@ final class HistoryEndpoints {
         series.latest().stream().map(value -> value.column().name()).toList());
   }
 
-  /// Returns the latest values of the measurements. It reads the points that are waiting for the
-  /// history before it reads the history. In the opposite order, a point that is written between
+  /// Returns the latest values of the measurements. It first reads the points that are waiting to
+  /// be written, and then the stored points. In the opposite order, a point that is written between
   /// the two reads would be missed.
   LatestReadings latestReadings(Set<String> measurements) {
     return runQuery(
@@ -351,7 +353,8 @@ final class HistoryEndpoints {
     return new Query(measurement, field, tags(call), from, below, aggregate, step, zone, previous);
   }
 
-  /// Parses the step of a query, which is a duration or a number of months or years.
+  /// Parses a query's `step` (the interval between result points), which is a duration or a number
+  /// of months or years.
   ///
   /// @return 0 if the string is not a valid step
   private static long stepMillis(String written) {

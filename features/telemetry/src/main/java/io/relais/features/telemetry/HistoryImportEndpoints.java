@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The REST endpoint that imports a file into the history.
+/// The REST endpoint that imports a file into the built-in time series database.
 final class HistoryImportEndpoints {
   private final Telemetry telemetry;
   private final Store store;

@@ -18,19 +18,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// The latest values that are available in memory: the values in the history, and the values that
-/// it has not written yet.
+/// The latest telemetry values that are available in memory, including those that are still waiting
+/// to be written to the time series database.
 ///
 /// Owner: one API request.
 final class LatestReadings {
-  /// Strings are truncated to this length, which the history also uses for the latest string of a
-  /// series.
+  /// Strings are truncated to this length. The time series database uses the same limit for the
+  /// latest string of a series.
   private static final int TEXT_CHARS_MAX = 100;
 
   private final Map<String, Measurement> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final Map<String, List<Point>> unwritten = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  /// @param unwritten the points that the history has not written yet, by measurement
+  /// @param unwritten the points that are still waiting to be stored, by measurement
   LatestReadings(Map<String, List<Point>> unwritten, List<Measurement> stored) {
     this.unwritten.putAll(unwritten);
     stored.forEach(measurement -> this.stored.put(measurement.name(), measurement));

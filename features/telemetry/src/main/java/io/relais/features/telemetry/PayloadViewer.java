@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes binary payloads for one API subscriber, using the payload formats of the data rules.
+/// Decodes binary payloads for one client that subscribes through the HTTP API, using the payload
+/// formats of the data rules.
 ///
-/// Owner: the thread that serves the subscriber's stream. Limits: [#PAYLOAD_BYTES_MAX].
+/// Owner: the thread that sends messages to that client. Limits: [#PAYLOAD_BYTES_MAX].
 final class PayloadViewer implements MessageInspector.Viewer {
   private static final int PAYLOAD_BYTES_MAX = 64 << 10;
 

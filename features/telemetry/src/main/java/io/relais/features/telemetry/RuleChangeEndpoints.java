@@ -65,7 +65,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
   private final DocumentStore documents;
   private final Runnable refresh;
 
-  /// @param refresh applies the current device rules
+  /// @param refresh applies the data rules that are now in `deviceRules`
   RuleChangeEndpoints(
       Administration broker,
       RunningConfiguration running,
@@ -166,8 +166,8 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     call.repeated("yes").forEach(id -> answers.put(id, true));
     call.repeated("no").forEach(id -> answers.put(id, false));
     var questions = new Questions(answers);
-    // A rule's filter cannot begin with $, even in a tenant. So do not split a tenant's mount point
-    // off such a topic.
+    // A data rule's filter cannot begin with $, even in a tenant. So do not split a tenant's topic
+    // prefix off a topic that begins with $.
     String mountPoint =
         topic.startsWith("$") ? "" : access.tenancy().splitTopic(topic).mountPoint();
     try {
@@ -213,7 +213,8 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
   ///
   /// @param call the API request, or null if Relais makes the change automatically. An automatic
   ///   change must not modify the configuration
-  /// @param sinks the sinks to which a new rule sends its points, in addition to the history
+  /// @param sinks the sinks to which a new rule sends its points, in addition to the built-in time
+  ///   series database
   /// @param sinkTags the tags that sinks receive with the points of a new rule
   public void putForDevice(
       @Nullable Call call,
@@ -239,7 +240,8 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     put(call, name, setting, before == null || isOfDevice(name));
   }
 
-  /// Deletes the named device rules. Their history is kept until it expires.
+  /// Deletes the named data rules of devices. The values that they have recorded are kept until
+  /// they expire.
   public void dropOfDevices(List<String> names) {
     names.forEach(deviceRules::drop);
     deviceRules.dropSinkTags(names);

@@ -113,7 +113,8 @@ final class RuleDefinitions {
 
   /// Converts the rule to an entry of `telemetry.rules`.
   static JsonNode setting(RuleDefinition rule) {
-    // Serialize and reparse, so that the number nodes equal those of a stored revision.
+    // Serialize and reparse, so that numbers get the same JSON node types as in a stored
+    // configuration revision.
     JsonNode json = Json.MAPPER.readTree(Json.MAPPER.writeValueAsBytes(rule));
     if (json.path("schema").isContainer()) {
       ((ObjectNode) json).put("schema", json.get("schema").toString());

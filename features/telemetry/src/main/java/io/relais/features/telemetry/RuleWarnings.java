@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Warns about the backlogs and points that a change to the data rules would delete.
+/// Warns if a change to the data rules would delete stored points, or messages that are waiting for
+/// a sink.
 final class RuleWarnings {
   private RuleWarnings() {}
 

@@ -37,7 +37,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the rules and sinks of the `telemetry` section, and serves the history and the boards.
+/// Runs the data rules and sinks of the `telemetry` section, and serves the recorded values and the
+/// boards (pages of tiles) that show them.
 public final class TelemetryFeature implements Feature, MessageInspector, Backup.Lender {
   public static final class Factory implements FeatureFactory<TelemetryFeature> {
     @Override
@@ -78,8 +79,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
       telemetry.holdSinks();
     }
     // Apply nothing if this node has rejected the settings that were made through the API. The
-    // remaining settings lack the rules from the API, so applying them would delete the backlogs of
-    // those rules and use the wrong retention.
+    // remaining settings lack the data rules from the API, so applying them would delete the
+    // waiting messages of those rules and use the wrong retention.
     if (context.running().rejectionReason() == null) {
       try {
         apply(settings);
@@ -139,7 +140,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     return telemetry.settings().rules();
   }
 
-  /// Returns the history after it has written the pending messages of the selected measurements.
+  /// Writes the waiting messages of the selected measurements to the time series database, and
+  /// returns that storage.
   public History flushedHistory(Predicate<String> measurements) {
     telemetry.flushHistory(measurements, true);
     return telemetry.history();

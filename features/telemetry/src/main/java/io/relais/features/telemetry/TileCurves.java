@@ -27,8 +27,9 @@ final class TileCurves {
 
   private TileCurves() {}
 
-  /// Returns the query for the additional curve, if any: the changes of a state, or the consumption
-  /// of a meter whose tile specifies no aggregate.
+  /// Returns the query for a chart tile's additional curve, if any. That curve shows the changes of
+  /// a discrete value such as on or off, or the consumption of a meter whose tile specifies no
+  /// aggregate.
   static Optional<Query> additional(
       Board.Tile tile, TagFilter tags, BoardValues.Tile values, long nowMillis) {
     List<LatestValues> latest = values.latest();
@@ -57,8 +58,8 @@ final class TileCurves {
             isState));
   }
 
-  /// Returns the step for a meter. It is normally one hour, so that the browser can add up the
-  /// hours to days in its own time zone.
+  /// Returns the interval between the points of a meter's consumption curve. It is normally one
+  /// hour, so that the browser can add up the hours to days in its own time zone.
   private static long meterStep(long rangeMillis) {
     if (rangeMillis <= HOUR_MILLIS) {
       return TimeUnit.MINUTES.toMillis(1);
@@ -66,9 +67,8 @@ final class TileCurves {
     return rangeMillis <= 92 * DAY_MILLIS ? HOUR_MILLIS : DAY_MILLIS;
   }
 
-  /// Whether the tile shows a discrete state, such as on or off. The history stores booleans as 0
-  /// and 1, so those values count as states unless they have a unit or a Home Assistant state
-  /// class.
+  /// Whether the tile shows a discrete state, such as on or off. Booleans are stored as 0 and 1, so
+  /// those values count as states unless they have a unit or a Home Assistant state class.
   private static boolean isState(
       Board.Tile tile, List<LatestValues> latest, String deviceClass, @Nullable String stateClass) {
     if (!requireNonNullElse(tile.aggregate(), "last").matches("last|mean")) {

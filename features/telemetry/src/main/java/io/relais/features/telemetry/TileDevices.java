@@ -12,8 +12,9 @@ public interface TileDevices {
   /// @return null if the tile shows no discovered device
   BoardValues.@Nullable Live of(Board.Tile tile);
 
-  /// Returns the field in which the history stores the tile's value, or null if it is unknown. A
-  /// tile does not name that field itself if the tile was created before its device was recorded.
+  /// Returns the measurement field in which the tile's value is recorded, or null if it is unknown.
+  /// A tile does not name that field itself if the tile was created before recording was enabled
+  /// for its device.
   default @Nullable StoredField historyOf(Board.Tile tile) {
     return null;
   }

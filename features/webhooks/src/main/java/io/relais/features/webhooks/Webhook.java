@@ -76,7 +76,7 @@ public final class Webhook implements AutoCloseable {
 
   /// Starts collecting events.
   ///
-  /// @param tap subscribes a tap to a filter
+  /// @param tap subscribes a [Tap] (a message receiver without a session) to a topic filter
   public void start(BiConsumer<String, Tap> tap) {
     worker.start();
     change(settings, tap, (unused, unused2) -> {});

@@ -29,7 +29,7 @@ final class WebhookClient implements AutoCloseable {
   }
 
   /// Posts the events as a JSON array. Error messages never quote the response, because it can come
-  /// from a machine that their reader has no access to (see [WebService]).
+  /// from a machine that the person who reads the error must not access (see [WebService]).
   Bisector.Outcome post(List<Occurrence> events) throws IOException, InterruptedException {
     var body = new ByteArrayOutputStream();
     body.write('[');

@@ -77,8 +77,8 @@ final class WebhookSender {
     var backoff = new Backoff(settings.retryWait(), Duration.ofMinutes(1));
     delivery = new DeliveryMachine(clock, backoff, PROBE_PAUSE, new SplittableRandom());
     queue.numbers().forEach(number -> delivery.onQueued(number, number + 1));
-    // Tell the delivery machine where the numbers end. The newest events may already have been
-    // delivered, and it must not treat their numbers as waiting.
+    // Tell `delivery` the next sequence number that the queue will assign. The newest events may
+    // already have been delivered, and it must not treat their numbers as waiting.
     delivery.onQueued(queue.end(), queue.end());
     dropLog = new Interval(clock, Duration.ofMinutes(1));
     batchDueNanos = clock.nanos();
@@ -162,8 +162,8 @@ final class WebhookSender {
 
   private void onFailure(Action.Purpose purpose) {
     String problem = delivery.problem();
-    // A retry and the probe with later events that follows it count as one attempt, so count the
-    // attempt only when both have failed.
+    // After a refused retry, later events are sent to test whether the service works at all. Both
+    // requests count as one attempt, so count the attempt only when both have failed.
     if (problem == null
         || purpose == Action.Purpose.ISOLATE
         || delivery.state() == DeliveryMachine.State.PROBING) {

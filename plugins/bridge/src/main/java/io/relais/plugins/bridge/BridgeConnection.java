@@ -196,7 +196,7 @@ final class BridgeConnection {
     }
 
     /// After the connection has failed, records in [BrokerQuirks] what may have made the remote
-    /// broker close it. Returns whether to reconnect immediately.
+    /// broker close the connection. Returns whether to reconnect immediately.
     private boolean shouldReconnectNow() throws InterruptedException {
       boolean hasHungUp = remote.hasHungUp();
       boolean isYoung = clock.nanos() - openedNanos < Outflow.REACTION_NANOS;
@@ -218,8 +218,9 @@ final class BridgeConnection {
     /// Retained messages are normally forwarded on every connection, because those published at QoS
     /// 0 were not queued while the bridge was down. But on a topic that is bridged in both
     /// directions, an old value could then replace a newer one. So on such topics, retained
-    /// messages are forwarded only on the first connection, in this order: the local backlog, the
-    /// local retained messages, and then the remote ones.
+    /// messages are forwarded only on the first connection. The bridge then forwards the messages
+    /// queued in its local session first, then the local retained messages, and then the remote
+    /// ones.
     private void catchUp() throws IOException, InterruptedException {
       List<String> known = line.hadSession() ? stored.filters() : List.of();
       KeptSession session = BridgeRecord.session(thread.name(), administration);

@@ -34,7 +34,8 @@ final class BrokerQuirks {
   private int hangUps; // connections closed by the remote broker since it last accepted a message
   private int singleSendsLeft; // how many more messages must be sent one at a time
 
-  // State for the next connection, used by the bridge's thread.
+  // These two fields carry over to the bridge's next connection. Only the bridge's thread uses
+  // them.
   boolean usesLargeWindow;
   boolean hasSentRetained;
 
@@ -57,8 +58,8 @@ final class BrokerQuirks {
           bridge,
           culprit);
       if (culprit.equals(Suspect.QOS_2)) {
-        // Give the retain flag another chance. It is blamed first, but QoS 2 may have been the only
-        // cause.
+        // Try the retain flag again. It is suspected before QoS 2, but QoS 2 may have been the only
+        // reason why the broker closed the connection.
         strikes.remove(Suspect.RETAIN);
       }
     }
@@ -92,7 +93,7 @@ final class BrokerQuirks {
   }
 
   /// Records that the broker has accepted a message that came after this refused message. The
-  /// broker is therefore working, so the next refusal of this message is final.
+  /// broker is therefore working, so this message is dropped if it is refused again.
   synchronized void allowLastTry(Suspect message) {
     lastTries.add(message);
   }

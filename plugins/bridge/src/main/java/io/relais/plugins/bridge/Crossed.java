@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-/// Tracks the messages that a bridge forwards in one direction, from the time it connects until
-/// both brokers have caught up.
+/// Tracks the messages that a bridge forwards in one direction, from the time it connects until the
+/// queued and retained messages have been forwarded.
 ///
 /// Owner: its lock. Limits: remembers at most [#TOPICS_MAX] retained topics, as checksums.
 final class Crossed {

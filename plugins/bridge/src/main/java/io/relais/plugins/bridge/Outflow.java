@@ -34,15 +34,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the messages that go to the remote broker. A [DeliveryMachine] decides which message is
 /// sent next and which is dropped. A message stays in the local session until it is delivered or
-/// dropped. This class adds the MQTT specifics: the window, QoS 0 and 2, and brokers that refuse a
-/// message by closing the connection.
+/// dropped. This class adds the MQTT specifics: the in-flight window, QoS 0 and 2, and brokers that
+/// refuse a message by closing the connection.
 ///
 /// The local broker accepts acknowledgements in any order. So a later message can be delivered and
-/// acknowledged while an earlier, refused message is still waiting, and it is not sent again.
+/// acknowledged while an earlier, refused message is still waiting, and the later message is not
+/// sent again.
 ///
 /// Owner: its lock. Limits: a window of unacknowledged messages. If refused messages fill that
-/// window, it holds up to [#LARGE_WINDOW_MESSAGES] messages and [#BYTES_MAX], so that it can try
-/// later messages.
+/// window, this class holds up to [#LARGE_WINDOW_MESSAGES] messages and [#BYTES_MAX], so that it
+/// can try later messages.
 final class Outflow implements Flow {
   static final int LARGE_WINDOW_MESSAGES = 30_000;
 
@@ -127,7 +128,7 @@ final class Outflow implements Flow {
   private boolean isAlone; // nothing else may be sent while the current message is in flight
   private long answeredNanos;
   // A retained QoS 0 message that was sent before the broker was known to support the retain flag.
-  // If the connection closes soon afterwards, that flag is blamed.
+  // If the broker closes the connection soon afterwards, that flag is assumed to be the cause.
   private @Nullable Pending untested;
   private long untestedNanos;
 
@@ -171,7 +172,8 @@ final class Outflow implements Flow {
 
   private synchronized void add(Packet.Publish message) {
     hasOverflowed |= usesLargeWindow && bytes > BYTES_MAX;
-    // After an overflow, ignore the message. The local session resends it on the next connection.
+    // Once the size limit has been exceeded, ignore further messages. The local session resends
+    // them on the next connection.
     if (!hasOverflowed) {
       var pending = new Pending(message);
       bytes += pending.bytes;
@@ -367,7 +369,7 @@ final class Outflow implements Flow {
     finish(attempt.from());
     for (Pending earlier : waiting.headMap(attempt.from()).values()) {
       if (earlier.refusal != null) {
-        quirks.allowLastTry(earlier.id); // its next refusal is final, even after a reconnect
+        quirks.allowLastTry(earlier.id); // drop it if it is refused again, even after a reconnect
         earlier.isOutdated |=
             pending.message.retain() && pending.message.topic().equals(earlier.message.topic());
       }
@@ -426,7 +428,8 @@ final class Outflow implements Flow {
       return quirks.onHangUp(null, 1);
     }
     boolean reconnectsNow = quirks.onHangUp(requireNonNullElse(newFeature(pending), pending.id), 1);
-    // The message itself is refused, so stop blaming its retain flag and QoS 2.
+    // The broker refuses this particular message, so stop suspecting the retain flag and QoS 2 of
+    // making it close the connection.
     if (quirks.refuses(pending.id)) {
       if (pending.message.retain()) {
         quirks.forget(Suspect.RETAIN);
@@ -481,9 +484,11 @@ final class Outflow implements Flow {
     return isRefused || isOverdue ? first : null;
   }
 
-  /// Whether the bridge must reconnect to the local broker with a different receive window. It
-  /// needs the large window if refused messages fill the normal one, so that later messages can
-  /// arrive. It returns to the normal window once the large one has overflowed and been emptied.
+  /// Whether the bridge must reconnect to the local broker with a different receive window (the
+  /// limit on unacknowledged messages). It needs the large window if messages that the remote
+  /// broker refuses fill the normal one, so that later messages can arrive. It returns to the
+  /// normal window once the waiting messages have exceeded [#BYTES_MAX] and then all been delivered
+  /// or dropped.
   synchronized boolean needsOtherWindow() {
     if (usesLargeWindow) {
       return hasOverflowed && waiting.isEmpty();

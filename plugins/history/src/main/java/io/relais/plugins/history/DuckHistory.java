@@ -43,7 +43,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The history, stored in DuckDB. The DuckDB library is loaded only when it is needed.
+/// The built-in time series database (the history), stored in DuckDB. The DuckDB library is loaded
+/// only when it is needed.
 ///
 /// Owner: see [History]. Limits: [HistorySettings]. The history stops writing before the disk is so
 /// full that the broker refuses messages.
@@ -267,7 +268,7 @@ public final class DuckHistory implements History, Corrections {
     return catalog.room(now.limits.series(), file.memoryBytes, heapBytes / 8);
   }
 
-  /// @return null if the rule was just deleted
+  /// @return null if the data rule that produced the batch was just deleted
   private MeasurementWriter.@Nullable Admitted admit(
       Catalog catalog, Current now, CardinalityBudget room, History.Write write)
       throws SQLException {
@@ -333,9 +334,9 @@ public final class DuckHistory implements History, Corrections {
         });
   }
 
-  /// Returns the catalog, or fails if the history still has the format of version 1.1.0, which does
-  /// not support deleting or replacing values. The follower retries, and succeeds once this node
-  /// knows that the rolling upgrade is finalized.
+  /// Returns the catalog, or fails if the database still has the format of version 1.1.0, which
+  /// does not support deleting or replacing values. The thread that writes to the database then
+  /// retries, and succeeds once this node knows that the rolling upgrade is finalized.
   private static Catalog currentFormat(Catalog catalog) throws SQLException {
     if (catalog.hasOldFormat) {
       throw new SQLException("The history accepts corrections only after the upgrade is finalized");
@@ -357,8 +358,8 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public List<PendingDeletion> pendingDeletions() throws IOException {
-    // Recount the pending deletions only if the counts are outdated. A recount needs the write
-    // lock, which a backup can hold for minutes.
+    // Recount the expired data whose deletion is delayed only if the counts are outdated. A recount
+    // needs the write lock, which a backup can hold for minutes.
     Catalog catalog = file.current();
     Map<String, RetentionPolicy> retentions = settings.retentions;
     if (catalog == null
@@ -389,8 +390,8 @@ public final class DuckHistory implements History, Corrections {
     void apply(MeasurementWriter writer) throws SQLException;
   }
 
-  /// For each measurement, sets its rule's retention, applies the change, and then recounts the
-  /// pending deletions.
+  /// For each measurement, sets the retention period of its data rule and applies the change. Then
+  /// recounts the expired data whose deletion is still delayed.
   private void changeRetention(RetentionChange change) throws IOException {
     if (!file.exists()) {
       return;

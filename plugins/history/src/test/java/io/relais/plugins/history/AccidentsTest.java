@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that no operator mistake, wrong clock or power cut can destroy three years of readings.
+/// Tests that no operator mistake, wrong clock or power cut can destroy three years of recorded
+/// meter values.
 @Tag("modules")
 class AccidentsTest {
   private static final int DAYS = 1_095;

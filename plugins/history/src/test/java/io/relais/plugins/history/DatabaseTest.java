@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the history of a database rule (a data rule that InfluxDB clients write to), whose fields
-/// are stored partly in columns and partly in map columns.
+/// Tests how the points are stored for a data rule that InfluxDB clients write to. Some of its
+/// fields get their own columns, and the others are stored in map columns.
 class DatabaseTest {
   private static final long DAY = 86_400_000;
   private static final long START = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();

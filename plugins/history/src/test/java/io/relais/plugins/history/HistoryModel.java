@@ -18,17 +18,17 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// A reference model of the history, which computes the expected query results from all individual
-/// readings.
+/// A reference model of the time series database, which computes the expected query results from
+/// all individual sensor values.
 final class HistoryModel {
   static final long QUARTER = 15 * MINUTE;
 
   record CurveId(String site, String field) {}
 
-  /// One reading in the model.
+  /// One sensor value in the model.
   ///
-  /// @param isSummarized whether the history has only the summary of the reading's 15-minute
-  ///   interval left
+  /// @param isSummarized whether the raw point has expired, so that the database has only the
+  ///   aggregate of its 15-minute interval
   record Reading(double value, boolean isSummarized) {}
 
   record Keep(long points, long summaries) {
@@ -134,7 +134,7 @@ final class HistoryModel {
     curve(key).subMap(from, below).clear();
   }
 
-  /// Returns the expected result of a query, keyed by the start time of each step.
+  /// Returns the expected result of a query, keyed by the start time of each time bucket.
   Map<Long, Double> expectedResult(CurveId key, Query query, long clock) {
     NavigableMap<Long, Reading> curve = curve(key);
     Map<Long, List<Long>> steps = new TreeMap<>();
@@ -173,8 +173,8 @@ final class HistoryModel {
     return Objects.requireNonNull(curve.get(time)).value;
   }
 
-  /// Returns the start of the step that contains `time`, or of the step that is `later` steps after
-  /// that one.
+  /// Returns the start of the query's time bucket that contains `time`, or of the bucket that is
+  /// `later` buckets after that one.
   private static long stepAt(long time, int later, Query query) {
     ZoneId zone = Objects.requireNonNullElse(query.zone(), ZoneOffset.UTC);
     if (query.stepMillis() < DAY) {

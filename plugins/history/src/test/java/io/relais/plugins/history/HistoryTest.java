@@ -454,8 +454,8 @@ class HistoryTest {
       throw new IOException(e);
     }
     open();
-    // skipping offsets makes the write insert into `relais.gaps`, which fails after the points have
-    // been written
+    // Skip message offsets, so that the write records the missed messages in `relais.gaps`. That
+    // insert fails after the points have been written.
     offset += 5;
     assertThatThrownBy(
             () -> write(IntStream.range(0, 5_000).mapToObj(i -> point(i, "b", "t", 2)).toList()))

@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// A history on disk with the single rule `meter`, and with clocks that the test sets.
+/// A time series database on disk for tests, with the single data rule `meter`, and with clocks
+/// that the test sets.
 public final class MeterHistory implements AutoCloseable {
   public static final String NAME = "meter";
   public static final long MINUTE = 60_000;
@@ -93,10 +94,10 @@ public final class MeterHistory implements AutoCloseable {
         null);
   }
 
-  /// Changes the retention of the rule.
+  /// Changes the retention of the data rule.
   ///
-  /// @param summaryMillis the retention of summaries, or 0 if summaries expire together with their
-  ///   points
+  /// @param summaryMillis the retention of the 15-minute aggregates, or 0 if they expire together
+  ///   with their points
   public void setRetention(long pointMillis, long summaryMillis) {
     rule = rule(pointMillis, summaryMillis);
     history.change(SETTINGS, List.of(rule));
@@ -168,7 +169,7 @@ public final class MeterHistory implements AutoCloseable {
     return new Point(millis * 1_000_000, new TreeMap<>(Map.of("site", site)), fields);
   }
 
-  /// Returns the next batch of the rule's stream, containing the given points.
+  /// Returns a batch with the given points and the next message offset.
   StreamBatch batch(List<Point> points) {
     long arrival = now + clockError;
     return new StreamBatch(NAME, 7, offset, ++offset, arrival, arrival, points, List.of());

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests that a snapshot gives the same aggregates from raw points, from cached summaries, and from
-/// the summaries that remain after the points have expired.
+/// Tests that a query through the `Snapshot` interface gives the same results from raw points, from
+/// cached aggregates, and from the 15-minute aggregates that remain after the points have expired.
 class SnapshotTest {
   private static final long FIRST = START - 10 * HOUR;
   private static final long[] BUCKETS = {

@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Simulates years of random events in virtual time against a real database file, and compares the
 /// query results with those of the [HistoryModel]. `-Drelais.seed=N` sets the first seed, and
-/// `-Drelais.seeds=N` sets the number of seeds. Odd seeds use the tables that small measurements
-/// share.
+/// `-Drelais.seeds=N` sets the number of seeds. With an odd seed, the points are stored in shared
+/// tables, as they are for a measurement of a single device.
 @Tag("modules")
 class YearsOfHistoryTest {
   private static final int EVENTS = 33;
@@ -265,8 +265,8 @@ class YearsOfHistoryTest {
     advance(0);
   }
 
-  /// Simulates a power failure during a write, and then resends the lost batch, as the history's
-  /// follower would.
+  /// Simulates a power failure during a write, and then resends the lost batch, as the broker would
+  /// after a restart.
   private long tearLog() throws IOException {
     meter.write(readings(meter.now, 20, 1_000));
     List<Point> last = readings(meter.now + MINUTE, 20, 1_000);

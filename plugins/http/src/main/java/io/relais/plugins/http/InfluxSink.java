@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class InfluxSink implements Sink {
   private static final int REPEATS_MAX = 200;
   private static final int MEASUREMENTS_MAX = 10_000;
-  // the tag that holds each point's InfluxDB measurement if `Batch.isOfDatabase` is true
+  // the tag that holds each point's measurement name, in batches of points that InfluxDB clients
+  // wrote to Relais (`Batch.isOfDatabase`)
   private static final String MEASUREMENT_TAG = "_measurement";
 
   /// InfluxDB 3 responds only once per second, so it is sent larger requests.
@@ -160,7 +161,7 @@ final class InfluxSink implements Sink {
       }
       if (repeats == REPEATS_MAX || !reasons.add(reason)) {
         // Resending does not help, which can happen if a field has different types in two InfluxDB
-        // shards. Let the bisector retry each half of the points.
+        // shards. Report a refusal, so that the caller splits the points and retries each half.
         return new Bisector.Refused(reason, Bisector.Fault.SOME_ITEMS);
       }
     }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a consumer's positions and its group's committed offsets in sync. An operator can change
-/// the offsets at any time, because the consumer is not a member of the group.
+/// Keeps a Kafka consumer's positions and the committed offsets of its consumer group in sync. An
+/// operator can change the offsets at any time, because the consumer does not join the group.
 ///
 /// Owner: one run of the source.
 final class GroupOffsets {

@@ -27,8 +27,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/// Stores a cluster's log in a Kafka topic with one partition. Each connection checks the topic's
-/// settings, because they determine what an acknowledgement guarantees.
+/// Stores the replicated log of a Relais cluster in a Kafka topic with one partition. Each
+/// connection checks the topic's settings, because they determine what an acknowledgement
+/// guarantees.
 ///
 /// @param replicas the replication factor of a new topic. With 1, durability is not guaranteed
 public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogServer {
@@ -54,7 +55,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
   private Map<String, String> settings() {
     Map<String, String> all = new TreeMap<>();
     all.put("cleanup.policy", "delete");
-    all.put("retention.ms", "-1"); // the nodes delete the records that their checkpoints cover
+    all.put("retention.ms", "-1"); // Relais itself deletes the records that its snapshots cover
     all.put("retention.bytes", "-1");
     all.put("max.message.bytes", String.valueOf(BATCH_BYTES_MAX));
     if (isReplicated()) {

@@ -22,9 +22,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
-/// Reads a Kafka topic, and commits its group's offsets after Relais has accepted the messages.
+/// Reads a Kafka topic, and commits the consumer group's offsets after Relais has accepted the
+/// messages.
 ///
-/// @param fromEarliest whether a new group also reads the existing records
+/// @param fromEarliest whether a new consumer group also reads the existing records
 record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest, Clock clock)
     implements Source {
   private static final Duration POLL = Duration.ofMillis(250);
@@ -124,7 +125,8 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
     return arrivals;
   }
 
-  /// Returns the position that is saved while the source waits for its topic to be created.
+  /// Returns the marker that is saved instead of a read position while the Kafka topic does not
+  /// exist yet.
   private String missing() {
     return "missing " + topic;
   }

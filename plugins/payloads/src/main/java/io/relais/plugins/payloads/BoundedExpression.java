@@ -128,8 +128,9 @@ final class BoundedExpression implements Libraries.Expression {
     }
   }
 
-  /// The library runs regular expressions without a limit. So this method first runs each pattern
-  /// against each string that the evaluation sees, within the budget.
+  /// The JSONata library runs regular expressions without a time limit. So this method first runs
+  /// each pattern against each string that the evaluation sees, and aborts if that exceeds the work
+  /// limit for the message.
   private void precheckPatterns(@Nullable Object value) {
     if (value instanceof Pattern pattern && !patterns.contains(pattern)) {
       patterns.add(pattern);

@@ -48,9 +48,9 @@ final class RabbitMqSink implements Sink {
   private @Nullable Connection connection;
   private @Nullable Channel channel;
 
-  /// How many messages are currently sent before waiting for confirms. After a failure, it restarts
-  /// at one, which limits duplicates: if one queue is full, RabbitMQ refuses a message that other
-  /// queues have already accepted, so each retry sends them another copy.
+  /// How many messages are currently sent before waiting for confirms. After a failure, this number
+  /// restarts at one, which limits duplicates. If one queue is full, RabbitMQ refuses a message
+  /// that other queues have already accepted, so each retry sends those queues another copy.
   private int partMessages = PART_MESSAGES;
 
   RabbitMqSink(RabbitMqSinkSettings settings) {

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ratis's connections to the other nodes. They use the current addresses instead of those in the
-/// log, so that a cluster can move without needing a quorum at its old addresses.
+/// Ratis's connections to the other nodes. They use the nodes' current addresses instead of those
+/// recorded in the Raft log, so that a cluster can move without needing a quorum at its old
+/// addresses.
 ///
 /// Owner: any thread.
 final class Connections implements RaftServerRpc {
@@ -44,8 +45,8 @@ final class Connections implements RaftServerRpc {
   private final RaftRequestHandler handler;
   private final Set<Line> accepted = ConcurrentHashMap.newKeySet();
 
-  /// One idle connection per member, kept for reuse. With a new handshake, a vote request could
-  /// take longer than the election.
+  /// One idle connection per cluster node, kept for reuse. If a vote request needed a new
+  /// handshake, it could take longer than the election.
   private final Map<String, Line> idle = new ConcurrentHashMap<>();
 
   private @Nullable Closeable grpc; // guarded by the lock
@@ -72,8 +73,8 @@ final class Connections implements RaftServerRpc {
             });
   }
 
-  /// Starts the gRPC server if a member on an older release needs it. The server then runs until
-  /// the log closes.
+  /// Starts the gRPC server if a cluster node on an older release needs it. The server then runs
+  /// until the Raft log closes.
   ///
   /// @throws LogException if the gRPC port is in use
   synchronized void serveOlderMembers() {

@@ -24,7 +24,8 @@ final class DiskWatch {
   private static final Duration APPLY_MAX = Duration.ofSeconds(5);
   private static final Duration REMEMBERED = Duration.ofSeconds(5);
 
-  /// Measures how long an index has not advanced although it should have.
+  /// Measures how long a Raft log index, such as the last synced or applied index, has been stuck
+  /// below its target.
   private static final class Standstill {
     private long index;
     private long sinceNanos;
@@ -86,7 +87,7 @@ final class DiskWatch {
   private List<FollowerInfo> bestMajority(RaftServer.Division division) {
     var voters = division.getRaftConf().getCurrentPeers();
     int majority = voters.size() / 2 + 1;
-    // copies the index, which can change during the sort
+    // holds a copy of the follower's match index, which can change during the sort
     record Match(FollowerInfo follower, long index) {}
     List<FollowerInfo> best =
         followers.all().stream()

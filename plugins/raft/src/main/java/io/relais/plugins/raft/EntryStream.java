@@ -127,9 +127,9 @@ final class EntryStream implements AutoCloseable {
     }
   }
 
-  /// Builds a commit notice, or returns null if none is due. Ratis itself only reports a commit
-  /// with the next entry or heartbeat, so the follower's clients would wait for up to half a
-  /// second.
+  /// Builds a request without entries that tells the follower the new commit index, or returns null
+  /// if none is due. Ratis itself only reports a commit with the next entry or heartbeat, so the
+  /// follower's clients would wait for up to half a second.
   private @Nullable PreparedRequest notice() {
     if (!owesCommit()) {
       return null;

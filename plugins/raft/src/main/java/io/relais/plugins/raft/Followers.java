@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's senders, one per follower. Senders for former members and from earlier terms may
-/// still be included.
+/// The leader's [Sender] objects, each of which replicates the log to one follower. Senders for
+/// removed nodes and from earlier terms may still be included.
 ///
 /// Owner: any thread.
 final class Followers {

@@ -7,8 +7,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/// The kinds of frames that the nodes' logs exchange. A frame consists of the ordinal of its kind,
-/// as one byte, followed by a Ratis message. A response has the same kind as its request.
+/// The kinds of frames that nodes exchange to replicate the Raft log. A frame consists of the
+/// ordinal of its kind, as one byte, followed by a Ratis message. A response has the same kind as
+/// its request.
 enum Frame {
   APPEND,
   /// An append request without entries that announces a commit and needs no response.

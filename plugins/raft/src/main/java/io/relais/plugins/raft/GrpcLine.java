@@ -28,8 +28,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to a member that runs version 1.0 or earlier. It translates frames into gRPC calls.
-/// Unlike newer members, such a member also responds to a [Frame#NOTICE].
+/// A connection to a cluster node that runs version 1.0 or earlier. It translates frames into gRPC
+/// calls. Unlike newer nodes, such a node also responds to a commit notification ([Frame#NOTICE]).
 ///
 /// Limits: gRPC buffers everything that is sent. The sender's [InFlightRequests] limits the amount.
 final class GrpcLine implements Line {

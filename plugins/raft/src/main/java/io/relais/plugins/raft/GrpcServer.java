@@ -21,8 +21,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.util.SizeInBytes;
 
-/// Serves members that run version 1.0 or earlier during an upgrade. Only this class and [GrpcLine]
-/// load gRPC.
+/// Serves Raft requests from cluster nodes that run version 1.0 or earlier during an upgrade. Only
+/// this class and [GrpcLine] load gRPC.
 final class GrpcServer {
   private GrpcServer() {}
 

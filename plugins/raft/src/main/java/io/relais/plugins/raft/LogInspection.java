@@ -86,8 +86,9 @@ final class LogInspection {
   void checkVotes(boolean hasJoined) throws IOException {
     Path file = folder.resolve("raft-meta");
     if (Files.notExists(file)) {
-      // The file must exist if the node has ever taken part in the log. A new cluster starts with a
-      // checkpoint at index 0, so only a higher index proves that.
+      // The file must exist if the node has ever taken part in the Raft log. A new cluster starts
+      // with a snapshot at index 0, so only a `stored` index above 0 proves that the node has taken
+      // part.
       if (hasJoined || hasSegments || stored > 0) {
         throw damage("the record of its votes, %s, is missing".formatted(file));
       }

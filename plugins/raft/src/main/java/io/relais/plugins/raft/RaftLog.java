@@ -73,7 +73,8 @@ public final class RaftLog implements Consensus.Log {
   private volatile boolean closed;
   private volatile @Nullable Throwable readFailure;
 
-  /// Opens the log and starts passing its entries to the replica.
+  /// Opens the log and starts passing its entries to `replica`, which applies them to this node's
+  /// data.
   ///
   /// @param failed called if the log cannot continue. The process must then exit immediately,
   ///   because a log that keeps running after a failed write would corrupt the file with its term
@@ -404,8 +405,8 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public void onBack(String node) {
     connections.forget(node);
-    // the node may have restarted with an older version, so the watcher may have to start the gRPC
-    // server
+    // The node may have restarted with an older version that needs the gRPC server. Wake the thread
+    // that starts this server.
     LockSupport.unpark(watcher);
   }
 

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Connects a [Replica] to Ratis. Ratis calls all methods from the thread that applies entries,
-/// unless their comment says otherwise.
+/// The Ratis state machine. It delegates to a [Replica], which applies log entries to this node's
+/// data. Ratis calls all methods from the thread that applies entries, unless their comment says
+/// otherwise.
 final class RaftReplica extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
 
@@ -61,8 +62,8 @@ final class RaftReplica extends BaseStateMachine {
     division = server.getDivision(group);
     Path root = storage.getStorageDir().getRoot().toPath();
     Path entries = storage.getStorageDir().getCurrentDir().toPath();
-    // Inspect the files again, because the node may have waited a long time for its peers since the
-    // first inspection.
+    // Check the log files for damage again, because the node may have waited a long time for its
+    // peers since it checked them at startup.
     long checkpoint = replica.newestCheckpoint().index();
     for (Segment.Contents intact :
         new LogInspection(root).checkEntries(new Expected(checkpoint, checkpoint, -1))) {
@@ -72,8 +73,8 @@ final class RaftReplica extends BaseStateMachine {
     folder.sync();
     getLifeCycle()
         .startAndTransition(() -> setLastAppliedTermIndex(termIndex(replica.newestCheckpoint())));
-    // Keep the `SyncedMark` file outside the folder of the segments. There, each update of the file
-    // would make `LogFolder` sync the folder.
+    // Keep the `SyncedMark` file outside the folder of the log segments. If it were inside, each
+    // update of the file would make `LogFolder` sync that folder.
     mark =
         new SyncedMark(
             root, () -> getLastAppliedTermIndex().getIndex(), e -> notifyLogFailed(e, null));
@@ -134,8 +135,9 @@ final class RaftReplica extends BaseStateMachine {
 
   // ---- checkpoints
 
-  /// Creates a checkpoint. Ratis deletes the entries up to the returned index. After a restart,
-  /// Ratis continues after the position that [#getLatestSnapshot] returns.
+  /// Creates a snapshot (checkpoint) of this node's data. Ratis deletes the log entries up to the
+  /// returned index. After a restart, Ratis continues after the log index that [#getLatestSnapshot]
+  /// returns.
   @Override
   public long takeSnapshot() {
     return replica.makeCheckpoint().index();
@@ -159,8 +161,8 @@ final class RaftReplica extends BaseStateMachine {
     }
   }
 
-  /// Called when the leader has already deleted the entries that this node needs next. Fetches the
-  /// leader's checkpoint.
+  /// Called when the leader has already deleted the log entries that this node needs next. Fetches
+  /// the leader's snapshot (checkpoint).
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLog) {
@@ -169,8 +171,8 @@ final class RaftReplica extends BaseStateMachine {
         () -> {
           try {
             replica.fetchCheckpoint(leader);
-            // no result is needed: the node restarts its log to load the checkpoint, and Ratis
-            // repeats this call until then
+            // no result is needed: the node closes and reopens its Raft log to load the fetched
+            // snapshot, and Ratis repeats this call until then
             return null;
           } catch (Exception e) {
             LOG.warn("The checkpoint of {} could not be fetched: {}", leader, e.toString());

@@ -13,7 +13,8 @@ import org.apache.ratis.util.TimeDuration;
 /// The Ratis settings. Ratis's defaults do not suit a broker. For each line here, we have tested
 /// what happens without it.
 final class RaftSettings {
-  /// The maximum size of an entry. It must be large enough for a batch of commands.
+  /// The maximum size of a Raft log entry. One entry must be able to hold a whole batch of changes
+  /// to the store.
   static final int ENTRY_BYTES_MAX = 32 << 20;
 
   /// The maximum number of entries in the queue of the thread that writes the log.
@@ -48,7 +49,8 @@ final class RaftSettings {
     // By default, Ratis closes the log if the process is paused for 60 s, for example on a
     // suspended machine.
     RaftServerConfigKeys.setCloseThreshold(all, TimeDuration.valueOf(1, TimeUnit.DAYS));
-    // Allow time for a new member to restart its log, which it does if it has to load a checkpoint.
+    // Allow time for a joining node to close and reopen its Raft log, which it does if it has to
+    // load a snapshot.
     RaftServerConfigKeys.setStagingTimeout(all, TimeDuration.valueOf(20, TimeUnit.SECONDS));
     // The number of entries that a new member may lag behind when it becomes a voter. New entries
     // may be delayed until it has caught up.
@@ -58,14 +60,14 @@ final class RaftSettings {
     RaftServerConfigKeys.RetryCache.setExpiryTime(all, TimeDuration.valueOf(10, TimeUnit.SECONDS));
   }
 
-  /// Ratis creates checkpoints only when we ask for them, and our replica downloads them from other
-  /// nodes itself.
+  /// Configures snapshots, which Relais calls checkpoints. Ratis creates them only on request, and
+  /// Relais downloads them from other nodes without using Ratis.
   private static void checkpoints(RaftProperties all) {
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(all, false);
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(all, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(all, false);
-    // Allow a checkpoint and a purge after any entry. Ratis measures the minimum distance between
-    // them in entries, and each of our entries is a whole batch of commands.
+    // Allow a snapshot and a log purge after any entry. Ratis counts the minimum gap between two
+    // snapshots or purges in entries, but each of our entries is a whole batch of changes.
     RaftServerConfigKeys.Snapshot.setCreationGap(all, 1);
     RaftServerConfigKeys.Log.setPurgeGap(all, 1);
     // Otherwise, the other nodes could not compact their logs while a node is down.

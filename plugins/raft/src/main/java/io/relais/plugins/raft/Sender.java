@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps one follower up to date. The sender opens an [EntryStream] to the follower and reopens it
 /// after each failure. If the log no longer has the entries that the follower needs, the sender
-/// offers it a checkpoint.
+/// offers it a snapshot (checkpoint).
 ///
 /// Owner: its own thread, which Ratis starts. Any thread may notify it.
 final class Sender extends LogAppenderBase {
@@ -148,8 +148,8 @@ final class Sender extends LogAppenderBase {
     return OFFER_INTERVAL_MILLIS;
   }
 
-  /// Whether the follower needs a checkpoint. If the follower's checkpoint ends right before the
-  /// leader's log begins, Ratis would keep offering it a checkpoint, although it only needs
+  /// Whether the follower needs a snapshot. If the follower's snapshot ends right before the
+  /// leader's log begins, Ratis would keep offering it a snapshot, although it only needs log
   /// entries.
   @Override
   public boolean shouldInstallSnapshot(boolean hasSnapshot) {

@@ -59,10 +59,10 @@ final class Votes {
   }
 
   /// Enables voting on a node that is still starting. After startup, Ratis does not vote until its
-  /// log or a leader confirms that it is a member. But when a cluster grows from one voter to two,
-  /// possibly only the first voter knows about the change, and it cannot become leader without the
-  /// second. So the second voter sends itself a heartbeat in the name of the first. The heartbeat
-  /// changes no entries.
+  /// log or a leader confirms that the node is a cluster member. But when a cluster grows from one
+  /// voter to two, the first voter may be the only one that knows about the change, and it cannot
+  /// become leader without the second. So the second voter sends itself a heartbeat in the name of
+  /// the first. The heartbeat changes no log entries.
   private void wakeIfNeeded(RaftServer.Division division, RaftPeerId candidate) throws IOException {
     RaftConfiguration members = division.getRaftConf();
     Collection<RaftPeer> earlier =
@@ -86,9 +86,9 @@ final class Votes {
     server.appendEntries(heartbeat.build());
   }
 
-  /// Returns the candidate's name if it is a known voter, or else the name of another voter. Never
-  /// substitutes this node's own name, because this node's votes for itself do not pass through
-  /// this class, which therefore could not prevent two votes under that name.
+  /// Returns the name under which Ratis sees a candidate. Ratis rejects unknown candidates, so an
+  /// unknown name is replaced with that of another voter. This node's own name is never used: its
+  /// votes for itself bypass this class, so two votes under that name could not be prevented.
   private RaftPeerId knownName(RaftPeerId candidate, RaftServer.Division division) {
     var others =
         division.getRaftConf().getCurrentPeers().stream()

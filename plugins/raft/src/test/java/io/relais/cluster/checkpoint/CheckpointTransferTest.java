@@ -32,7 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests checkpoint transfers, in which n2 downloads a checkpoint from n1.
+/// Tests transfers of a checkpoint (a snapshot of a node's database). Node n2 downloads the
+/// checkpoint from node n1.
 class CheckpointTransferTest {
   private record Member(String node) implements Peers.Duties {
     @Override

@@ -36,8 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Damages the data of n2 so that its inspection gives each kind of [Verdict], and starts n2 in a
-/// real cluster. Only n1 and n2 have all acknowledged data, because n3 missed the last writes.
+/// Damages the data of node n2 so that the startup check reaches each kind of [Verdict], and starts
+/// n2 in a real cluster. Only n1 and n2 have all acknowledged data, because n3 missed the last
+/// writes.
 @Tag("modules")
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedStartTest {
@@ -128,8 +129,8 @@ class DamagedStartTest {
     assertHaveAllData(ALL);
   }
 
-  /// A repair moves three folders aside, one after the other. The crash comes after `moved` of
-  /// them.
+  /// To repair itself, a node moves its `state`, `checkpoints` and `log` folders aside, one after
+  /// the other. The test simulates a crash after `moved` of them.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
   void a_crash_during_a_repair_never_makes_the_node_create_a_cluster(int moved) throws IOException {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// fault for the expected outcome, followed by a path pattern. The fault is applied to the longest
 /// path that matches the pattern. The letters mean:
 ///
-/// - `i` intact, or `r` the tables are rebuilt: the node then opens with all acknowledged data.
+/// - `i` intact, or `r` the database is rebuilt: the node then opens with all acknowledged data.
 /// - `s` reported as intact, but a later read or checksum scan finds the damage.
 /// - `w` (witness) the node needs another node's data, but may vote with its intact log.
 /// - `d` (damaged log) the node needs another node's data, and must not vote.
@@ -48,7 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// - `-` the fault does not apply.
 @Tag("modules")
 class DataInspectionTest {
-  // The columns: missing, empty, cut at a record, cut in a record, flipped bit, older, unreadable.
+  // Each letter is the expected outcome of one fault, in this order: file missing, empty, cut at a
+  // record, cut in a record, flipped bit, older copy, unreadable.
   private static final String MEMBER =
       """
       iiiiiiu lock
@@ -83,8 +84,9 @@ class DataInspectionTest {
       dddddde log/.*/log_inprogress_.*
       """;
 
-  /// The outcomes after a power cut has lost the `AppliedMark`, the file that records which log
-  /// position the tables have reached. Without it, the node must start from its checkpoint.
+  /// The expected outcome of each file fault, one letter per fault, after a power cut has lost the
+  /// `AppliedMark` file. That file records up to which log entry the database is current. Without
+  /// it, the node must start from its last snapshot (checkpoint).
   private static final String MEMBER_AFTER_POWER_CUT =
       """
       ii---iu state
@@ -99,9 +101,10 @@ class DataInspectionTest {
       dddddde log/.*/log_inprogress_.*
       """;
 
-  /// The outcomes for a member with an external log, which always resumes from its checkpoint. The
-  /// inspection does not notice if a checkpoint's files are replaced by older ones, which
-  /// docs/guarantees.md lists as a known limit. The letter `a` means that the member counts as a
+  /// The expected outcome of each file fault, one letter per fault, for a cluster node whose log is
+  /// on an external server. Such a node always resumes from its last snapshot (checkpoint). The
+  /// startup check does not notice if a checkpoint's files are replaced by older ones, which
+  /// docs/guarantees.md lists as a known limit. The letter `a` means that the node counts as a
   /// single node, because its `log` folder is gone. Operators can create a cluster in a new log
   /// from such a node.
   private static final String MEMBER_WITH_EXTERNAL_LOG =
@@ -190,8 +193,8 @@ class DataInspectionTest {
     check(MEMBER_AFTER_POWER_CUT, original);
   }
 
-  /// Unlike the other tests, this test does not check that the node has all documents, because only
-  /// the external log's server has the newest entries.
+  /// Unlike the other tests, this test does not check that the node has all test data, because the
+  /// newest log entries are only on the external log server.
   @Test
   void faults_of_a_member_with_an_external_log_have_the_expected_outcomes(@TempDir Path home)
       throws IOException {

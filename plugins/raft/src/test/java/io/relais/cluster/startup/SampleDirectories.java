@@ -17,23 +17,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// Real data directories, each with an older copy: the single node `single`, and the cluster
-/// members n1 to n3. The nodes n1 and n2 have acknowledged [#DOCUMENTS] documents, and n3 has
-/// missed the last ten.
+/// Real data directories, each with an older copy: the single node `single`, and the cluster nodes
+/// n1 to n3. The nodes n1 and n2 have acknowledged [#DOCUMENTS] test records, and n3 has missed the
+/// last ten.
 ///
 /// Owner: none. Tests change only copies.
 record SampleDirectories(Path current, Path older) {
   static final int DOCUMENTS = 50;
 
-  /// The resolved host names that a member stores. The sample members use no host names, so
-  /// [#create] writes the file explicitly.
+  /// The resolved host names that a cluster node saves in its data directory. The sample nodes use
+  /// no host names, so [#create] writes the file explicitly.
   static final Map<String, InetAddress> ADDRESSES =
       Map.of("host", InetAddress.getLoopbackAddress());
 
   static SampleDirectories create(Path home) throws IOException {
     var samples = new SampleDirectories(home.resolve("current"), home.resolve("older"));
     try (var cluster = new StoreCluster(samples.current)) {
-      for (int run = 1; run <= 4; run++) { // each start creates a table file and a checkpoint
+      for (int run = 1; run <= 4; run++) { // each start creates a RocksDB table file and a snapshot
         cluster.start(ALL);
         if (run == 1) {
           StoreCluster.writeHugeMessage(cluster.store("n2"));
@@ -59,7 +59,8 @@ record SampleDirectories(Path current, Path older) {
     return samples;
   }
 
-  /// Returns copies of one member's directories, converted as if the member used an external log.
+  /// Returns copies of one cluster node's directories, converted as if the node kept its log on an
+  /// external server instead of in Raft.
   SampleDirectories withExternalLog(String node, Path home) throws IOException {
     var converted = new SampleDirectories(home.resolve("current"), home.resolve("older"));
     for (Path root : List.of(current, older)) {

@@ -91,7 +91,7 @@ class PowerCutTest {
     }
   }
 
-  /// A replica that records the first letter of each entry.
+  /// A state machine for the Raft log that records the first letter of each applied entry.
   private final class Letters implements Replica {
     @Override
     public Position newestCheckpoint() {
@@ -272,8 +272,8 @@ class PowerCutTest {
     await(() -> applied.contains(letter));
   }
 
-  /// Returns the log index of a letter's entry. Ratis begins each term with an entry of its own,
-  /// shown here as a dot.
+  /// Returns the log index of the test entry that consists of this letter. Ratis begins each term
+  /// with an entry of its own, shown here as a dot.
   private static long index(char letter) {
     return ".a.bcd".indexOf(letter);
   }

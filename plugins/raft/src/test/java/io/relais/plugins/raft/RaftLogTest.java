@@ -67,7 +67,8 @@ import org.junit.jupiter.api.parallel.ResourceLockTarget;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests three Raft logs in one process, each with a replica that only records its entries.
+/// Tests three Raft logs in one process, each with a state machine that only records the applied
+/// entries.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = "heap", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
 @Tag("modules")
@@ -133,7 +134,8 @@ class RaftLogTest {
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final Map<String, TestLinks> links = new TreeMap<>();
   private Duration election = ELECTION;
-  private volatile String stuck = ""; // the name of the node whose replica blocks, if any
+  // the name of the node that blocks while applying an entry, or empty
+  private volatile String stuck = "";
 
   @BeforeEach
   void start() {
@@ -573,9 +575,9 @@ class RaftLogTest {
     await(() -> entries(lost).contains("e"));
   }
 
-  /// Waits for a condition, and reopens the joining node's log if it closes. Ratis closes a log
-  /// whose election timeout passes before the log knows that it is a member. A real node that is
-  /// starting reopens its log in that case too.
+  /// Waits for a condition, and reopens the joining node's log if it closes. Ratis closes the log
+  /// if the election timeout passes before the node learns that it is a cluster member. A real node
+  /// that is starting reopens its log in that case too.
   private void awaitWhileJoining(String node, BooleanSupplier condition) {
     await(
         () -> {

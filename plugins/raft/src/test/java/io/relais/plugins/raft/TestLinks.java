@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A node's log links for tests. They can pretend that some members run an older version, and they
-/// can drop responses.
+/// The connections over which a node replicates its Raft log in tests. They can pretend that some
+/// nodes run an older version, and they can drop responses.
 final class TestLinks implements LogLinks, Peers.Duties, AutoCloseable {
   volatile Set<String> older = Set.of();
 

@@ -9,9 +9,9 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/// Counts the entries that were trimmed or deleted before a source read them. Entry IDs have gaps,
-/// so this class compares the number of entries that the source has read with the number ever added
-/// to the stream. Redis reports that total since version 7.
+/// Counts the Redis stream entries that were trimmed or deleted before Relais read them. Entry IDs
+/// have gaps, so this class compares the number of entries that Relais has read with the number
+/// ever added to the stream. Redis reports that total since version 7.
 ///
 /// Owner: one run of the source.
 final class MissedEntries {

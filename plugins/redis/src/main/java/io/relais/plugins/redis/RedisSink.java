@@ -25,7 +25,8 @@ import redis.clients.jedis.params.XAddParams;
 
 /// Adds entries to Redis streams.
 ///
-/// Owner: the thread of the sink's follower, which waits while a [Watchdog] does the sending.
+/// Owner: the thread that delivers data to this sink, which waits while a [Watchdog] does the
+/// sending.
 final class RedisSink implements Sink {
   static final String PAYLOAD = "payload";
 
@@ -77,7 +78,7 @@ final class RedisSink implements Sink {
     }
   }
 
-  /// @param isLarge whether the part is a single entry that may exceed a Redis size limit
+  /// @param isLarge whether `part` is a single record that may exceed a Redis size limit
   private void sendPart(List<SinkRecord> part, boolean isLarge)
       throws IOException, InterruptedException {
     for (int hangUps = 0; hangUps < HANG_UPS_MAX; hangUps++) {

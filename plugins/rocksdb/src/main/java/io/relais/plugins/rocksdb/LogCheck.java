@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// up to the first damaged record and ignores the rest. That is correct at the end of the newest
 /// file, which may be incomplete after a power failure. Anywhere else, data would be lost silently.
 ///
-/// Each batch contains its own position and the last position that had been synced when the batch
-/// was written ([Writes#head]). If a complete batch after the damage shows that the damaged part
-/// had been synced, data has been lost. Otherwise, nothing after the damage was ever acknowledged,
-/// and RocksDB may ignore it.
+/// Each write batch contains two counts ([Writes#head]): how many commands the store had applied,
+/// and how many of those had been synced to disk when the batch was written. If a complete batch
+/// after the damage shows that the damaged part had been synced, data has been lost. Otherwise,
+/// nothing after the damage was ever acknowledged, and RocksDB may ignore it.
 ///
 /// A WAL file consists of 32 KiB blocks. A record starts with a checksum (4 bytes, CRC-32C of type
 /// and data, rotated and offset), a length (2 bytes) and a type (1 byte), all little-endian. A
@@ -37,9 +37,11 @@ public final class LogCheck {
   private static final int LAST = 4;
   private static final int MASK = 0xa282ead8;
 
-  private long lastBeforeDamage = -1; // position of the last batch before the damage
+  // applied-command count in the last write batch before the damage
+  private long lastBeforeDamage = -1;
   private @Nullable Damage damage;
-  private long firstAfterDamage = -1; // position of the first batch after the damage
+  // applied-command count in the first write batch after the damage
+  private long firstAfterDamage = -1;
   private boolean wasSynced;
 
   private LogCheck() {}

@@ -37,12 +37,13 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// Stores the tables in RocksDB, whose write-ahead log (WAL) makes synced writes durable.
+/// Keeps the store's key-value data in RocksDB, whose write-ahead log (WAL) makes synced writes
+/// durable.
 ///
-/// Owner: the applier. [#reclaim] works on its own thread, and any thread may call [#checkpoint].
-/// Limits: native memory for the block cache and two memtables. A compaction temporarily needs disk
-/// space of up to [#COMPACTION_MEMTABLES] times the memtable size. [#usableBytes] does not count
-/// this space as usable.
+/// Owner: the store's apply thread. [#reclaim] works on its own thread, and any thread may call
+/// [#checkpoint]. Limits: native memory for the block cache and two memtables. A compaction
+/// temporarily needs disk space of up to [#COMPACTION_MEMTABLES] times the memtable size.
+/// [#usableBytes] does not count this space as usable.
 public final class RocksTables implements Tables {
   private static final long WRITE_BUFFER_MAX = 64L << 20;
   private static final long WRITE_BUFFER_MIN = 2L << 20;
@@ -55,10 +56,10 @@ public final class RocksTables implements Tables {
   // filter from disk.
   private static final int CACHE_SHARD_BITS = 0;
 
-  // The size of the level below level 0, and the maximum size of a compaction, both as multiples of
-  // the memtable size. A compaction merges four level-0 files with the next level, which is equally
-  // large. Meanwhile, one more file may be written to each of the two levels. Other compactions are
-  // limited to the same total.
+  // The size of RocksDB's base level (the first level after level 0), and the maximum size of a
+  // compaction, both as multiples of the memtable size. A compaction merges four level-0 files with
+  // the base level, which is as large as those four files. Meanwhile, one more file may be written
+  // to each of the two levels. Compactions of other levels have the same size limit.
   private static final int LEVEL_BASE_MEMTABLES = 4;
   private static final int COMPACTION_MEMTABLES = 12;
 
@@ -102,15 +103,15 @@ public final class RocksTables implements Tables {
     this.db = db;
   }
 
-  /// Opens the tables in a folder, and creates them if necessary.
+  /// Opens the RocksDB database in a folder, and creates it if necessary.
   ///
   /// @param cacheBytes the size of the block cache
-  /// @throws StoreException if the tables cannot be read
+  /// @throws StoreException if the database cannot be read
   public static RocksTables open(Path folder, long cacheBytes) {
     return open(folder, cacheBytes, false);
   }
 
-  /// Opens existing tables only for reading.
+  /// Opens an existing RocksDB database in read-only mode.
   public static RocksTables openToRead(Path folder, long cacheBytes) {
     return open(folder, cacheBytes, true);
   }

@@ -30,13 +30,14 @@ import org.postgresql.util.ServerErrorMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes points to PostgreSQL. A large batch is split into parts, and each part is one
+/// Writes time series points to PostgreSQL. A large batch is split into parts, and each part is one
 /// transaction.
 ///
 /// The JDBC driver runs on a virtual thread, because on a platform thread an interrupt would not
 /// abort a blocked socket read or write.
 ///
-/// Owner: the thread of the sink's follower. The connection belongs to the virtual thread.
+/// Owner: the thread that delivers data to this sink (`Follower`). The connection belongs to the
+/// virtual thread.
 public final class PostgresSink implements Sink {
   private static final Logger LOG = LoggerFactory.getLogger(PostgresSink.class);
   private static final int PART_BYTES = 2_000_000;

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The table of a measurement, for the duration of one transaction. Each transaction reads the
-/// columns again, so operators and other nodes may change the table at any time.
+/// The PostgreSQL table for one measurement (a named set of time series points, as in InfluxDB),
+/// for the duration of one transaction. Each transaction reads the columns again, so operators and
+/// other nodes may change the table at any time.
 ///
 /// A row's primary key is its time and `point_id`, a hash of the whole point. So a duplicate point
 /// adds no row, and different points within the same microsecond get separate rows.
@@ -222,7 +223,7 @@ final class PostgresTable {
     row.put("point_id", id(point));
     for (var tag : point.tags().entrySet()) {
       if (!place(row, tag.getKey(), Kind.TEXT, storable(tag.getValue()))) {
-        return false; // without the tag, the row would belong to a different series
+        return false; // skip the point, because tags identify its time series
       }
     }
     int placed = 0;

@@ -88,7 +88,8 @@ public class SessionsBenchmark {
     return open();
   }
 
-  /// The node of all sessions dies, and the sessions expire because their clients do not reconnect.
+  /// The node that owns all sessions dies, and the sessions expire because their clients do not
+  /// reconnect.
   @Benchmark
   public void expiry() {
     state.apply(new Command.Disown("n1", 2, state.ownedBefore("n1", 2)), NOW);

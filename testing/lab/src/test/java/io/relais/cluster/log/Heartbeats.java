@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the simulation use a node's real [Leadership], which determines the leader from the
-/// heartbeats in an external log, without the threads of an [ExternalLog].
+/// Lets the simulation use the real leader election ([Leadership]) for a replicated log on an
+/// external server, without the threads of an [ExternalLog]. The leader is determined from the
+/// heartbeats that the nodes write to that log.
 ///
 /// Owner: the simulation's thread.
 public final class Heartbeats {

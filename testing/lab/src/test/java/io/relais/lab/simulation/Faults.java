@@ -167,9 +167,10 @@ final class Faults {
   }
 
   private Runnable move(SimulatedNode victim) {
-    // Skip the change of address in two cases. While a clone (a second process with a member's name
-    // and data) runs, it could not be told apart from a member that has moved. And nodes that have
-    // moved cannot find each other if their configured member lists are outdated.
+    // Skip the change of address in two cases. First, while a second process runs with a node's
+    // name and data, because that process could not be told apart from a node that has moved.
+    // Second, if the node lists in the configurations are outdated, because nodes that have moved
+    // could then not find each other.
     if (cluster.hasClone() || cluster.hasOutdatedLists) {
       return Faults::nothing;
     }

@@ -8,7 +8,7 @@ import java.util.List;
 ///
 /// Owner: the simulation's thread.
 final class Links {
-  /// The host name of the external log's server.
+  /// The host name of the external server that stores the replicated log.
   static final String SERVER = "server";
 
   record Direction(String from, String to) {}

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The client connections of a simulated node. This class forwards the store's [Effects] to the
-/// connections.
+/// The client connections of a simulated node. This class forwards the store's notifications
+/// ([Effects]), such as a session takeover, to the connections.
 ///
 /// Owner: the simulation's thread.
 final class NodeConnections implements Effects {
@@ -43,7 +43,8 @@ final class NodeConnections implements Effects {
     return List.copyOf(byClientId.values());
   }
 
-  /// The ID of the shared queue. The simulation has only one shared subscription group.
+  /// The ID of the shared subscription's message queue. The simulation has only one shared
+  /// subscription.
   long sharedQueue() {
     return sharedQueue;
   }
@@ -77,7 +78,7 @@ final class NodeConnections implements Effects {
     }
   }
 
-  // The other effects are for parts of the broker that are not modelled.
+  // The remaining callbacks are for parts of the broker that the simulation does not model.
 
   @Override
   public void offered(SubscriptionFilter filter, QueueEntry entry) {}

@@ -6,7 +6,8 @@ import io.relais.lab.Event.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Records the history of one simulation run, and passes it to the lab's [Checker].
+/// Records the events of one simulation run, and passes them to the [Checker], which looks for
+/// violations of the cluster's guarantees.
 ///
 /// Owner: the simulation's thread.
 final class Recorder {

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The parts that all simulated clients share: a name in the history, and methods to connect to
-/// random nodes.
+/// The parts that all simulated clients share: a name under which their events are recorded, and
+/// methods to connect to random nodes.
 record SimulatedClient(SimulatedCluster cluster, String name) {
   /// The session expiry. It is longer than any simulation run. It is shorter than an injected clock
   /// jump, to test that a jump does not make sessions expire.

@@ -25,7 +25,7 @@ final class SimulatedCluster {
   private static final int TICK_MILLIS = 200;
   private static final int RESTART_MILLIS = 500;
 
-  /// A second process with the name and the data of a member.
+  /// A second process with the name and the data of a running cluster node.
   ///
   /// @param disturbances the number of faults that had begun when the clone started
   ///   ([#disturbances]), or -1 if another fault was active at that time
@@ -74,8 +74,8 @@ final class SimulatedCluster {
     int format = isNew ? newest : scheduler.random.nextInt(ClusterFormats.OWN.oldest(), newest);
     roster = new Roster(0, format, Roster.ofFounders(founders).seats());
     history.note("cluster", founders.size() + " nodes, " + log.type + ", format " + format);
-    // A cluster with an older format must have been created by an earlier release. So it starts as
-    // an existing cluster, in which all nodes are already voters.
+    // A cluster that uses an older data format must have been created by an earlier release. So it
+    // starts as an existing cluster, in which all nodes are already voters.
     if (!isNew) {
       log.setFounders(founders.keySet());
     }
@@ -216,9 +216,9 @@ final class SimulatedCluster {
     clone = new Clone(node, activeFaults == 1 ? disturbances : -1);
   }
 
-  /// Checks that a clone (a second process with a member's name and data) does not take that
-  /// member's place in the log. This is allowed only if another fault has made the real member
-  /// unreachable, because the clone then looks like the member at a new address.
+  /// Checks that a clone (a second process with a node's name and data) does not replace the
+  /// original node in the replicated log. A replacement is allowed only if another fault has made
+  /// the original unreachable, because the clone then looks like the original at a new address.
   void onLogOpened(SimulatedNode node) {
     if (clone == null || clone.node != node) {
       return;

@@ -30,7 +30,8 @@ final class SimulatedConnection {
 
   // The state of the node side.
   private final Lane.Series series = new Lane.Series();
-  private long epoch; // 0 until the claim has a result
+  // identifies this connection as the session's owner; 0 until the store responds
+  private long epoch;
   private long nextSequence;
   private long sentBelow;
   private boolean isReleased;

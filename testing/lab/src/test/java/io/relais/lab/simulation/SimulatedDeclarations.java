@@ -13,27 +13,27 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Simulates two administrators who apply declarations (declarative configurations) at the same
-/// moment, each based on the revision that their node has. Each declaration has a name. It creates
-/// a document and a user with that name, and removes the document and user of the previous
-/// declaration. So a node must always have all parts of exactly one declaration.
+/// Simulates two administrators who apply declarative configurations at the same moment, each based
+/// on the configuration revision that their node has. Each configuration has a name. It creates a
+/// key-value record and a user with that name, and removes the record and user of the previous
+/// configuration. So a node must always have all parts of exactly one configuration.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedDeclarations {
   private static final String COLLECTION = "declared";
   private static final String VERSION = "version";
 
-  /// The key of the document that contains the name of the current declaration.
+  /// The key under which the store keeps the name of the currently applied configuration.
   private static final String CURRENT = "current";
 
   private final SimulatedCluster cluster;
   private final SimulatedFeature feature;
-  // for each declaration, the revision that it would create
+  // for each submitted configuration, the revision that it would create
   private final Map<String, Integer> revisions = new HashMap<>();
-  // for each revision, the declaration that created it
+  // for each revision, the name of the configuration that created it
   private final Map<Integer, String> winners = new HashMap<>();
   private final Set<String> rejected = new HashSet<>();
-  // The time at which the newest acknowledged declaration was submitted.
+  // The time at which the newest acknowledged configuration was submitted.
   private long appliedMillis = -1;
 
   SimulatedDeclarations(SimulatedCluster cluster) {
@@ -54,8 +54,8 @@ final class SimulatedDeclarations {
     feature.onAnyNode(this::declare);
   }
 
-  /// Whether a declaration that was submitted at or after `millis` has succeeded, or the cluster
-  /// format does not support declarations.
+  /// Whether a configuration that was submitted at or after `millis` has been applied. Also true if
+  /// the cluster's data format is too old for declarative configuration.
   boolean isDoneSince(long millis) {
     return cluster.roster().format() < ClusterFormats.FOURTH || appliedMillis >= millis;
   }
@@ -101,17 +101,17 @@ final class SimulatedDeclarations {
       rejected.add(name);
       checkNotRejected(winners.getOrDefault(revision, ""));
     }
-    // Unless the store refused the command, this declaration or a competing one has created the
-    // revision.
+    // Unless the store refused the command, this revision must exist now. Either this configuration
+    // or a competing one has created it.
     int stored = checkState(node);
     if (stored < revision && !(outcome instanceof Outcome.Refused)) {
       feature.reportWrong("%s for %s, which has revision %d".formatted(outcome, subject, stored));
     }
   }
 
-  /// Checks that a node has either one complete declaration or none.
+  /// Checks that a node has either all parts of one applied configuration, or no configuration.
   ///
-  /// @return the node's revision, or 0 if nothing is declared
+  /// @return the node's configuration revision, or 0 if no configuration has been applied
   private int checkState(SimulatedNode node) {
     Store store = node.applier.store();
     Map<String, String> documents = new TreeMap<>(store.documents().all(COLLECTION));
@@ -132,9 +132,9 @@ final class SimulatedDeclarations {
     return Integer.parseInt(documents.getOrDefault(VERSION, "0"));
   }
 
-  /// Records that the declaration `name` has created `revision`, and reports a violation if another
-  /// declaration has created the same revision. Called when the declaration is acknowledged, or is
-  /// found on any node.
+  /// Records that the configuration `name` has created `revision`, and reports a violation if
+  /// another configuration has created the same revision. Called when the configuration is
+  /// acknowledged, or is found on any node.
   private void onWon(String name, int revision) {
     String winner = winners.computeIfAbsent(revision, _ -> name);
     if (!winner.equals(name)) {

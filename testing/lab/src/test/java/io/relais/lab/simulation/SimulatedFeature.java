@@ -5,9 +5,9 @@ import io.relais.storage.StreamBlock;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The parts that all simulated features share: a name in the history, and methods to run tasks on
-/// random nodes. Unlike a [SimulatedClient], a feature runs inside a node and uses the node's store
-/// without a session.
+/// The parts that all simulated broker features, such as republishing, share: a name under which
+/// their events are recorded, and methods to run tasks on random nodes. Unlike a [SimulatedClient],
+/// a feature runs inside a node and uses the node's store without a session.
 record SimulatedFeature(SimulatedCluster cluster, String name) {
   /// Runs a task on a random node, or does nothing if that node is not serving.
   void onAnyNode(Consumer<SimulatedNode> task) {
@@ -24,8 +24,9 @@ record SimulatedFeature(SimulatedCluster cluster, String name) {
         cluster.scheduler.random.nextInt(pauseMillisMax), () -> repeat(pauseMillisMax, task));
   }
 
-  /// Reads a page of a stream. The first entry can be before `from`, because the stream is read in
-  /// whole blocks. It can be after `from` if the store has deleted entries.
+  /// Reads a page of a stream (a stored sequence of messages), starting at offset `from`. The first
+  /// message can be before `from`, because the stream is read in whole blocks. It can be after
+  /// `from` if the store has deleted messages.
   void readStream(
       SimulatedNode node,
       long stream,
@@ -38,7 +39,7 @@ record SimulatedFeature(SimulatedCluster cluster, String name) {
   }
 
   /// Wraps a callback so that it runs as a separate task, where an exception ends the simulation.
-  /// If the lane called the callback directly, it would only log the exception.
+  /// If the store called the callback directly, the exception would only be logged.
   static <T> Consumer<T> asTask(SimulatedNode node, Consumer<T> callback) {
     return result -> node.after(0, () -> callback.accept(result));
   }

@@ -90,8 +90,8 @@ final class SimulatedLog {
     return members;
   }
 
-  /// Whether this run of the node has its log open, and is a node to which a leader would send
-  /// entries.
+  /// Whether this simulated node process has its log open, and is a node to which a leader would
+  /// send log entries.
   boolean isSentTo(SimulatedNode node) {
     Reader reader = readers.get(node.name);
     return reader != null
@@ -101,8 +101,8 @@ final class SimulatedLog {
             || learners.contains(node.name));
   }
 
-  /// Makes each node create a checkpoint, and delete the log entries before its previous
-  /// checkpoint.
+  /// Makes each node create a checkpoint (a copy of its data), and delete the log entries before
+  /// its previous checkpoint.
   void shorten() {
     for (Reader reader : readers.values()) {
       reader.node.after(0, reader::requestCheckpoint);

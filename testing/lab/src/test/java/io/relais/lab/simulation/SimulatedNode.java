@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a node, from its start until it exits or is killed. Its startup, its applier, its
-/// health checks and its loop run as tasks of the [Scheduler].
+/// One simulated node process, from its start until it exits or is killed. It uses no threads:
+/// startup, applying log entries, health checks and the event loop all run as tasks of the
+/// [Scheduler].
 ///
 /// Owner: the simulation's thread.
 final class SimulatedNode implements SteppedStore.Surroundings {
@@ -119,8 +120,8 @@ final class SimulatedNode implements SteppedStore.Surroundings {
     }
   }
 
-  /// Schedules the next step of the node's startup or applier, and cancels the step that was
-  /// scheduled before.
+  /// Schedules the node's next step, which continues its startup or applies a log entry. Cancels
+  /// the step that was scheduled before.
   private void stepAfter(long delayMillis) {
     long planned = ++steps;
     after(
@@ -132,7 +133,8 @@ final class SimulatedNode implements SteppedStore.Surroundings {
         });
   }
 
-  /// Returns the node's lane. Commands that the caller submits are flushed after the caller's task.
+  /// Returns the channel for submitting commands to the node's store. The submitted commands are
+  /// flushed after the caller's task has finished.
   Lane lane() {
     if (lane == null) {
       lane = applier.store().lane(task -> after(0, task));

@@ -81,7 +81,8 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
     return other;
   }
 
-  /// Connects to a member. Like a real node, the member rejects nodes that it does not know.
+  /// Connects to another cluster node. Like a real node, the other node rejects nodes that it does
+  /// not know.
   SimulatedNode connect(String member) throws IOException {
     SimulatedNode other = connect(checks.address(member));
     if (!other.name.equals(member) || !other.peers().checks.isMember(node.name)) {

@@ -13,18 +13,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Simulates a data rule that republishes the messages of the source stream. It runs on each node
-/// that believes it is the leader, so sometimes on two nodes at once.
+/// Simulates a data rule that reads stored messages from one stream (a sequence of messages,
+/// numbered by offset) and republishes copies into a second stream. It runs on each node that
+/// believes it is the leader, so sometimes on two nodes at once.
 ///
-/// The copy of an entry carries that entry's offset as its message number. If each entry is
-/// republished exactly once, copy number N is therefore at offset N of the stream of copies.
+/// Each copy carries the offset of its original as its message number. If each message is
+/// republished exactly once, copy number N is therefore at offset N of the second stream.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedRepublisher {
   static final String KEY = "$republish";
   static final String TOPIC = "copies";
 
-  /// The cluster format that introduced [Command.Republish].
+  /// The version of the cluster's data format that introduced [Command.Republish].
   private static final int FORMAT = 3;
 
   private static final int PAGE_BYTES = 1_000;
@@ -33,7 +34,7 @@ final class SimulatedRepublisher {
   private final SimulatedCluster cluster;
   private final SimulatedFeature feature;
   private final Set<SimulatedNode> busy = new HashSet<>(); // nodes that are waiting for their store
-  // The offsets of the source stream's entries that the store has confirmed as republished.
+  // The offsets of the original messages that the store has confirmed as republished.
   private final BitSet acknowledged = new BitSet();
 
   SimulatedRepublisher(SimulatedCluster cluster) {
@@ -53,8 +54,8 @@ final class SimulatedRepublisher {
     return acknowledged.get(0, acknowledged.length());
   }
 
-  /// Whether the republisher has reached `offset`, or the cluster format does not support
-  /// republishing.
+  /// Whether the messages before `offset` have been republished. Also true if the cluster's data
+  /// format is too old for republishing.
   boolean isDoneBelow(int offset) {
     return cluster.roster().format() < FORMAT || acknowledged.length() >= offset;
   }
@@ -72,8 +73,8 @@ final class SimulatedRepublisher {
         from,
         PAGE_BYTES,
         page -> {
-          // If the page starts after `from`, another node has already republished those entries,
-          // and the store has deleted them. There is nothing to do in that case.
+          // If the page starts after `from`, another node has already republished the messages in
+          // between, and the store has deleted them. There is nothing to do in that case.
           if (page.isEmpty() || page.getFirst().offset() > from) {
             busy.remove(node);
           } else {
@@ -82,7 +83,8 @@ final class SimulatedRepublisher {
         });
   }
 
-  /// Submits all commands for a page without waiting for the outcomes in between.
+  /// Submits all commands that republish the messages from offset `from` up to `end`, without
+  /// waiting for the outcomes in between.
   private void republish(SimulatedNode node, long stream, int from, int end) {
     int below = Math.min(end, from + 1 + cluster.scheduler.random.nextInt(ENTRIES_PER_COMMAND_MAX));
     List<Message> copies =
@@ -124,8 +126,8 @@ final class SimulatedRepublisher {
     }
   }
 
-  /// Checks that the number of copies matches the republisher's offset. One command changes both,
-  /// so they must agree at all times.
+  /// Checks that the number of republished copies equals the offset up to which the original
+  /// messages have been processed. One command changes both, so they must agree at all times.
   void checkPosition(SimulatedNode node, StreamState source, StreamState copies) {
     StreamState.Position position = position(source);
     if (position.offset() != copies.next() || position.written() != copies.next()) {

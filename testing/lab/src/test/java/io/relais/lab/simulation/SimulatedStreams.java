@@ -18,16 +18,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Maintains and checks two streams: [#SOURCE] has the messages of all clients, and [#COPIES] has
-/// the output of the [SimulatedRepublisher]. The lab's checker treats the source stream as one more
-/// subscriber.
+/// Maintains and checks two streams, which are sequences of messages in the store. [#SOURCE] has
+/// the messages of all clients, and [#COPIES] has the output of the [SimulatedRepublisher]. The
+/// delivery checks treat the source stream as one more subscriber.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedStreams {
   static final String SOURCE = "source";
   static final String COPIES = "copies";
 
-  /// The topic of the messages that are added directly to the source stream, without being
+  /// The topic of the messages that are only stored in the [#SOURCE] stream, without being
   /// published to subscribers.
   private static final String RECORDED = "lab/recorded";
 
@@ -72,15 +72,16 @@ final class SimulatedStreams {
     return checkedMillis >= millis;
   }
 
-  /// Creates and trims the streams, as the `StreamKeeper` of a real node does.
+  /// Creates the stored message streams and deletes their processed messages, as the `StreamKeeper`
+  /// of a real node does.
   private void maintain(SimulatedNode node) {
     StreamState stream = node.applier.store().streams().get(SOURCE);
     if (stream == null || !stream.wanted().containsKey(node.name)) {
       want(node);
     } else if (node.applier.store().leads()) {
       forgetRemovedNodes(node, stream.wanted().keySet());
-      // This command sets no size or age limit, so it may delete only entries that all followers
-      // have read.
+      // This command sets no size or age limit, so it may delete only messages that all readers of
+      // the stream have processed.
       if (cluster.scheduler.onceIn(8)) {
         node.lane().submitLater(new Command.TrimStreams(Long.MAX_VALUE, 0), _ -> {});
       }
@@ -105,9 +106,9 @@ final class SimulatedStreams {
             });
   }
 
-  /// Tells the store that removed nodes no longer want the streams (`Command.WantStreams`). This
-  /// happens only once a current member wants the streams, because the store deletes a stream that
-  /// no node wants.
+  /// Tells the store that nodes that were removed from the cluster no longer need the message
+  /// streams (`Command.WantStreams`). This happens only once a remaining node has requested the
+  /// streams, because the store deletes a stream that no node needs.
   private void forgetRemovedNodes(SimulatedNode leader, Set<String> wanting) {
     Roster roster = cluster.roster();
     if (wanting.stream().anyMatch(roster::has)) {
@@ -119,9 +120,9 @@ final class SimulatedStreams {
     }
   }
 
-  /// Adds a message to the source stream, either as a QoS 0 publisher does (`RecordMessage`) or as
-  /// a history import does (`AddToStream`). A cluster with an older format refuses the import
-  /// command.
+  /// Stores a message in the [#SOURCE] stream, either as a QoS 0 publisher does (`RecordMessage`)
+  /// or as an import of past values does (`AddToStream`). A cluster with an older data format
+  /// refuses the import command.
   private void record(SimulatedNode node) {
     StreamState stream = node.applier.store().streams().get(SOURCE);
     int number = ++records;
@@ -146,8 +147,8 @@ final class SimulatedStreams {
     }
   }
 
-  /// Makes a random node catch up with the log, and then checks that its streams contain every
-  /// message that was acknowledged before this call.
+  /// Makes a random node catch up with the replicated log, and then checks that its stored message
+  /// streams contain every message that was acknowledged before this call.
   void checkOnAnyNode() {
     feature.onAnyNode(
         node -> {
@@ -178,7 +179,7 @@ final class SimulatedStreams {
     source.follow(node, input, due, () -> copies.follow(node, output, dueCopies, done));
   }
 
-  /// The number of entries that were found in the source stream.
+  /// The number of messages that have been read from the [#SOURCE] stream.
   int sourceEntries() {
     return source.entries();
   }

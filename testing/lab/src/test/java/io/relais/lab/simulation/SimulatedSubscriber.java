@@ -50,8 +50,9 @@ final class SimulatedSubscriber {
     }
   }
 
-  /// Asks the store to assign the entries of the group's shared queue to this member. Every member
-  /// asks for the same entries, so the store must give each entry to only one of them.
+  /// Asks the store to assign the shared subscription's queued messages to this subscriber. Every
+  /// subscriber in the group asks for the same messages, so the store must give each message to
+  /// only one of them.
   private void dispatch(SimulatedNode node) {
     node.lane()
         .readShared(

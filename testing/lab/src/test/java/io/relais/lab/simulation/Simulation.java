@@ -166,8 +166,8 @@ final class Simulation {
   }
 
   /// Shifts the system clocks of all nodes, replaces one node's disk, and then restarts the whole
-  /// cluster. Checks that the log time still follows the real elapsed time, including the time when
-  /// all nodes are down.
+  /// cluster. Checks that the store's clock, which is used for expiry times, still follows the real
+  /// elapsed time, including the time when all nodes are down.
   private void replaceDiskAfterClocksWereCorrected() {
     SimulatedNode victim = cluster.anyNode();
     SimulatedDisk replacement =

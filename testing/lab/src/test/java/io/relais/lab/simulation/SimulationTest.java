@@ -52,9 +52,9 @@ class SimulationTest {
     assertThat(search(CLASS_PATH, "0", "20")).isEqualTo(here);
   }
 
-  /// Checks that the simulation detects each deliberate bug. The `NO_SYNC` bug is excluded because
-  /// syncing happens inside the real log, which the simulation replaces. `FaultLabTest` covers that
-  /// bug.
+  /// Checks that the simulation detects each deliberate bug. The bug that skips disk syncs
+  /// (`NO_SYNC`) is excluded, because syncing happens inside the real Raft log, which the
+  /// simulation replaces. `FaultLabTest` covers that bug.
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NO_SYNC")
   void a_planted_bug_is_noticed_and_its_seed_fails_again(Weakening bug, @TempDir Path home)

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Reads one stream, each time from a random node, and advances its follower offset so that the
-/// store deletes entries. It checks that the offsets have no gaps, that an offset always has the
-/// same message, and that acknowledged messages are in the stream.
+/// Reads one stream (a sequence of messages in the store), each time from a random node. It reports
+/// its progress to the store, so that the store deletes the messages that were read. It checks that
+/// the offsets have no gaps, that an offset always has the same message, and that acknowledged
+/// messages are in the stream.
 ///
 /// Owner: the simulation's thread.
 final class StreamFollower {
@@ -26,7 +27,7 @@ final class StreamFollower {
   private final List<Numbered> byOffset = new ArrayList<>();
   private final Map<String, BitSet> numbersByTopic = new TreeMap<>();
 
-  /// @param onNewEntry receives each entry once, in offset order
+  /// @param onNewEntry receives each stored message of the stream once, in offset order
   StreamFollower(SimulatedFeature feature, Consumer<StreamBlock.Entry> onNewEntry) {
     this.feature = feature;
     this.onNewEntry = onNewEntry;
@@ -46,8 +47,8 @@ final class StreamFollower {
   /// @param due for each topic, the numbers of the messages that must be in the stream, because
   ///   they were acknowledged before the node began to catch up
   void follow(SimulatedNode node, StreamState stream, Map<String, BitSet> due, Runnable done) {
-    // Start at the offset of the slowest follower. That offset can be behind this follower's, so
-    // some entries are read and compared again.
+    // Start at the offset of the stream's slowest reader. That offset can be behind this reader's,
+    // so some messages are read and compared again.
     long from = stream.passed();
     feature.readStream(
         node,

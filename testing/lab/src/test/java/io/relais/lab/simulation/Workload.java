@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// The clients of one simulation run, which have the same roles as the lab's clients. Two runs in
-/// three also use features: streams, a republisher and declarations.
+/// The clients of one simulation run, which have the same roles as in the fault tests with a real
+/// cluster. Two runs in three also test optional broker features: stored message streams,
+/// republishing and declarative configuration.
 ///
 /// Owner: the simulation's thread.
 final class Workload {
@@ -24,7 +25,8 @@ final class Workload {
   private final SimulatedRepublisher republisher;
   private final SimulatedStreams streams;
   private final SimulatedDeclarations declarations;
-  // not in every run, because features add about 40% to its duration
+  // Whether this run tests message streams, republishing and declarative configuration. Not every
+  // run does, because they add about 40% to its duration.
   private final boolean hasFeatures;
   private int wills;
   private int devices;
@@ -80,8 +82,9 @@ final class Workload {
     }
   }
 
-  /// Checks that the features work after the faults, and that the streams are complete. This
-  /// advances the virtual time, and needs a log that still accepts entries.
+  /// Checks that declarative configuration and republishing work after the faults, and that the
+  /// stored message streams are complete. This advances the virtual time, and needs a replicated
+  /// log that still accepts entries.
   void checkAtEnd() {
     if (!hasFeatures) {
       return;
@@ -118,8 +121,8 @@ final class Workload {
     return connection;
   }
 
-  /// Reads a retained message after catching up with the log, as a real node does when it has no
-  /// `Barrier` leases.
+  /// Reads a retained message after catching up with the replicated log. A real node does the same
+  /// when it may have missed changes that other nodes have acknowledged (see `Barrier`).
   private void read(SimulatedClient client, SimulatedConnection connection, String topic) {
     client.record(Kind.READING, 0, topic);
     Consumer<List<Message>> onResponse =
@@ -158,10 +161,10 @@ final class Workload {
     return connection;
   }
 
-  /// Performs operations whose handling depends on the cluster format. The client publishes a
-  /// retained message on the topic of its own retained will, and sends commands that only newer
-  /// formats support. The replicas must agree, and no command may enter the log before the cluster
-  /// format allows it.
+  /// Performs operations whose handling depends on the version of the cluster's data format. The
+  /// client publishes a retained message on the topic of its own retained will, and sends commands
+  /// that only newer versions support. The replicas must agree, and no command may enter the
+  /// replicated log before the cluster's version allows it.
   private SimulatedConnection useNewerFormats(SimulatedClient client) {
     SimulatedConnection connection = client.dial("device-" + ++devices);
     var will = new Command.StoredWill(Message.of("online", new byte[] {0}, 1, true), 0, -1);

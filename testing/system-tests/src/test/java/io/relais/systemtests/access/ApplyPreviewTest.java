@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that `apply` changes only what its diff shows, and that it warns about the data that it
-/// affects.
+/// Tests that `relais ctl apply` changes only what its preview (a diff) shows, and that it warns
+/// about the stored data that the changes affect.
 class ApplyPreviewTest {
   private static final String RULES = "/api/v1/authorization/rules";
   private static final String DECLARATION = "/api/v1/declaration";

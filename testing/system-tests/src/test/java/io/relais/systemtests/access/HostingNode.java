@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A test node with a configuration file and a data directory. After [#retainMessages], the tenants
 /// `acme` and `globex` each have a retained message that contains the tenant's name. A user named
-/// `token-G` is accepted as a member of group G, as if a login token had named that group.
+/// `token-G` is accepted as a member of the user group G, as if a login token had named that group.
 final class HostingNode implements AutoCloseable {
   static final GeneratedPassword PASSWORD = GeneratedPassword.next();
   static final String CONFIGURATION = "/api/v1/configuration";
@@ -104,7 +104,7 @@ final class HostingNode implements AutoCloseable {
                 .formatted(users, tenants.isEmpty() ? "" : "'tenants': {" + tenants + "}")));
   }
 
-  /// Returns an entry for the `users` section of a declaration.
+  /// Returns the JSON for one user in the `users` section of a `PUT /api/v1/declaration` request.
   static String user(String name, String... groups) {
     return "'%s': {'password-hash': '%s', 'groups': [%s]}"
         .formatted(

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// only small packets or do not request problem information.
 class ProblemsConformanceTest {
   /// A Maximum Packet Size, in bytes, that is large enough for a CONNACK that lists the server's
-  /// limits. It is too small for any response that includes a reason string or the acknowledgement
-  /// level.
+  /// limits. It is too small for any response that includes a reason string or the `relais-ack`
+  /// user property.
   private static final int SMALL = 28;
 
   @RegisterExtension
@@ -55,7 +55,8 @@ class ProblemsConformanceTest {
     assertThat(properties.userProperties()).isEmpty();
   }
 
-  /// Returns a PUBLISH that requests the acknowledgement level as a user property in its response.
+  /// Returns a PUBLISH that asks the broker to report, in a user property of the acknowledgement,
+  /// how safely it has stored the message.
   private static Packet.Publish publishRequestingLevel(String topic, int qos, int packetId) {
     return new Packet.Publish(
         false,

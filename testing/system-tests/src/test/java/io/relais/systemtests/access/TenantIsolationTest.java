@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Two tenants do random things with the same client IDs and topics, and also try each other's
-/// prefixes.
+/// Tests that nothing leaks between two tenants. Their clients perform random actions with the same
+/// client IDs and topics, and also try topics that start with the other tenant's topic prefix.
 class TenantIsolationTest {
   private static final String[] SETTINGS = {
     "listeners.0.name=first", "listeners.1.name=second", "listeners.1.transport=tcp",

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests a shared group that changes after a message is routed but before it is sent. That window
-/// is usually very short, so these tests make the message wait for the access rules.
+/// Tests a shared subscription whose subscribers change after a message is routed but before it is
+/// sent. That interval is usually very short, so these tests make the message wait for an
+/// authorization decision.
 class WaitingPublishTest {
   private static final String TOPIC = PrefixPolicy.LATER + "/work";
   private static final String GROUP = "$share/g/+/work";

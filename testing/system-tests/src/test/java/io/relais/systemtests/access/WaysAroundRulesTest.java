@@ -174,7 +174,7 @@ class WaysAroundRulesTest {
     for (String topic : TOPICS) {
       clients.connected(MQTT_5, options -> options.will(topic, "forged", 1, true)).cut();
     }
-    // Send marker messages after all the attempts, through the same paths.
+    // Send marker messages after all the attempts, by the same means: a delayed message and a will.
     keeper.subscribe("own/#", 1);
     forger.publish("$delayed/0/own/sent", "", 1);
     clients.connected(MQTT_5, options -> options.will("$delayed/0/own/left", "", 1, false)).cut();

@@ -1,4 +1,5 @@
-/// Tests of authentication and authorization, with sources and policies that the tests supply.
+/// Tests of authentication and authorization. The tests supply their own authentication sources and
+/// access policies.
 @NullMarked
 package io.relais.systemtests.access;
 

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests that users, accounts, API keys and rules created through the API take effect immediately.
+/// Tests that users, accounts, API keys and access rules created through the API take effect
+/// immediately.
 class AccessApiTest {
   private static final String RULES = "/api/v1/authorization/rules";
 

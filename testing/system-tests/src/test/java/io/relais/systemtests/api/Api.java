@@ -67,9 +67,9 @@ public final class Api implements AutoCloseable {
     this.base = URI.create("http://127.0.0.1:" + at.getPort());
   }
 
-  /// Returns a client that is signed in as the first administrator and is closed with the node. If
-  /// the account does not exist yet, it is created with a fast hash of [#PASSWORD], because
-  /// Argon2id would take longer than most tests.
+  /// Returns an API client that is signed in as the first administrator. The client is closed when
+  /// the node is closed. If the account does not exist yet, it is created with a fast hash of
+  /// [#PASSWORD], because Argon2id would take longer than most tests.
   public static Api ready(EmbeddedRelais relais) {
     addAccount(relais, Accounts.FIRST, Role.ADMINISTRATOR);
     return ready(relais, PASSWORD);

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/// Tests that the API reports which entries `relais ctl apply` manages, and warns a caller who
-/// changes one of these entries.
+/// Tests that the API reports which users, bridges and other objects are managed by `relais ctl
+/// apply`, and warns a caller who changes one of these objects.
 @TestInstance(Lifecycle.PER_CLASS)
 class DeclaredEntriesTest {
   private static final String PATH = "/api/v1/";

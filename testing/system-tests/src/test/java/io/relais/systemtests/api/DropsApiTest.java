@@ -65,8 +65,8 @@ class DropsApiTest {
     assertThat(Instant.parse(newest.get("time").stringValue()))
         .isAfter(Instant.now().minusSeconds(60));
     assertThat(count("queue-full")).isEqualTo(3);
-    // The counter and the metrics must include these drops, although they happened on the applier
-    // thread and not on an event loop.
+    // The counter and the metrics must include these dropped messages, although the store's thread
+    // dropped them and not an event loop.
     assertThat(relais.count(Counter.DROPPED_QUEUE_FULL)).isEqualTo(3);
     assertThat(api.get("/metrics").body())
         .contains("relais_messages_dropped_total{reason=\"queue-full\"} 3.0");

@@ -52,7 +52,8 @@ class MessagesApiTest {
         api.post(PUBLISH, json("{'topic': 't/1', 'payload': 'é', 'qos': 1}")).is(200);
 
     assertThat(response.get("matched").intValue()).isEqualTo(4);
-    // The store is in memory, so `received` is the highest possible acknowledgement level.
+    // The store is in memory, so the response can only confirm that the message was received, not
+    // that it was persisted.
     assertThat(response.text("acknowledged")).isEqualTo("received");
     assertThat(text(plain.receive())).isEqualTo("é");
     assertThat(text(persistent.receive())).isEqualTo("é");

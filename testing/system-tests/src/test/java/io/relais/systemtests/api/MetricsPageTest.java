@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Generates `docs/metrics.md` from the Prometheus output of a node that has one instance of
-/// everything that produces metrics.
+/// Generates `docs/metrics.md` from the Prometheus output of a test node. The node is configured
+/// with every feature that produces metrics.
 @Tag("repository")
 class MetricsPageTest {
   private static final Path PAGE = Path.of("../../docs/metrics.md");

@@ -241,7 +241,7 @@ class SecretsTest {
     Api api;
     try (var relais = start("data")) {
       api = Api.ready(relais);
-      // Recreate the state that version 1.0.0 leaves behind.
+      // Recreate the stored data that version 1.0.0 leaves behind.
       Stream.of(
               new Command.DropDocument("installation", "generation"),
               new Command.DropDocument("secrets", "key"),

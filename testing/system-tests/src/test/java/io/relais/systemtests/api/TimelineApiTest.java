@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// Tests how the API shows the timelines of clients.
+/// Tests how the API shows a client's timeline, which lists the packets that the client has
+/// recently sent and received.
 class TimelineApiTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -53,7 +54,8 @@ class TimelineApiTest {
     return entry.get("direction").stringValue() + " " + entry.get("text").stringValue();
   }
 
-  /// Opens the live timeline of a client. Returns once the broker has started to trace the client.
+  /// Opens a client's live timeline, a stream of the packets that it sends and receives. Returns
+  /// once the broker has started to trace the client.
   private Iterator<String> follow(String path) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + relais.api().getPort() + path))
@@ -167,7 +169,8 @@ class TimelineApiTest {
   }
 
   /// The broker writes a large payload to the socket separately, not through the buffer that
-  /// collects the other packets. The timeline must still show the message as one entry.
+  /// collects the other packets. The API's list of the client's packets (its timeline) must still
+  /// show the message as one entry.
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
   void a_large_message_is_one_entry_and_later_packets_are_decoded_correctly() throws Exception {

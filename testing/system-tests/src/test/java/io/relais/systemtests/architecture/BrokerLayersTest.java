@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The packages of the broker follow the path of a message, and each uses only lower layers.
+/// Checks that the broker's packages form layers, which follow the path of a message through the
+/// broker, and that each package uses only lower layers.
 @Tag("repository")
 class BrokerLayersTest {
   private static final String BROKER = "io.relais.broker";
@@ -36,8 +37,8 @@ class BrokerLayersTest {
           "connection", "loop client routing forwarding events outbound inbound session",
           "administration", "loop session connection");
 
-  /// The types in the top package that the layers may use. These types cannot be moved to another
-  /// package.
+  /// The types directly in `io.relais.broker` that its layered subpackages may use. These types
+  /// cannot be moved to another package.
   private static final Set<String> SHARED_TYPES =
       Set.of(
           // Types whose names must stay the same for compatibility, see docs/frozen-types.md.

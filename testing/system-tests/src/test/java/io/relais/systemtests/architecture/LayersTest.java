@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The cluster, the node, the history and the manager consist of layers, and each layer uses only
-/// lower layers. [BrokerLayersTest] has the stricter rules for the broker.
+/// Checks the packages `cluster`, `node`, `plugins.history` and `manager`: their subpackages form
+/// layers, and each layer may use only lower layers. [BrokerLayersTest] has the stricter rules for
+/// the broker.
 @Tag("repository")
 class LayersTest {
   /// A package whose subpackages are layers.

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Counts the allocated bytes and the socket writes on the main paths of a message. Unlike times,
-/// these counts do not depend on the machine. Raise a limit only after comparing with
-/// `testing/benchmarks/compare`.
+/// Counts the bytes that the broker allocates and the socket writes that it makes in the most
+/// common cases of message delivery. Unlike timings, these counts do not depend on the machine.
+/// Raise a limit only after comparing performance with `testing/benchmarks/compare`.
 @EnabledOnOs(OS.LINUX)
 class MessageCostTest {
   private static final int ROUNDS = 10;

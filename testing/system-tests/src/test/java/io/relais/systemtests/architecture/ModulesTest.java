@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Checks the allowed dependencies between modules, which follow the table in ARCHITECTURE.md.
 @Tag("repository")
 class ModulesTest {
-  /// The kernel's packages. `server.config` is in the `node` module, and keeps its name because
-  /// programs written for earlier releases use it.
+  /// The packages that make up the broker without any plugins. `server.config` is in the `node`
+  /// module, and keeps its name because programs written for earlier releases use it.
   private static final String[] KERNEL = {
     "protocol",
     "formats",
@@ -181,8 +181,8 @@ class ModulesTest {
     var kernel =
         resideInAnyPackage(
                 Stream.of(KERNEL).map(name -> "io.relais." + name + "..").toArray(String[]::new))
-            // exempt, because it has the request and response records of all endpoints, including
-            // those of features
+            // `io.relais.api` is exempt, because it has the request and response records of all
+            // REST endpoints, including the endpoints of plugins
             .and(not(resideInAPackage("io.relais.api..")))
             .or(resideInAPackage("io.relais.admin.."));
     Set<String> found = new TreeSet<>();

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks that built-in sinks use only the published interface, so that third parties can write
-/// equally capable sinks.
+/// Checks that built-in sinks use only the public plugin interface (`io.relais.spi`), so that third
+/// parties can write equally capable sinks.
 @Tag("repository")
 class PublishedInterfaceTest {
   private static final Pattern CLASS_NAME = Pattern.compile("io/relais/[\\w/$]+");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the `sh` blocks of the README and of the tour, in order. A command whose comment says
+/// Runs the `sh` blocks of the README and of `docs/tour.md`, in order. A command whose comment says
 /// "Ctrl-C" keeps running in the background during later commands.
 @ExtendWith(UsualPorts.class)
 @Tag("tools")
@@ -86,7 +86,7 @@ class TourTest {
     assertThat(outputOf("./relais ctl explain")).contains("plant/#");
     assertThat(outputOf("curl")).contains("relais_publish_received_total");
     assertThat(outputOf("./relais config check")).contains("OK");
-    // A value appears in the history shortly after it is acknowledged.
+    // `ctl history` shows a recorded value only a short time after its message is acknowledged.
     await()
         .pollInSameThread()
         .atMost(TIMEOUT)

@@ -40,7 +40,7 @@ final class Cable implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /// Returns the number of connections that this cable has tried to forward.
+  /// Returns the number of connections that this proxy has tried to forward.
   int connections() {
     return connections.get();
   }

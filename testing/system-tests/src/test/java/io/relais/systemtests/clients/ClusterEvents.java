@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/// The scenarios that need a cluster: three Relais processes behind a [LoadBalancer]. In each, a
-/// new [Fleet] starts on node n1, and messages are published on node n3.
+/// The test scenarios that need a cluster: three Relais processes behind a [LoadBalancer]. In each
+/// scenario, a new set of subscribers (a [Fleet]) connects to node n1, and messages are published
+/// on node n3.
 ///
 /// Owner: the test's thread.
 final class ClusterEvents {

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The part of `docs/clients.md` that is generated from the results of the suite.
+/// The part of `docs/clients.md` that is generated from the results of the client library tests.
 final class CompatibilityTables {
   /// The generated part runs from this heading to the end of the page.
   static final String HEADING = "## Tested libraries\n";

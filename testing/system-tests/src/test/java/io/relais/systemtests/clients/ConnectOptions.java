@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The options that a driver sets on its library, apart from automatic reconnect.
+/// The options that a test sets on an MQTT client library, apart from automatic reconnect.
 ///
 /// @param ports the broker's ports on the loopback address. Only Paho Java, MQTT.js and HiveMQ's
 ///   client accept more than one

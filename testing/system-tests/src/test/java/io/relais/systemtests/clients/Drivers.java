@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.paho.client.mqttv3.MqttAsyncClient;
 
-/// Starts the driver of each library. The programs under `src/test` are built when first needed.
+/// Starts the adapter ([Driver]) through which tests control each MQTT client library. The adapter
+/// programs under `src/test` are built when first needed.
 ///
 /// Owner: any thread.
 final class Drivers {
@@ -21,7 +22,8 @@ final class Drivers {
   private static final Pattern JAR_VERSION = Pattern.compile("-(\\d[\\d.]*)\\.jar$");
   private static final Map<Library, List<String>> COMMANDS = new ConcurrentHashMap<>();
 
-  /// An interpreter is slow to start, so all clients of its library share one process.
+  /// The process of each Python or JavaScript client library. An interpreter is slow to start, so
+  /// all clients that use the same library share one process.
   private static final Map<Library, DriverProcess> INTERPRETERS = new ConcurrentHashMap<>();
 
   private Drivers() {}

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// A group of subscribers from all libraries that go through a restart or a cluster event together,
-/// while the test publishes numbered messages to them.
+/// A set of subscribers that use different client libraries. Together, they go through a broker
+/// restart or a cluster event such as a failover, while the test publishes numbered messages to
+/// them.
 ///
 /// Owner: the test's thread.
 final class Fleet implements AutoCloseable {

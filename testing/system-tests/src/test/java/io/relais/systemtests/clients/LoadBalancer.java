@@ -13,7 +13,8 @@ import java.util.Map;
 ///
 /// Each client gets its own port, which shows how often that client has tried to connect.
 ///
-/// Owner: the test's thread. The threads of the cables choose nodes under this object's lock.
+/// Owner: the test's thread. The threads that accept connections choose nodes under this object's
+/// lock.
 final class LoadBalancer implements AutoCloseable {
   private final List<Cable> cables = new ArrayList<>();
   private final Map<Cable, Listeners> assignments = new HashMap<>();

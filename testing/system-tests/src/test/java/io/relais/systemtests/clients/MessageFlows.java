@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The scenarios in which one application exchanges messages with a running broker. The peer is
-/// always the raw test client, so any difference in results comes from how the broker and the
-/// library interact.
+/// The test scenarios in which a client library exchanges messages with a running broker. The other
+/// client is always the tests' own packet-level client, so any difference in results comes from how
+/// the broker and the library interact.
 ///
 /// Owner: one thread. Each instance runs one scenario, on its own topics.
 final class MessageFlows implements AutoCloseable {

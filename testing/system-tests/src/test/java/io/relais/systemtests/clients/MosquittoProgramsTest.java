@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 
-/// Tests the behavior that mosquitto's command-line clients add to libmosquitto, with a raw client
-/// as their peer.
+/// Tests the behavior that mosquitto's command-line clients add to libmosquitto. They exchange
+/// messages with the tests' own packet-level client.
 @AgainstBroker
 @Tag("clients")
 class MosquittoProgramsTest {

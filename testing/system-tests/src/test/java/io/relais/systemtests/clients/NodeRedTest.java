@@ -29,7 +29,8 @@ class NodeRedTest {
   private static final List<String> INPUTS =
       List.of("clean-door", "clean-all", "kept-door", "kept-all");
 
-  /// The template for an input node, which forwards its messages to `got/ID`.
+  /// The JSON template for a Node-RED MQTT input, which forwards the messages that it receives to
+  /// the topic `got/ID`.
   private static final String INPUT =
       """
       {"id": "ID", "z": "flow", "type": "mqtt in", "broker": "%s", "topic": "%s", "qos": "2",

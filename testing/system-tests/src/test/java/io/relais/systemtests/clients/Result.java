@@ -2,10 +2,11 @@ package io.relais.systemtests.clients;
 
 import org.jspecify.annotations.Nullable;
 
-/// What one application saw in one scenario, with each broker.
+/// The result of one test scenario for one client, against Relais and against mosquitto.
 ///
-/// @param client a description of the setup, plus anything else that distinguishes this client
-/// @param mosquitto the observation with mosquitto, or null in scenarios that need a cluster
+/// @param client a description of the client's library and connection options, plus anything else
+///   that distinguishes this client
+/// @param mosquitto what the client saw with mosquitto, or null in scenarios that need a cluster
 record Result(
     Scenario scenario,
     Setup setup,

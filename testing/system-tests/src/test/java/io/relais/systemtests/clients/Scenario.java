@@ -60,8 +60,8 @@ enum Scenario {
           DRAIN,
           REBALANCE ->
           true;
-      // This is the most expensive scenario, so only MQTT 5, which adds Receive Maximum, runs it on
-      // every transport.
+      // `BURST` is the most expensive scenario, so it runs on every transport only with MQTT 5,
+      // which adds Receive Maximum. Older versions run it only over TCP.
       case BURST -> setup.version().isV5() || setup.transport() == Transport.TCP;
       // Skip MQTT 5, where the client sets the in-flight limit itself with its Receive Maximum.
       case LATE_ACKNOWLEDGEMENTS, LATE_ACKNOWLEDGEMENTS_IN_GROUP ->

@@ -118,7 +118,8 @@ class SmallDevicesTest {
     MqttSocket publisher = clients.connected(MQTT_5);
 
     IntStream.range(0, 80).forEach(_ -> publisher.publish(topic, "x".repeat(1_000), 1));
-    // The collector reads its messages, but like the modem it never acknowledges them.
+    // `collector` reads its messages, but like the stalled client `modem`, it never acknowledges
+    // them.
     IntStream.range(0, 80).forEach(_ -> collector.expectPublish());
 
     assertThat(relais.administration().clients().inFlight(id).join()).hasSize(20);

@@ -221,7 +221,8 @@ class AdministrationTest {
         .toList();
   }
 
-  /// A tap that receives each message once per cluster, as a webhook does.
+  /// A message listener that receives each message on only one node of the cluster, as a webhook
+  /// does.
   private record OncePerCluster(Queue<String> told) implements Tap {
     @Override
     public void offer(Message message) {

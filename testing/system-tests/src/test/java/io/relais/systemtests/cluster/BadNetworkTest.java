@@ -84,8 +84,8 @@ class BadNetworkTest {
     MqttSocket publisher = cluster.connect("n2", "publisher", options -> options);
     cables.values().forEach(cable -> cable.carried.set(0));
     publisher.publishRetained("large", "x".repeat(15 * MEBIBYTE), 1);
-    // A node acknowledges the small message only after it has received the large one, so this waits
-    // for all nodes.
+    // Publish a small message on each node to wait until all nodes have the large message. A node
+    // acknowledges the small message only after it has received the large one.
     for (String name : ALL) {
       cluster.connect(name, "next", options -> options).publishRetained("small", "y", 1);
     }

@@ -126,8 +126,9 @@ class BarrierTest {
     MqttSocket subscriber = connected(0).subscribe("near", 1);
     MqttSocket publisher = connected(0);
 
-    // Retry, because a message bypasses the log only while its node holds a lease from every other
-    // node (see `Barrier`). Leases can be missing briefly after a start, or on a very busy machine.
+    // Retry, because a message bypasses the replicated log only while all other nodes have recently
+    // confirmed that this node knows their subscriptions (see `Barrier`). A confirmation can be
+    // missing briefly after a start, or on a very busy machine.
     await()
         .until(
             () -> {
@@ -144,9 +145,9 @@ class BarrierTest {
     MqttSocket publisher = connected(1);
     var state = cluster.node(0).administration().store();
 
-    // Retry, because a SUBSCRIBE bypasses the log only while its node holds a lease from every
-    // other node (see `Barrier`). Leases can be missing briefly after a start, or on a very busy
-    // machine.
+    // Retry, because a SUBSCRIBE bypasses the replicated log only while all other nodes have
+    // recently confirmed that this node knows their subscriptions (see `Barrier`). A confirmation
+    // can be missing briefly after a start, or on a very busy machine.
     await()
         .until(
             () -> {
@@ -170,8 +171,8 @@ class BarrierTest {
     MqttSocket subscriber = open(1);
     subscriber.connect("away", Connecting::persistent);
     subscriber.subscribe("t", 1).disconnect();
-    // A SUBACK waits for the other nodes, so after this one n1 knows that the client has
-    // disconnected.
+    // A node sends SUBACK only after syncing with the other nodes, so after this unrelated
+    // subscription, n1 knows that the client has disconnected.
     connected(1).subscribe("other", 0);
 
     publisher.sendPublish("t", "kept", 1, 1).expectSilence();
@@ -213,8 +214,8 @@ class BarrierTest {
     MqttSocket publisher = connected(0);
     cluster.log.lag("n1");
     connected(1).subscribe("$queue/q/t", 1).disconnect();
-    // A SUBACK waits for the other nodes, so after this one n1 knows that the client has
-    // disconnected.
+    // A node sends SUBACK only after syncing with the other nodes, so after this unrelated
+    // subscription, n1 knows that the client has disconnected.
     connected(1).subscribe("other", 0);
 
     publisher.sendPublish("t", "kept", 1, 1).expectSilence();
@@ -338,8 +339,8 @@ class BarrierTest {
     MqttSocket member = connected(1).subscribe("$share/g/t", 1);
     MqttSocket device = connected(0, options -> options.will("t", "will", 1, false));
     cluster.bus.cut("n1", "n2");
-    // A SUBACK waits for the other nodes, so after this one the member's node has noticed the
-    // broken link.
+    // A node sends SUBACK only after trying to sync with the other nodes, so after this unrelated
+    // subscription, the subscriber's node has noticed the broken link.
     member.subscribe("other", 0);
 
     device.cut();

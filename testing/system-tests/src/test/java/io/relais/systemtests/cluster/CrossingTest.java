@@ -21,8 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Checks that QoS 1 messages for transient subscribers on another node use the direct link, with
-/// the same guarantees as the log. The publisher is on n1, and the subscriber is on n2.
+/// Checks that QoS 1 messages for clean-session subscribers on another node go over the direct link
+/// between the nodes, with the same guarantees as through the replicated log. The publisher is on
+/// n1, and the subscriber is on n2.
 class CrossingTest {
   private static final String PROBE = "probe-";
 
@@ -52,8 +53,9 @@ class CrossingTest {
     cluster.close();
   }
 
-  /// Returns the payloads received up to and including `last`. Omits the probe messages that the
-  /// test sends while it waits for the direct link to be used.
+  /// Returns the payloads received up to and including `last`. Omits the warm-up messages that the
+  /// test publishes until the nodes forward messages directly instead of through the replicated
+  /// log.
   private static List<String> receivedUpTo(String last, MqttSocket socket) {
     List<String> all = new ArrayList<>();
     while (!all.contains(last)) {

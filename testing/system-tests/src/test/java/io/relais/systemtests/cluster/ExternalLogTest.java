@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
 
-/// Tests what operators see of a cluster whose log is on an external server. Redis represents all
-/// three supported server types here.
+/// Tests what operators see of a cluster whose replicated log is on an external server. The tests
+/// use only Redis, although Kafka and RabbitMQ are supported too.
 @Tag("cluster")
 class ExternalLogTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();

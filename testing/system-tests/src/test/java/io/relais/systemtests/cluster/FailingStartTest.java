@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 /// The store of a node fails after the node has joined its cluster, but before it is ready.
 class FailingStartTest {
   /// Corrupts every log entry after those that the node needs to join the cluster. The first
-  /// corrupted entry is the one that sets the limits, which is also the first entry that the
-  /// applier thread receives.
+  /// corrupted entry is the one that sets the limits, which is also the first entry that reaches
+  /// the store's apply thread.
   private record Corrupting(ReplicatedLog.Replica replica) implements ReplicatedLog.Replica {
     private static final int ENTRIES_TO_JOIN = 3;
 

@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes n1, n2 and n3 in this JVM, with the real log and real links.
+/// A cluster of the nodes n1, n2 and n3 in this JVM. They use the real Raft log and real network
+/// connections, not in-memory fakes.
 ///
 /// Owner: the test that creates it.
 public final class LoopbackCluster implements AutoCloseable {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checks that the telemetry history survives the loss of the disks that it was written to.
+/// Checks that recorded telemetry data survives the loss of the disks that it was written to.
 @Tag("cluster")
 class LostDisksTest {
   private static final String RULE = "telemetry.rules.plant.filter=plant/{machine}";

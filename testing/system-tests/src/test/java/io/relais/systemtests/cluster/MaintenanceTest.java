@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What clients receive from a node that drains or has no majority.
+/// Tests what clients receive from a node that is sending its clients to other nodes (draining), or
+/// that cannot reach a majority of the cluster.
 @Tag("cluster")
 class MaintenanceTest {
   private static final String SETTING = "mqtt.maintenance-reason-codes";

@@ -27,7 +27,8 @@ public final class MemoryBus {
     this.all = all;
   }
 
-  /// Returns a log source that combines `log` with this bus's links for `node`.
+  /// Wraps `log` so that `node` gets its replicated log from `log`, and its links to the other
+  /// nodes from this in-memory bus.
   public ReplicatedLog.Source with(String node, ReplicatedLog.Source log) {
     return new ReplicatedLog.Source() {
       @Override
@@ -91,8 +92,8 @@ public final class MemoryBus {
   private static final class Way {
     final End from;
     final End to;
-    // whether the sender may use this link, which it may once it has learned that the previous link
-    // has closed
+    // Whether the sender may use this link. It may do so once it has learned that the previous link
+    // has closed.
     volatile boolean usable;
     volatile boolean broken;
 

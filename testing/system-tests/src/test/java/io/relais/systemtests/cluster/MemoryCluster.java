@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Three nodes in this JVM, with a log and links in memory.
+/// A cluster of three nodes in this JVM. The replicated log and the links between the nodes are
+/// simulated in memory.
 ///
 /// Owner: the test that creates it. Any thread may open connections.
 public final class MemoryCluster implements BrokerUnderTest {

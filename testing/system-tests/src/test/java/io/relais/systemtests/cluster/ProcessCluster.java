@@ -80,7 +80,8 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return addresses.computeIfAbsent(name, _ -> "127.0.0.1:" + ServerProcess.freePort());
   }
 
-  /// Sets extra settings for every later [#launch] that is given a list of members.
+  /// Sets extra settings for every later call of [#launch] that is given the names of the cluster's
+  /// nodes.
   void share(String... settings) {
     shared = List.of(settings);
   }

@@ -41,7 +41,8 @@ class StrangersTest {
       var in = new DataInputStream(socket.getInputStream());
       ClusterFormats.read(in);
       in.readUTF(); // the node's name
-      in.readUTF(); // which data the node has (`Presence.Standing`)
+      // whether the node has no data, standalone data or cluster data (`Presence.Standing`)
+      in.readUTF();
       return in.readUTF();
     }
   }

@@ -224,7 +224,8 @@ class ThreeNodesTest {
     assertThat(all).doesNotHaveDuplicates().hasSize(120);
   }
 
-  /// Returns the payloads that `member` has been sent so far, without acknowledging them.
+  /// Returns the payloads that a client of a shared subscription has been sent so far, without
+  /// acknowledging them.
   private static List<String> received(MqttSocket member) {
     List<String> all = new ArrayList<>();
     member.sendPing();

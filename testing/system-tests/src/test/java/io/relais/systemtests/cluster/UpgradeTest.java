@@ -28,10 +28,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests a rolling upgrade from each earlier cluster format. By default, the current build stands
-/// in for the earlier version, by running on data that is marked with the older format. The script
-/// `testing/system-tests/upgrade` uses a real earlier build instead, but only for the most recent
-/// of the earlier formats.
+/// Tests a rolling upgrade from each earlier cluster format, which is the version number of the
+/// data that nodes exchange. By default, the current build stands in for the earlier version, by
+/// running on data that is marked with the older format. The script `testing/system-tests/upgrade`
+/// uses a real earlier build instead, but only for the most recent of the earlier formats.
 @Tag("cluster")
 class UpgradeTest {
   private static final ConfigurationSchema SCHEMA = new ConfigurationSchema(Plugins.onClassPath());

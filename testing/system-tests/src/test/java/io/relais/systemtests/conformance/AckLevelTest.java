@@ -32,8 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Tests when acknowledgements are sent and which level they report, for levels set in the
-/// configuration and with `relais-ack`.
+/// Tests acknowledgement levels, such as `received` and `persisted`, which define how far the
+/// broker processes a message before acknowledging it. The tests set the level in the configuration
+/// and with the `relais-ack` user property, and check when the ack is sent and which level it
+/// reports.
 ///
 /// To see whether an ack waits for the store, a test sends a PINGREQ together with the PUBLISH. The
 /// store cannot respond before both packets have been read. An ack that waits for the store
@@ -41,7 +43,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class AckLevelTest {
   private static final Packet PING = new Packet.Pingreq();
 
-  /// The type of store, with the highest level that an ack can report for a message stored in it.
+  /// The type of store, with the strongest guarantee that an ack can report for a message stored in
+  /// it.
   enum Store {
     MEMORY("received"),
     DISK("persisted");
@@ -65,8 +68,9 @@ class AckLevelTest {
     onDisk = start("store=disk", "data=" + folder);
   }
 
-  /// Starts a node with the given store settings. Listeners 0 and 1 use the default acknowledgement
-  /// level, `mqtt.acknowledge`. Listeners 2 and 3 override it.
+  /// Starts a node with the given store settings. On listeners 0 and 1, `mqtt.acknowledge` sets the
+  /// default for whether acks wait until the message is stored. Listeners 2 and 3 override that
+  /// setting.
   private static EmbeddedRelais start(String... store) {
     List<String> settings = new ArrayList<>(List.of(store));
     settings.addAll(
@@ -112,7 +116,7 @@ class AckLevelTest {
     };
   }
 
-  // Which level the ack reports
+  // Whether the ack reports the message as `received` or as `persisted`
 
   @ParameterizedTest
   @EnumSource
@@ -235,7 +239,7 @@ class AckLevelTest {
     assertThat(levels(first.properties()))
         .isEqualTo(version.isV5() ? List.of("persisted") : List.of());
     assertThat(levels(second.properties())).isEqualTo(version.isV5() ? List.of("?") : List.of());
-    publisher.expectSilence(); // QoS 0 has no ack that could report a level
+    publisher.expectSilence(); // QoS 0 has no ack that could report whether the message was stored
   }
 
   @Test

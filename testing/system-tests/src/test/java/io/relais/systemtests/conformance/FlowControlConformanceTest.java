@@ -27,7 +27,7 @@ class FlowControlConformanceTest {
     return options -> options.property(Property.RECEIVE_MAXIMUM, receiveMaximum);
   }
 
-  /// Returns the connect options for a transient session and for a persistent session.
+  /// Returns the connect options for a clean session and for a persistent session.
   private static List<UnaryOperator<Connecting>> bothKinds(int receiveMaximum) {
     return List.of(
         receiving(receiveMaximum),
@@ -146,7 +146,8 @@ class FlowControlConformanceTest {
       publisher.publish(topic, "fills", 2).publish(topic, "waits", 2);
       Packet.Publish fills = subscriber.expectPublish();
 
-      subscriber.expectSilence(); // the broker must still answer a ping while the window is full
+      // the broker must still answer a ping while the client's Receive Maximum is reached
+      subscriber.expectSilence();
       subscriber.subscribe(other, 0);
       publisher.publish(other, "qos 0", 0);
       assertThat(text(subscriber.expectPublish())).isEqualTo("qos 0");

@@ -61,8 +61,8 @@ final class Ledger {
   final Map<String, List<Statement>> standards = new LinkedHashMap<>();
   final SortedMap<String, Statement> statements = new TreeMap<>();
 
-  /// The tests that cite each statement, by statement ID, in the form
-  /// `ConnectConformanceTest.a_sentence`.
+  /// The tests that cite each statement of the MQTT standards, by statement ID. Each test is given
+  /// as `ClassName.method_name`.
   final SortedMap<String, SortedSet<String>> tests = new TreeMap<>();
 
   /// Methods that have `@Conforms` but are not tests.
@@ -162,7 +162,7 @@ final class Ledger {
   private void findMarks() {
     for (String module : modules()) {
       Path sources = root.resolve(module).resolve("src/main/java");
-      // The test kit cites statements too, but implements none.
+      // The test kit's source cites statements of the MQTT standards too, but implements none.
       if (module.equals("testing/testkit") || !Files.isDirectory(sources)) {
         continue;
       }
@@ -203,7 +203,8 @@ final class Ledger {
     }
   }
 
-  /// Returns the IDs of the statements that apply to servers and have neither a test nor a waiver.
+  /// Returns the IDs of the MQTT statements that apply to servers and have neither a test nor a
+  /// recorded reason for having no test.
   SortedSet<String> untested() {
     SortedSet<String> untested = new TreeSet<>();
     for (Statement statement : statements.values()) {

@@ -181,8 +181,8 @@ class SharedGroupConformanceTest {
     leaves.expectNothingFrom(publisher);
   }
 
-  /// A new group with two members. `first` has received a QoS 2 message but has not acknowledged
-  /// it, and `second` joined after the message was sent.
+  /// A new shared subscription with two clients. `first` has received a QoS 2 message but has not
+  /// acknowledged it, and `second` subscribed after the message was sent.
   private record Interrupted(
       String id, MqttSocket first, Packet.Publish message, MqttSocket second, String farewell) {}
 

@@ -111,7 +111,8 @@ class SharedSubscriptionConformanceTest {
     assertThat(seen).isEqualTo(10);
   }
 
-  /// Two members with persistent sessions. The first message was delivered to `chosen`.
+  /// Two clients of a shared subscription, both with persistent sessions. The first message was
+  /// delivered to `chosen`.
   private record Group(MqttSocket chosen, String chosenId, MqttSocket other, int packetId) {}
 
   private static Group group(Clients clients, String topic, long expirySeconds, int qos) {
@@ -123,7 +124,8 @@ class SharedSubscriptionConformanceTest {
       members.add(member.subscribe("$share/g/" + topic, 2));
     }
     clients.connected(MQTT_5).publish(topic, "once", qos);
-    // The chosen member is the one that receives a message before its PINGRESP.
+    // Find the client that the broker chose for the message: it receives the message before its
+    // PINGRESP.
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
     for (int i = 0; System.nanoTime() < endNanos; i++) {
       MqttSocket member = members.get(i % 2);

@@ -1,5 +1,5 @@
-/// Black-box tests for each statement of the MQTT standards, and the ledger that tracks their
-/// coverage.
+/// Black-box tests for each statement of the MQTT standards, and the code that tracks which
+/// statements have tests.
 @NullMarked
 package io.relais.systemtests.conformance;
 

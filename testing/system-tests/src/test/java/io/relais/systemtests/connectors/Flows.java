@@ -156,8 +156,9 @@ final class Flows {
     }
   }
 
-  /// Checks that a source with a small heap rejects oversized records and continues. The server
-  /// must hold `tooLarge` oversized records, followed by one normal record.
+  /// Checks that a node with a small heap skips oversized records when it imports from an external
+  /// server, and continues. The server must hold `tooLarge` oversized records, followed by one
+  /// normal record.
   static void assertThatASmallHeapSurvives(ProcessCluster nodes, String source, int tooLarge) {
     nodes.startAlone(
         "n",
@@ -200,7 +201,8 @@ final class Flows {
     soon(() -> assertThat(state(api, list, "s").toString()).contains(Api.json(part)));
   }
 
-  /// Runs a node with a source named `s` until the source's state contains `part`.
+  /// Runs a node that imports messages through a source connector named `s`, until the JSON status
+  /// that the API reports for the connector contains `part`.
   static void runSource(Path data, String source, String part) {
     try (var relais =
         EmbeddedRelais.start(

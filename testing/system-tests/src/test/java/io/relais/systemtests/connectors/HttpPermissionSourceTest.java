@@ -31,7 +31,8 @@ class HttpPermissionSourceTest {
   private final Set<String> deniedUsers = ConcurrentHashMap.newKeySet();
   private final List<String> requestedUsers = new CopyOnWriteArrayList<>();
 
-  /// Each response for a user whose name starts with `device` consumes one permit.
+  /// Lets a test delay the fake web service. Each response for a user whose name starts with
+  /// `device` consumes one permit.
   private final Semaphore deviceResponses = new Semaphore(1_000);
 
   @AutoClose

@@ -56,7 +56,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests sinks and sources against a real Kafka server.
+/// Tests the connectors that write to Kafka (sinks) and read from it (sources), against a real
+/// Kafka server.
 @Tag("servers")
 class KafkaTest {
   @TempDir static Path folder;

@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests sinks and sources against a real RabbitMQ server.
+/// Tests the connectors that write to RabbitMQ (sinks) and read from it (sources), against a real
+/// RabbitMQ server.
 @Tag("servers")
 class RabbitMqTest {
   @TempDir static Path folder;

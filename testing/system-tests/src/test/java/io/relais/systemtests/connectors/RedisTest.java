@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.StreamEntryID;
 
-/// Tests sinks and sources against a real Redis server.
+/// Tests the connectors that write to Redis (sinks) and read from it (sources), against a real
+/// Redis server.
 @Tag("servers")
 class RedisTest {
   @TempDir static Path folder;

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests a beginner's first steps: the lessons, the sample home, and the code snippets for
-/// connecting devices.
+/// Tests a beginner's first steps in the dashboard: the MQTT lessons, the sample smart home, and
+/// the code snippets for connecting devices.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class FirstStepsTest {

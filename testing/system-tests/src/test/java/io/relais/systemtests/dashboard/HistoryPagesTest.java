@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the path from a message to a chart of stored values, and the pages for the history, rules
-/// and sinks.
+/// Tests the steps from publishing a message to seeing its recorded values in a chart, and the
+/// dashboard pages for recorded data, data rules and sinks.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class HistoryPagesTest {
@@ -122,8 +122,8 @@ class HistoryPagesTest {
     }
   }
 
-  /// Announces a device with one value through Home Assistant discovery, turns on the history for
-  /// that device, and publishes `readings`.
+  /// Announces a device with one value through Home Assistant discovery, turns on recording for
+  /// that device, and publishes each of `readings` to its state topic.
   private static void record(
       Api api, String name, String platform, String settings, String... readings) {
     String id = name.replace(' ', '_');
@@ -329,7 +329,8 @@ class HistoryPagesTest {
       publish(api, "fridge/bar", "{broken");
       assertThat(main.locator(".payload")).containsText("{broken");
 
-      // The page may request the failures once more while the rule is being removed.
+      // The page may request the data rule's failed messages once more while the rule is being
+      // removed, and get a 404.
       visitor.expecting(fault -> fault.contains("404")).button("Remove").click();
       visitor.dialog().locator("[type=submit]").click();
       assertThat(main.locator("tbody tr")).hasCount(1);

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests the steps from a new node to a board that can switch devices and shows problems first.
+/// Tests the steps from a newly installed node to a board, which is a dashboard page with tiles for
+/// devices. The board must be able to switch devices, and must show problems first.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class HomeBoardTest {

@@ -34,7 +34,8 @@ class JourneysTest {
     for (int i = 0; i < 3; i++) {
       clients.open(ProtocolVersion.MQTT_5).connect("boiler-" + i);
     }
-    // The client's page requests the client once more after it is gone.
+    // Expect a 404, because the client's detail page fetches the client once more after the client
+    // is gone.
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("status of 404")).signedIn()) {
       Page page = visitor.page();

@@ -114,7 +114,8 @@ final class Plant implements AutoCloseable {
             .send();
   }
 
-  /// Fills the history with the last day of boiler data, at one point every four minutes.
+  /// Fills the built-in time series database with the last day of boiler data, at one value every
+  /// four minutes.
   static void recordDay(Api api) {
     api.put(
             "/api/v1/rules/plant",

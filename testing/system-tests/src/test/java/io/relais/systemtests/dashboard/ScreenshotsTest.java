@@ -20,10 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Takes screenshots of the dashboard while a simulated [Plant] is running. CI takes the
-/// screenshots
-/// used in the documentation, to check that this still works. To save them in a folder relative to
-/// the repository root, run:
+/// Takes screenshots of the dashboard while a simulated factory ([Plant]) is running. CI takes the
+/// screenshots used in the documentation, to check that this still works. To save them in a folder
+/// relative to the repository root, run:
 ///
 ///     ./relais test ScreenshotsTest -Drelais.screenshots=docs/images
 ///
@@ -123,7 +122,8 @@ class ScreenshotsTest {
     try (Visitor visitor =
         Visitor.of(relais.api(), locale, colours, width, width < 500 ? 844 : 900).signedIn()) {
       for (String page : EveryPageTest.PAGES) {
-        String path = page.replace("boiler-1", "scada"); // use a client that exists in this plant
+        // use a client ID that exists in the simulated factory
+        String path = page.replace("boiler-1", "scada");
         String name =
             "%s-%s-%s-%d.png"
                 .formatted(

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Checks that pages that poll a slow or failing node do not present old data as live. The metrics
-/// stream keeps working in these tests. [RestartTest] covers a node that restarts.
+/// Checks that the dashboard does not present old data as live when its polling requests are slow
+/// or fail. The stream of live metrics keeps working in these tests. [RestartTest] covers a node
+/// that restarts.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class StaleDataTest {

@@ -63,8 +63,8 @@ final class Visitor implements AutoCloseable {
             .setViewportSize(width, height));
   }
 
-  /// Ignores the matching faults, because the test causes them on purpose, for example with a
-  /// refused sign-in.
+  /// Ignores the matching browser errors, because the test causes them on purpose, for example with
+  /// a refused sign-in.
   Visitor expecting(Predicate<String> fault) {
     expected = expected.or(fault);
     return this;

@@ -153,7 +153,8 @@ final class ClusterChaos implements AutoCloseable {
     }
   }
 
-  /// Triggers the event during the load.
+  /// Triggers the round's failure, such as a kill or a network partition, while the clients are
+  /// under load.
   ///
   /// @return the nodes that are still down or cut off
   private List<Integer> injectEvent(Event event) {
@@ -299,9 +300,9 @@ final class ClusterChaos implements AutoCloseable {
   private void comeAndGo(Random threadRandom) {
     while (!loadStopped) {
       InetSocketAddress to = randomAddress(threadRandom);
-      // `witness` is a publisher whose acknowledged messages prove that the earlier actions of the
-      // `leavers` are in the log. It must use the same node as they do, so that its messages follow
-      // their actions.
+      // Connect `witness` to the same node as the short-lived clients (`leavers`), so that its
+      // messages follow their actions in the replicated log. An ack for one of its messages then
+      // proves that their earlier actions are in the log.
       boolean connected = witness.resume(to);
       if (!connected) {
         pause(threadRandom, 50);

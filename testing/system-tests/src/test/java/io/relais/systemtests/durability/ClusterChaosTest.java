@@ -59,11 +59,11 @@ class ClusterChaosTest {
         List.of(Event.CUT_OFF, Event.KILL_TWO, Event.KILL_ALL, Event.KILL_ONE));
   }
 
-  /// Runs one round for each event in `usual`, unless `relais.chaos.rounds` sets another number of
-  /// rounds.
+  /// Runs one test round for each failure in `usual`, unless `relais.chaos.rounds` sets another
+  /// number of rounds.
   ///
-  /// @param variants further events, which run only if `relais.chaos.rounds` asks for more rounds.
-  ///   They are skipped by default because `SimulationTest` covers them in every build
+  /// @param variants further failures, which are injected only if `relais.chaos.rounds` asks for
+  ///   more rounds. They are skipped by default because `SimulationTest` covers them in every build
   static void rounds(Start start, Duration timeout, List<Event> usual, List<Event> variants)
       throws IOException {
     List<Event> events = Stream.concat(usual.stream(), variants.stream()).distinct().toList();

@@ -17,9 +17,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A subscriber with a persistent session. It remembers everything it has received across broker
-/// restarts, including its QoS 2 state, and checks the messages against the [Book].
+/// restarts, including its QoS 2 state, and checks the messages against the record of sent messages
+/// ([Book]).
 ///
-/// Owner: guarded by `this`; used by the endpoint's reader thread and the test's threads. Limits:
+/// Owner: guarded by `this`; used by the connection's reader thread and the test's threads. Limits:
 /// withholds at most as many acks as were set with [#withholdAcks].
 final class Consumer {
   /// The prefix of topics whose messages are numbered and must arrive in order.
@@ -39,8 +40,8 @@ final class Consumer {
   private final History history;
   private final Map<String, Received> ordered = new TreeMap<>();
 
-  /// How often each message outside the ordered topics arrived, keyed by its topic and the first
-  /// two words of its payload.
+  /// How often each message arrived, keyed by its topic and the first two words of its payload.
+  /// Covers only the topics whose message order is not checked.
   private final Map<String, Integer> unorderedCounts = new HashMap<>();
 
   private final Map<String, Long> firstNanos = new HashMap<>();
@@ -306,7 +307,8 @@ final class Consumer {
             });
   }
 
-  /// Returns how often a message outside the ordered topics has arrived.
+  /// Returns how often a message has arrived. Works only for topics whose message order is not
+  /// checked, which do not start with [#ORDERED].
   ///
   /// @param key the message's topic and the first two words of its payload
   synchronized int count(String key) {
@@ -317,7 +319,8 @@ final class Consumer {
     return firstNanos.get(key);
   }
 
-  /// Waits until a message outside the ordered topics has arrived.
+  /// Waits until a message has arrived. Works only for topics whose message order is not checked,
+  /// which do not start with [#ORDERED].
   ///
   /// @param key the message's topic and the first two words of its payload
   synchronized boolean await(String key, long untilNanos) {

@@ -36,10 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the rounds of [ClusterChaosTest] on a cluster whose log is in Kafka, RabbitMQ or Redis. The
-/// first round kills the log server under load. With Redis, a second round cuts the power of the
-/// nodes. Other node faults are covered by the simulation, and also by this test if
-/// `relais.chaos.rounds` is set.
+/// Runs the fault injection rounds of [ClusterChaosTest] on a cluster whose replicated log is in
+/// Kafka, RabbitMQ or Redis. The first round kills the log server under load. With Redis, a second
+/// round cuts the power of the nodes. Other node faults are covered by `SimulationTest`, and also
+/// by this test if `relais.chaos.rounds` is set.
 @Tag("faults")
 class ExternalLogChaosTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -96,7 +96,8 @@ class ExternalLogChaosTest {
                     .hasMessageContaining("has only one replica"));
   }
 
-  /// Runs as part of the Kafka test above, because three brokers take a long time to start.
+  /// Called by another Kafka test instead of running on its own, because three Kafka brokers take a
+  /// long time to start.
   private void a_topic_with_unsafe_settings_is_not_used(Admin admin, String url) throws Exception {
     admin.createTopics(List.of(new NewTopic("usual", 1, (short) 3))).all().get();
     String advice =

@@ -10,7 +10,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Records the events of the current round, and the violations among them.
+/// Records the events of the current round of a crash test, and any violations of the broker's
+/// guarantees.
 ///
 /// Owner: any thread; guarded by `this`. Limits: keeps the last 200,000 lines, truncated to 400
 /// characters each, and the first 200 violations.

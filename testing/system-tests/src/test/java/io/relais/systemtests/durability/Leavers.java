@@ -20,8 +20,8 @@ final class Leavers {
   private enum Kind {
     /// The crash ends the connection and the client never returns, so the will is published once.
     LOST,
-    /// Like `LOST`, but the client returns before the will delay has passed, so the will is never
-    /// published.
+    /// The crash ends the connection, but the client returns before the will delay has passed, so
+    /// the will is never published.
     RETURNING,
     /// The session expires long before the will delay has passed, so the will is published once, at
     /// expiry.
@@ -174,7 +174,7 @@ final class Leavers {
           continue; // the restart took so long that the will may have been published
         }
         expectSession(to, leaver, true);
-        // The will must never arrive. `Fates` verifies this at every check, not only at the
+        // The will must never arrive. This expectation is checked repeatedly, not only at its
         // deadline.
         fates.expect(
             leaver.will(), 0, 0, System.nanoTime(), Duration.ofSeconds(leaver.delaySeconds));

@@ -75,7 +75,7 @@ final class Producer {
     return true;
   }
 
-  /// Publishes the topic's next message as soon as the window has room.
+  /// Publishes the topic's next message as soon as fewer than `WINDOW` messages are in flight.
   ///
   /// @param prefix the string to prepend to the topic in the packet: empty, or `$delayed/SECONDS/`
   /// @return the message's number, or 0 if the connection ended before the message was sent

@@ -42,9 +42,10 @@ final class Sharing {
     return producer.publish("", TOPIC + producer.id() + "/q" + qos, qos, false, Book::payload);
   }
 
-  /// Waits until all messages have arrived, a member disconnects, or the deadline passes.
+  /// Waits until all messages have arrived, a client of the shared subscription disconnects, or the
+  /// deadline passes.
   ///
-  /// @return the violations found at that point
+  /// @return the violations of the delivery guarantees found at that point
   List<String> awaitViolations(long untilNanos) {
     while (true) {
       List<String> violations = new ArrayList<>();

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests what happens to the tiles, rules and alarms of a device that is renamed or removed.
+/// Tests what happens to the dashboard tiles, data rules and alarms of a discovered device that is
+/// renamed or removed.
 class DeviceLifecycleTest {
   private static final String DEVICES = "/api/v1/discovery/devices";
   private static final String FREEZER = DEVICES + "/ha:freezer";

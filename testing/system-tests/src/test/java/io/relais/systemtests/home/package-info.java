@@ -1,4 +1,5 @@
-/// Tests of device discovery, boards, and alarm notifications.
+/// Tests of device discovery, boards (dashboard pages that show device values), and alarm
+/// notifications.
 @NullMarked
 package io.relais.systemtests.home;
 

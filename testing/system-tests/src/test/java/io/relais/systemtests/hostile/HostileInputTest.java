@@ -378,7 +378,7 @@ class HostileInputTest {
     // Allow for 384 MiB, which is three quarters of the direct memory, plus the heap that the
     // broker uses while 600 MB of messages pass through it.
     assertThat(memory.mebibytes()).isLessThan(before + 600);
-    before += 64; // the allocator keeps 64 MiB of direct memory, but no more on a repeat
+    before += 64; // raise the baseline: the allocator keeps 64 MiB of direct memory, but only once
   }
 
   @Test

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that the `influx` shell and the Python and Node.js libraries for InfluxDB 1 can read the
-/// history and write to databases.
+/// Tests that the `influx` shell and the Python and Node.js libraries for InfluxDB 1 can query and
+/// write time series through the InfluxDB-compatible API of Relais.
 @Tag("servers")
 class InfluxClientsTest {
   private static final String POINTS =

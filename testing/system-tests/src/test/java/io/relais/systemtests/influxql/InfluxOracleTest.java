@@ -209,8 +209,8 @@ class InfluxOracleTest {
         api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}"))
             .is(201)
             .text("key");
-    // Restart, because the history then builds its summaries of dense points without the usual
-    // delay.
+    // Restart, because the time series database then precomputes its aggregates of closely spaced
+    // points without the usual delay.
     relais.restart(settings);
     return new Endpoint(Api.at(relais.api(), null), key);
   }
@@ -275,8 +275,9 @@ class InfluxOracleTest {
             .collect(joining("\n"));
   }
 
-  /// Whether the history has built summaries of dense points. The API does not show them, so this
-  /// method reads the DuckDB file of the stopped node.
+  /// Whether the time series database has built summaries (precomputed aggregates) of closely
+  /// spaced points. The API does not show them, so this method reads the DuckDB file of the stopped
+  /// node.
   private static boolean hasSummaries(Path data) throws SQLException {
     try (var history =
             DriverManager.getConnection("jdbc:duckdb:" + data.resolve("history/history.duckdb"));

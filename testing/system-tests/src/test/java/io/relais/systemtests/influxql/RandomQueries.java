@@ -152,8 +152,8 @@ final class RandomQueries {
       long start =
           (chance(zone.isEmpty() ? 10 : 70) ? change.timeNanos() : middle)
               - random.nextLong(length);
-      // Without an upper bound, buckets would extend to the current time, which differs between the
-      // two servers.
+      // A query with `GROUP BY time` always gets an upper time bound. Otherwise its buckets would
+      // extend to the current time, which differs between InfluxDB and Relais.
       boolean isOpen = !hasBuckets && chance(25);
       String where = where(isOpen ? openRange(start, length) : closedRange(start, length));
 
@@ -573,8 +573,8 @@ final class RandomQueries {
         case 0 -> "time" + pick(" > ", " >= ") + time(bound(start, length));
         case 1 -> "time" + pick(" < ", " <= ") + time(bound(start, length));
         case 2 -> "time = " + time(pick(points.of(measurement)).timeNanos());
-        // An aggregate without buckets gets the lower bound as its timestamp, so only the upper
-        // bound may depend on the clock.
+        // An aggregate without `GROUP BY time` gets the lower bound of the time range as its
+        // timestamp, so only the upper bound may depend on the clock.
         case 3 -> "time <= now()" + pick("", " - 1h", "-7d", " + 5m");
         default -> "";
       };

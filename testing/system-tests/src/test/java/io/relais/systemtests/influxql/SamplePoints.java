@@ -60,8 +60,8 @@ final class SamplePoints {
     IRREGULAR,
     /// All series report at the same round times.
     SIMULTANEOUS,
-    /// Like [#IRREGULAR], but the points are so frequent that the history precomputes summaries of
-    /// them.
+    /// No two points have the same time, as with [#IRREGULAR]. The points are also so frequent that
+    /// the time series database of Relais precomputes aggregates of them.
     DENSE
   }
 

@@ -16,9 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// SUBSCRIBE packets that arrive together wait for the store only once, which matters on a slow
-/// disk. The test detects this by checking that all their SUBACKs precede the first retained
-/// message.
+/// Checks that SUBSCRIBE packets that arrive together share a single wait for the store, which
+/// matters on a slow disk. If they do, all their SUBACKs precede the first retained message.
 class ConsecutiveSubscribesTest {
   private static final int SUBSCRIPTIONS_MAX = 20;
 

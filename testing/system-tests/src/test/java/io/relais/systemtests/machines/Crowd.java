@@ -16,7 +16,9 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/// Background clients of a node, which fill the memory budgets that the workload does not use.
+/// Background clients that put a node under memory pressure. A node has a separate memory limit
+/// (budget) for sessions, waiting messages and incomplete packets. These clients fill the budgets
+/// that the test's workload does not use.
 ///
 /// Owner: the test thread; publisher threads also call [#endSomeSessions].
 final class Crowd {
@@ -38,7 +40,8 @@ final class Crowd {
     this.connect = connect;
   }
 
-  /// Creates offline persistent sessions until the session budget is almost full.
+  /// Creates offline persistent sessions until the node's memory limit for sessions is almost
+  /// reached.
   void fillSessions() {
     while (leaveSession("crowd" + sessions.get())) {
       sessions.incrementAndGet();
@@ -71,8 +74,8 @@ final class Crowd {
     return !suback.reasons().contains(ReasonCode.QUOTA_EXCEEDED);
   }
 
-  /// Sends packets that are never completed. More than half of the budget for incomplete packets
-  /// remains available to publishers.
+  /// Sends packets that are never completed, so that the node must buffer them. More than half of
+  /// the node's memory for incomplete packets remains available to publishers.
   void holdIncompletePackets() {
     String payload = "x".repeat(INCOMPLETE_PAYLOAD_BYTES);
     byte[] packet = Wire.encode(MqttSocket.publishing("incomplete", payload, 1, 1), MQTT_5);
@@ -82,7 +85,8 @@ final class Crowd {
     }
   }
 
-  /// Fills the budget for waiting messages by publishing to a subscriber that never acknowledges.
+  /// Fills the node's memory for undelivered messages, by publishing to a subscriber that never
+  /// acknowledges.
   void fillWaitingMessages() {
     connect
         .apply("stuck", options -> options.property(Property.RECEIVE_MAXIMUM, 1))

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs one scenario of [MachinesTest] separately, because it is slow: 16 MiB payloads in a cluster
-/// in which a [Crowd] has filled one node's memory. [LargeMessagesTest] covers the resulting
-/// message refusals on a single node.
+/// in which background clients ([Crowd]) have filled one node's memory. [LargeMessagesTest] covers
+/// the resulting message refusals on a single node.
 @Tag("release")
 class CrowdedClusterTest {
   @Test

@@ -43,7 +43,7 @@ class LargeMessagesTest {
   void start(@TempDir Path folder) throws IOException {
     var workload =
         new Workload(
-            Kind.REPLAYED, // adds a stream for load/#
+            Kind.REPLAYED, // makes the node store the messages on load/# for replay
             new Messages(1, 256 * MIB, 1, 1, false),
             new Subscribers(1, 0, 0, Transport.TCP, MQTT_5, false, false));
     nodes = new Nodes(new Scenario(new Machine(4, 512, false, 1), workload, false), folder);

@@ -23,7 +23,8 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
         pick(random, 1, 1, 1, 1, 3));
   }
 
-  /// Returns the JVM options for this machine. The memory options come from the launcher's script.
+  /// Returns the JVM options for this machine. The memory options come from
+  /// `dist/packaging/memory`, as they do for the real `relais` command.
   List<String> jvmOptions(Path folder) throws IOException {
     Path proc = Files.createDirectories(folder.resolve("proc"));
     Files.writeString(proc.resolve("meminfo"), "MemTotal: " + mebibytes * 1024 + " kB\n");
@@ -34,7 +35,7 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
     return options;
   }
 
-  /// The settings for glibc that the launcher puts into the environment.
+  /// The glibc `MALLOC_*` environment variables that the `relais` start script sets.
   static Map<String, String> mallocSettings() throws IOException {
     return Pattern.compile("\\{(MALLOC_\\w+):-(\\d+)}")
         .matcher(Files.readString(Commands.inRepository("dist/packaging/relais")))
@@ -47,7 +48,7 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
     return Math.min(mebibytes / 2, 1024) * (1L << 20);
   }
 
-  /// The budget for messages that wait in memory, as in docs/limits.md.
+  /// The node's memory limit for messages that wait for delivery, as in docs/limits.md.
   long waitingBytesMax() {
     return heapBytes() / 4;
   }

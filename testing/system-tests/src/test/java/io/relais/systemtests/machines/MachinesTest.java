@@ -34,8 +34,8 @@ class MachinesTest {
         new Subscribers(1_000, 1_000, 0, Transport.TLS, MQTT_3_1_1, false, false));
   }
 
-  /// Uses a larger payload, because the image in the previous test fits entirely into the buffers
-  /// of a loopback socket.
+  /// Uses a 10 MB payload, because a payload of 1 MB fits entirely into the buffers of a loopback
+  /// socket.
   @Test
   void a_payload_larger_than_the_socket_buffers_is_not_copied_for_each_tls_device()
       throws IOException {

@@ -87,8 +87,8 @@ class OrderAcrossLoopsTest {
     assertLastValuesAreStored(subscribers, TRIES);
   }
 
-  /// Covers a race in a shared group: a member frees an in-flight slot on its own event loop while
-  /// the group's dispatcher is searching the queue for messages for other members.
+  /// Covers a race in a `$queue` subscription: one subscriber frees an in-flight slot on its own
+  /// event loop while the broker is searching the queue for messages for the other subscribers.
   @Test
   void a_member_that_takes_one_message_at_a_time_gets_each_topic_in_order() {
     for (int loop = 0; loop < LOOPS; loop++) {

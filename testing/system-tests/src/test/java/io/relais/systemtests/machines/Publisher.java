@@ -43,9 +43,9 @@ final class Publisher {
   /// @param onPublished receives the number of each message before the message is sent
   /// @param onRefused runs if the node has no memory for the burst, which is then sent again
   void publishBurst(IntConsumer onPublished, Runnable onRefused) {
-    // For a replay, publish with at least QoS 1, because a stream may miss QoS 0 messages. This
-    // does not change the QoS that subscribers get, because a replay always uses the subscription's
-    // QoS.
+    // If the subscribers use `$replay` to read stored messages, publish with at least QoS 1,
+    // because the node may skip storing QoS 0 messages. The subscribers still get the same QoS,
+    // because `$replay` always delivers with the subscription's QoS.
     int qos =
         Math.max(workload.messages().qos(), workload.kind() == Workload.Kind.REPLAYED ? 1 : 0);
     boolean retain = workload.kind() == Workload.Kind.RETAINED;

@@ -272,8 +272,8 @@ final class Run implements AutoCloseable {
     awaitProgress("the publishers", () -> finished.get() == workload.messages().publishers());
   }
 
-  /// Whether the subscribers that are reading lag behind by more than a sixteenth of the budget for
-  /// waiting messages.
+  /// Whether the publishers are too far ahead of the subscribers that are reading. The threshold is
+  /// a sixteenth of the node's memory limit for undelivered messages.
   private boolean isFarAhead() {
     long lacking;
     if (workload.subscribers().haveOwnTopics()) {
@@ -291,9 +291,9 @@ final class Run implements AutoCloseable {
         && lacking * workload.bytesOfMessage() > scenario.machine().waitingBytesMax() / 16;
   }
 
-  /// Frees some of the node's memory after the node has refused a message. Only a few sessions of
-  /// the [Crowd] are ended each time, so the node finally accepts the message with as little free
-  /// memory as it considers sufficient.
+  /// Frees some of the node's memory after the node has refused a message. Each call ends only a
+  /// few of the background sessions that fill the memory ([Crowd]). So the node eventually accepts
+  /// the message with the least free memory that it considers sufficient.
   private void onRefused() {
     assertThat(workload.messages().payloadBytes())
         .as("the size of a refused payload")
@@ -388,8 +388,8 @@ final class Run implements AutoCloseable {
         && nodes.sum("relais_messages_dropped_total{reason=\"node-behind\"") > 0) {
       return true;
     }
-    // Messages that were in the socket of a disconnected group member are lost without being
-    // counted.
+    // If a member of the shared subscription was disconnected, the messages that were in its socket
+    // are lost without being counted as dropped.
     boolean hasLostMember =
         workload.kind() == Kind.SHARED && subscribers.stream().anyMatch(this::isGone);
     boolean crowdMayLose = scenario.isCrowded() && workload.isStored();

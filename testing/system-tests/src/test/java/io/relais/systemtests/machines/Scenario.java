@@ -5,8 +5,8 @@ import java.util.random.RandomGenerator;
 
 /// A workload on a machine.
 ///
-/// @param isCrowded whether background clients (a [Crowd]) fill those memory budgets of the first
-///   node that the workload does not use
+/// @param isCrowded whether background clients ([Crowd]) put the first node under memory pressure,
+///   by using up the memory limits that the workload itself does not need
 record Scenario(Machine machine, Workload workload, boolean isCrowded) {
   private static final long BYTES_MAX = 400 << 20;
 

@@ -26,9 +26,10 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
     /// The messages are queued while the subscribers' persistent sessions are offline. Then all
     /// subscribers reconnect at the same time.
     QUEUED,
-    /// The subscribers are connected and form one shared group.
+    /// The subscribers are connected, and are all members of one shared subscription.
     SHARED,
-    /// The subscribers all replay a stream at the same time.
+    /// The node stores the published messages. Then all subscribers read them at the same time with
+    /// `$replay` subscriptions.
     REPLAYED
   }
 
@@ -108,8 +109,8 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
     };
   }
 
-  /// Returns the number of messages that a subscriber should receive. For a shared group, this is
-  /// the total for all members.
+  /// Returns the number of messages that a subscriber should receive. For a shared subscription,
+  /// this is the total for all its members.
   int messagesFor(int subscriber) {
     return subscribers.haveOwnTopics
         ? Math.ceilDiv(messages.count - subscriber, subscribers.count)

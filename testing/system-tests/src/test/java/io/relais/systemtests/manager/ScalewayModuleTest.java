@@ -68,7 +68,8 @@ class ScalewayModuleTest {
     return found;
   }
 
-  /// Compares a block, formatted by `terraform fmt`, with the fields of a TypeScript interface.
+  /// Compares a block of the Terraform module, formatted by `terraform fmt`, with the fields of the
+  /// TypeScript interface that describes the same Scaleway resource.
   private void check(String block, String fields, List<String> found) {
     Set<String> required =
         new HashSet<>(

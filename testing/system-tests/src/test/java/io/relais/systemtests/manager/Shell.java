@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Assumptions;
 final class Shell implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(6);
 
-  /// A line for the group file with JVM options that suit short-lived nodes sharing this machine's
-  /// processors.
+  /// A line for the manager's YAML file that describes the nodes. It sets JVM options that suit
+  /// short-lived nodes sharing this machine's processors.
   static final String QUICK = "jvm-options: " + Packages.QUICK_JVM_OPTIONS + "\n";
 
   final Path state;
@@ -109,7 +109,7 @@ final class Shell implements AutoCloseable {
     assertThat(manager.output()).contains(words);
   }
 
-  /// Returns the value of one field of `relais manager list --json` for each node of the group.
+  /// Returns the value of one field of `relais manager list --json` for each managed node.
   List<String> column(String field) {
     return Json.MAPPER
         .readTree(works("list", "--json"))
@@ -122,7 +122,8 @@ final class Shell implements AutoCloseable {
     Files.writeString(file, change.apply(Files.readString(file)));
   }
 
-  /// Returns an API client. For HTTPS, the client trusts only the group's device CA.
+  /// Returns an API client. For HTTPS, the client trusts only the CA that issues the certificates
+  /// which the managed nodes present to devices.
   ApiClient api(String url) throws IOException {
     var tls = new ClientTls(state.resolve("lyon.d/devices-authority.crt"), null, null);
     return new ApiClient(

@@ -207,9 +207,9 @@ class SshGroupTest {
     }
   }
 
-  /// Wipes the installation on one host, and then repairs that node and upgrades the cluster with a
-  /// single `upgrade` command, which saves one node start. The command then restarts the two other
-  /// nodes, a follower and the leader.
+  /// Wipes the installation on one host. A single `upgrade` command then both repairs that node and
+  /// upgrades the cluster, so that the test needs one node start fewer. The command also restarts
+  /// the two other nodes, a follower and the leader.
   private void repairAndUpgradeUnderLoad(List<Hosts.Host> all, Hosts.Host wiped) {
     all.forEach(host -> host.run("cp -al /opt/relais-manager/* /srv/program"));
     Path next = Packages.archiveWithVersion("9.0.0", "/srv/program");

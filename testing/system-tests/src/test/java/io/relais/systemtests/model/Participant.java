@@ -20,10 +20,11 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A client in a randomly generated sequence of actions (a history). It implements the protocol by
-/// hand, randomly sends or withholds acks, and checks incoming messages against its [SessionModel].
+/// A client that takes part in a randomly generated sequence of actions. It implements the protocol
+/// by hand, randomly sends or withholds acks, and checks incoming messages against its
+/// [SessionModel].
 ///
-/// Owner: the thread that runs the history.
+/// Owner: the thread that runs the sequence.
 final class Participant implements AutoCloseable {
   private static final int PACKETS_MAX = 100_000;
 

@@ -43,10 +43,10 @@ class SessionModelTest {
     private final String root;
     private final List<Participant> participants = new ArrayList<>();
 
-    /// The most recently published messages, which a new subscription may still receive. The
-    /// standard defines no order between clients. So the broker may handle another client's later
-    /// SUBSCRIBE before a message that came from a broken connection or is still passing between
-    /// event loops.
+    /// The most recently published messages, which a new subscription may still receive. MQTT
+    /// defines no order between clients, so the broker may handle a later SUBSCRIBE before it
+    /// routes an earlier message. This can happen if the message came from a broken connection, or
+    /// is still passing between event loops.
     private final List<Message> adrift = new ArrayList<>();
 
     private final List<String> steps = new ArrayList<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks that each kind of failure before CONNACK is reported with its own cause and fix, both in
-/// the log and on the device's page.
+/// the log and on the dashboard page for the device.
 @Tag("servers")
 class ConnectFailuresTest {
   private static final String UNNAMED = "(no%20client%20ID)";

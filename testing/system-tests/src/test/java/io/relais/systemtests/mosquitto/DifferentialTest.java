@@ -33,9 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the same [Probes] against a real mosquitto and against Relais, which imports the same
-/// configuration files with `config import`. The header of `configurations.txt` explains the test
-/// cases.
+/// Makes the same connect, publish and subscribe attempts ([Probes]) against a real mosquitto and
+/// against Relais, which imports the same configuration files with `config import`. The header of
+/// `configurations.txt` explains the test cases.
 @Tag("servers")
 @ExtendWith(UsualPorts.class)
 class DifferentialTest {

@@ -90,7 +90,8 @@ final class Pebble implements AutoCloseable {
     }
   }
 
-  /// Returns the settings for a node that the CA can reach.
+  /// Returns the settings that make a node use Pebble as its ACME server, and listen on the port
+  /// where Pebble checks challenges.
   List<String> settings() {
     return List.of(
         "acme.directory=https://127.0.0.1:" + port + "/dir",

@@ -84,8 +84,9 @@ class MemoryTest {
   @Test
   @Tag("faults")
   void a_node_with_the_smallest_heap_loads_more_stored_subscriptions_than_it_would_accept() {
-    // The node charges 36 MB for these 150 subscriptions. After the restart with a 64 MiB heap,
-    // that exceeds the limit of two fifths of the heap (26 MB).
+    // These 150 subscriptions count as 36 MB toward the node's memory limit for sessions and
+    // subscriptions. After the restart with a 64 MiB heap, they exceed that limit, which is two
+    // fifths of the heap (26 MB).
     String topic = "x".repeat(60_000);
     try (RelaisProcess node = start("-Xmx1g");
         Clients clients = new Clients(node)) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// Records the messages that the members of one group received. Each message is identified by the
-/// number in its payload.
+/// Records the messages that the members of one shared subscription received. Each message is
+/// identified by the number in its payload.
 ///
 /// Owner: any thread; guarded by this object's lock. Limits: a wait fails [#TIMEOUT_SECONDS] after
 /// the last delivery.
@@ -56,12 +56,12 @@ final class Deliveries {
   }
 
   /// Checks that every published message was received, and was duplicated only where allowed. When
-  /// a connection closes, its unacknowledged QoS 1 messages go to other members, so QoS 1
-  /// deliveries on closed connections do not count as duplicates. Each message may have at most one
-  /// delivery that was at QoS 2 or on a connection that is still open.
+  /// a connection closes, its unacknowledged QoS 1 messages go to other members of the shared
+  /// subscription. So QoS 1 deliveries on closed connections are ignored, and each message may have
+  /// at most one other delivery.
   ///
-  /// The order in which deliveries are recorded is meaningless: a message that a connection had
-  /// received when it was cut may be read after another member has received the same message.
+  /// The order in which deliveries are recorded is meaningless: the test may read a message from a
+  /// dropped connection after another member has received the same message.
   synchronized void check(Iterable<Integer> published) {
     var lost = new TreeSet<Integer>();
     List<String> duplicated = new ArrayList<>();

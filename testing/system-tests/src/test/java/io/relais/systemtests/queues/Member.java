@@ -118,7 +118,7 @@ final class Member {
     return connection;
   }
 
-  /// One network connection of this member.
+  /// One network connection of this client.
   final class Connection {
     private final Link link;
     private final BlockingQueue<Packet> responses = new LinkedBlockingQueue<>();

@@ -182,7 +182,7 @@ class QueueAndReplayTest {
       MqttSocket publisher = clients.connected(MQTT_5);
       publish(publisher, "jobs/a", 0, 10, 1);
       expect(reader, 0, 10);
-      // subscribing again must not restart the replay
+      // subscribing again must not restart `$replay` from its first message
       reader.subscribe("$replay/1h/jobs/#", 1).disconnect();
       publish(publisher, "jobs/a", 10, 20, 1);
       consumer.expectPublish();

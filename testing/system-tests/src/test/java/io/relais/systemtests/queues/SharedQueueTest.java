@@ -34,8 +34,8 @@ class SharedQueueTest {
   private final String topic = clients.topic();
   private String group = "$share/g/" + topic;
 
-  /// Adds a persistent member and disconnects it, so that the group has a queue. Returns the
-  /// member's client ID.
+  /// Subscribes a client with a persistent session to the shared subscription and disconnects it,
+  /// so that the broker keeps a queue for the subscription. Returns the client ID.
   private String addOfflineMember() {
     String id = clients.id();
     MqttSocket member = clients.open(MQTT_5);
@@ -50,7 +50,8 @@ class SharedQueueTest {
     return member;
   }
 
-  /// Connects and subscribes a member with the given Receive Maximum.
+  /// Connects a client with the given Receive Maximum, and subscribes it to the shared
+  /// subscription.
   private MqttSocket member(boolean persistent, int receiveMaximum, int qos) {
     MqttSocket member = clients.open(MQTT_5);
     member.connect(
@@ -179,8 +180,8 @@ class SharedQueueTest {
     lazy.subscribe(group, 1);
     String other = addOfflineMember();
     publish(0, 5, 1);
-    // The messages may arrive out of order, because some may first go to the other member if the
-    // broker has not yet processed its disconnect.
+    // The messages may arrive out of order. If the broker has not yet processed the disconnect of
+    // the subscriber `other`, it may first send some of them to that subscriber.
     List<String> unacknowledged = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       unacknowledged.add(text(lazy.expectPublish()));
@@ -209,8 +210,8 @@ class SharedQueueTest {
       publishers.get(i % 16).publish(topic + "/" + i % 64, "" + i, 1);
     }
 
-    // With the hash policies, messages that are assigned to `lazy`, which never acknowledges, wait
-    // for that member. So `other` gets fewer messages until `lazy` disconnects.
+    // The hash policies assign each message to a fixed subscriber. Messages for `lazy`, which never
+    // acknowledges, wait in the queue. So `other` gets fewer messages until `lazy` disconnects.
     List<String> got = receive(other, policy.startsWith("hash") ? 40 : 315);
     lazy.cut();
     got.addAll(receive(other, 320 - got.size()));

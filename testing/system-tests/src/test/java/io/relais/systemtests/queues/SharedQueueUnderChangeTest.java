@@ -105,8 +105,8 @@ class SharedQueueUnderChangeTest {
       }
       default -> {
         if (keepsQos2) {
-          // This member keeps its session, because its in-flight QoS 2 messages would be lost if
-          // the session ended.
+          // This subscriber keeps its session, because its in-flight QoS 2 messages would be lost
+          // if the session ended.
           member.subscribe(1);
           member.subscribe(2);
         } else if (memberIndex != 4) {

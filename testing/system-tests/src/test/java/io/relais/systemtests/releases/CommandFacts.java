@@ -14,8 +14,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 
-/// Lists the `relais` subcommands with their options and parameters, as lines for [Interfaces].
-/// They are read from picocli's model, because the help output omits hidden names.
+/// Lists the `relais` subcommands with their options and parameters, as text lines for the
+/// compatibility check between releases ([Interfaces]). They are read from picocli's model, because
+/// the help output omits hidden names.
 ///
 /// Owner: the call of [#of] that creates this object, in [InsideBuild].
 final class CommandFacts {

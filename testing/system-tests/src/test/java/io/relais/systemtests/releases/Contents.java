@@ -19,8 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class Contents {
   private Contents() {}
 
-  /// Asserts that the data directory is undamaged, and that its export equals the export that the
-  /// earlier release made of the sample.
+  /// Asserts that the data directory is undamaged, and that exporting it gives the same result as
+  /// the export that an earlier release saved with `sample`.
   static void assertSame(Path data, Sample sample) throws IOException {
     var export = new StringWriter();
     StoreFiles.export(data, export, "test");

@@ -10,15 +10,15 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The declarative configuration (`/api/v1/declaration`) that a [Sample] contains. It uses every
-/// section, and has tenants and an encrypted secret.
+/// The declarative configuration (`/api/v1/declaration`) in the test data that each release records
+/// ([Sample]). It uses every section, and has tenants and an encrypted secret.
 final class DeclaredData {
   static final String PATH = "/api/v1/declaration";
 
   private static final String KEY = "rk_0123456789abcdef_" + "declared".repeat(8);
 
-  /// The declared access rules replace the rules that [SampleWriter] sets, so the declaration
-  /// repeats those rules.
+  /// The declarative configuration. Its access rules replace all existing ones, so it repeats the
+  /// rules that [SampleWriter] sets.
   private static final String DECLARATION =
       """
       {'users': {'alice': {'password-hash': '%1$s', 'groups': ['acme']}, 'gus': {'password-hash': '%1$s'}},
@@ -43,7 +43,7 @@ final class DeclaredData {
 
   private DeclaredData() {}
 
-  /// @return the declaration that was applied
+  /// @return the declarative configuration that was applied
   static ObjectNode write(Api api) {
     // Signing in with this hash costs far less than with Argon2id.
     String hash = HashAlgorithm.SHA512_PBKDF2.hash("a password of tenants");
@@ -52,16 +52,16 @@ final class DeclaredData {
     return declaration;
   }
 
-  /// Adds the user `temp` to the declaration, and applies it again.
+  /// Adds the user `temp` to the declarative configuration, and applies that configuration again.
   static void extend(Api api, ObjectNode declaration) {
     declaration.withObject("/users").set("temp", declaration.at("/users/gus").deepCopy());
     api.put(PATH, declaration.toString()).is(200);
   }
 
-  /// Asserts that the node still knows which entries the declaration manages, so that applying the
-  /// same declaration again would change nothing.
+  /// Asserts that the node still knows which users, rules and other objects came from the
+  /// declarative configuration, so that applying it again would change nothing.
   ///
-  /// @param declaration the declaration that the earlier release applied last
+  /// @param declaration the declarative configuration that the earlier release applied last
   static void assertStillManaged(Api api, JsonNode declaration) {
     // The dry run also compares the secret of the declared notification channel, so it finds no
     // changes only if the node can decrypt that secret.

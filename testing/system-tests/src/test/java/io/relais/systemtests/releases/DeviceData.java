@@ -13,9 +13,9 @@ import java.time.Duration;
 import org.awaitility.core.ThrowingRunnable;
 import tools.jackson.databind.JsonNode;
 
-/// The discovered devices in a [Sample], with the changes that an operator has made to them, such
-/// as a name and a room. Whether a device counts as available depends on the sample's age, so the
-/// API's responses are not recorded for comparison.
+/// The discovered devices in the test data that each release records ([Sample]), with an operator's
+/// changes to them, such as a name and a room. Whether a device counts as available depends on the
+/// age of the data, so the API's responses are not recorded for comparison.
 final class DeviceData {
   static final String SETTINGS = "/discovery/settings";
 
@@ -59,8 +59,8 @@ final class DeviceData {
     assertThat(heater.text("room")).isEqualTo("Bath");
     eventually(() -> assertThat(entity(api, SHED, "soil").hasNonNull("history")).isTrue());
 
-    // The operator confirmed this switch's command when the sample was written, so it must now work
-    // without a confirmation.
+    // The API asks for a confirmation before it sends a command to a switch. The earlier release
+    // stored that confirmation, so the command must now work without one.
     MqttSocket device = clients.connected(MQTT_5).timeout(TIMEOUT).subscribe("heater/set", 0);
     switchOn(api, "");
     assertThat(MqttSocket.text(device.receive())).isEqualTo("ON");

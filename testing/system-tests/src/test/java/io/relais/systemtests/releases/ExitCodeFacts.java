@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `relais` commands in various situations, and lists their exit codes as lines for
-/// [Interfaces], like `exit relais start, SIGTERM: 0`.
+/// Runs `relais` commands in various situations, and lists their exit codes for the compatibility
+/// check between releases ([Interfaces]). Each result is a line like `exit relais start, SIGTERM:
+/// 0`.
 final class ExitCodeFacts {
   /// The timeout for one command, long enough for a heavily loaded machine.
   private static final Duration RUN_MAX = Duration.ofMinutes(5);
@@ -32,8 +33,9 @@ final class ExitCodeFacts {
     return "exit relais " + situation + ": " + code;
   }
 
-  /// Returns the exit codes of the commands that can share a JVM, as lines for [Interfaces]. The
-  /// result also includes the lines from [CommandFacts], which describe the commands' options.
+  /// Returns the exit codes of the commands that can share a JVM, as text lines for the
+  /// compatibility check ([Interfaces]). The result also includes the lines from [CommandFacts],
+  /// which describe the commands' options.
   static List<String> ofCommands(Build build, ProbedNode node, int deadPort) throws IOException {
     Path home = node.directory.resolve("manager");
     Path group = Files.createDirectories(home.resolve("busy.d"));

@@ -11,9 +11,9 @@ import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
 import java.util.List;
 
-/// The data in a [Sample] that needs cluster format 5: a former member of a tenant, a discovered
-/// device whose values go to a sink, a removed device, a compact tile on a board, and deleted
-/// points in the history.
+/// The part of a release's recorded test data ([Sample]) that needs version 5 of the cluster's data
+/// format. It has a user who was removed from a tenant, a discovered device whose values go to a
+/// sink, a removed device, a compact dashboard tile, and deleted time series points.
 final class Format5Data {
   static final String FORMER_MEMBERS = "/tenants/former-members";
 

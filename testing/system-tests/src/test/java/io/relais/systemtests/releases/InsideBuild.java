@@ -18,8 +18,8 @@ final class InsideBuild {
 
   private InsideBuild() {}
 
-  /// Returns lines for [Interfaces]: the commands and options from [CommandFacts], and the exit
-  /// code in each situation.
+  /// Returns text lines for the compatibility check ([Interfaces]): the commands and options from
+  /// [CommandFacts], and the exit code in each situation.
   ///
   /// @param situations maps the name of each situation to the arguments of `relais`, separated by
   ///   spaces

@@ -23,12 +23,12 @@ class InterfacesTest {
   static final Path RELEASES = Path.of("src/test/resources/releases");
   private static final String RECORDED = "interfaces.txt";
 
-  /// The file that lists the recorded [Interfaces] lines of a release that later builds
-  /// deliberately no longer support. A comment above the lines gives the reason.
+  /// The file that lists the features of a release that later builds deliberately no longer
+  /// support, in the line format of [Interfaces]. A comment above the lines gives the reason.
   private static final String WITHDRAWN = "interfaces-withdrawn.txt";
 
-  /// The file with additional [Interfaces] lines for behaviour that a release had but did not
-  /// describe, so that recording missed it. An example is a required query parameter that the
+  /// The file that lists behaviour that a release had but did not describe, so that the automatic
+  /// recording of its [Interfaces] missed it. An example is a required query parameter that the
   /// OpenAPI document called optional.
   private static final String UNRECORDED = "interfaces-unrecorded.txt";
 

@@ -33,17 +33,17 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /// The classes of a build, or a selection of them. The compatibility promise to Java programs
-/// covers two sets of types. The [#published] types are those in packages such as `spi` and
-/// `embedded`, and may gain members. The [#frozen] types are those that release 1.1.0 exposed, and
-/// only their members of 1.1.0 are covered.
+/// covers two sets of types. The [#published] types are those in public API packages such as `spi`
+/// and `embedded`, and may gain methods and fields. The [#frozen] types are those that release
+/// 1.1.0 exposed, and the promise covers only the methods and fields that they had in 1.1.0.
 ///
 /// @param classes the class files, keyed by names like `io/relais/spi/Sink`
 record JavaApi(SortedMap<String, byte[]> classes) {
   static final String RECORDED = "java-api.jar";
 
-  /// The folder of release 1.1.0. Besides the published packages, its recorded jar contains all
-  /// types that `io.relais.server.Relais` and `ConfigurationLoader` expose, directly or through
-  /// other types.
+  /// The folder with the recorded files of release 1.1.0. Besides the public API packages, its jar
+  /// contains all types that `io.relais.server.Relais` and `ConfigurationLoader` expose, directly
+  /// or through other types.
   static final Path FROZEN_RELEASE = InterfacesTest.RELEASES.resolve("f1594ca0");
 
   private static final Pattern PUBLISHED =
@@ -106,18 +106,18 @@ record JavaApi(SortedMap<String, byte[]> classes) {
         type -> mentionedBy(type).stream().filter(JavaApi::isPublished).toList());
   }
 
-  /// Returns the classes to compare with a release: the [#published] types, and the current version
-  /// of every type in `frozen`, even if no API exposes it any more. Their supertypes are included,
-  /// because a member may move to a supertype, and a new abstract method in a supertype breaks a
-  /// program's subclass.
+  /// Returns the classes to compare with a release: the public API types ([#published]), and the
+  /// current version of every type that release 1.1.0 exposed (`frozen`), even if no API exposes it
+  /// any more. Their supertypes are included, because a member may move to a supertype, and a new
+  /// abstract method in a supertype breaks a program's subclass.
   JavaApi comparable(JavaApi frozen) {
     List<String> names = new ArrayList<>(published().classes.keySet());
     names.addAll(frozen.classes.keySet());
     return select(names, JavaApi::supertypesOf);
   }
 
-  /// Finds the internal types that a [#published] type exposes. A type is internal if it is neither
-  /// published nor among the types that release 1.1.0 exposed (`frozen`).
+  /// Finds the internal types that the public API ([#published]) exposes. A type is internal if it
+  /// is neither in a public API package nor among the types that release 1.1.0 exposed (`frozen`).
   ///
   /// @return lines like `io/relais/spi/Sink exposes io/relais/broker/loop/Outbox`
   List<String> exposedInternalTypes(JavaApi frozen) {
@@ -192,7 +192,8 @@ record JavaApi(SortedMap<String, byte[]> classes) {
         && !flags.has(AccessFlag.SYNTHETIC);
   }
 
-  /// Writes the [#RECORDED] file of a new release.
+  /// Saves the public API classes as a jar in the folder of a new release, so that later builds can
+  /// be compared with them.
   void recordIn(Path release) throws IOException {
     Files.write(release.resolve(RECORDED), published().jar());
   }

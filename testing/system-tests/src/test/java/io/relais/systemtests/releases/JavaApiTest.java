@@ -95,9 +95,9 @@ class JavaApiTest {
             "java storage.Command$Renumber: CLASS_REMOVED");
   }
 
-  /// Records a simulated release with added classes and methods, and compares the current build
-  /// with it. The current build lacks the additions, so each addition that became promised API is
-  /// reported as removed.
+  /// Adds classes and methods to a copy of the current build, records that copy as a release, and
+  /// compares the current build with it. The current build lacks the additions, so exactly those
+  /// that the compatibility promise covers are reported as removed.
   @Test
   void additions_become_promised_api_only_in_the_published_packages(@TempDir Path release)
       throws IOException {

@@ -62,9 +62,9 @@ final class KeyFacts {
     }
   }
 
-  /// Adds the [Interfaces] lines that say that a configuration section has this setting, and
-  /// whether the section requires it. If the section has a `type`, such as an `http` authorization
-  /// source, the lines name that type, because each type has its own settings.
+  /// Adds lines for the compatibility check ([Interfaces]) that say that a configuration section
+  /// has this setting, and whether the section requires it. If the section has a `type`, such as an
+  /// `http` authorization source, the lines name that type, because each type has its own settings.
   private static void addToSection(
       String key, String ofType, boolean isRequired, List<String> facts) {
     int dot = key.lastIndexOf('.');

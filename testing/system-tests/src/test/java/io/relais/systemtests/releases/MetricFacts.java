@@ -47,7 +47,7 @@ final class MetricFacts {
 
   private MetricFacts() {}
 
-  /// Lists the node's metrics as lines for [Interfaces].
+  /// Lists the node's metrics as text lines for the compatibility check ([Interfaces]).
   ///
   /// @param keys the lines from [KeyFacts], which say which settings the build supports
   static Set<String> of(ProbedNode node, Set<String> keys) throws IOException {

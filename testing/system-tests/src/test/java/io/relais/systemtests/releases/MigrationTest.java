@@ -69,9 +69,9 @@ class MigrationTest {
     assertThat(passes).as("writes of a migration").isGreaterThan(10);
   }
 
-  /// Simulates a kill after the migration has deleted some or all of the old tables. The migration
-  /// does not sync between these deletions, so the other tests, which interrupt it at writes and
-  /// syncs, never reach these states.
+  /// Simulates a kill after the migration has deleted some or all of the old database files. The
+  /// migration does not sync between these deletions, so the other tests, which interrupt it at
+  /// writes and syncs, never reach these states.
   @ParameterizedTest
   @ValueSource(strings = {"state/CURRENT", "state"})
   void a_kill_while_the_old_tables_are_deleted_loses_nothing(String deleted, @TempDir Path other)
@@ -109,7 +109,8 @@ class MigrationTest {
     assertThat(Contents.files(data)).isEqualTo(before);
   }
 
-  /// Starts a node on the sample, and injects a fault after `passes` disk operations.
+  /// Starts a node on the old release's data directory, and injects a fault after `passes` disk
+  /// operations.
   ///
   /// @return the node's process, which has exited, or null if the migration finished before the
   ///   fault

@@ -78,9 +78,9 @@ final class ProbedNode implements AutoCloseable {
             .toList());
   }
 
-  /// Starts the only member of a cluster. This node also gets an unreachable authorization source.
-  /// On the standalone node, that source would deny the clients of [TopicFacts], but no client
-  /// connects to this node.
+  /// Starts a cluster with a single node. The node also gets an unreachable authorization source,
+  /// which would deny clients. That is harmless here, because the test's clients ([TopicFacts])
+  /// connect only to the standalone node.
   ///
   /// @param keys the settings that the build supports, as listed by [KeyFacts]
   static ProbedNode clustered(Build build, Path directory, Set<String> keys, int deadPort)

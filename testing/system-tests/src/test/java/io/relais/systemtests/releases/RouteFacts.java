@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/// Lists the REST routes from the OpenAPI document that a node serves, as lines for [Interfaces].
-/// Fields are named by their path in the body, like `$.items[].id`, because programs never see the
-/// name of a schema.
+/// Lists the REST routes from the OpenAPI document that a node serves, as text lines for the
+/// compatibility check between releases ([Interfaces]). Fields are named by their path in the body,
+/// like `$.items[].id`, because programs never see the name of a schema.
 ///
 /// Owner: the call of [#of] that creates this object.
 final class RouteFacts {

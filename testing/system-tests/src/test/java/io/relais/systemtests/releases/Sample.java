@@ -25,8 +25,9 @@ record Sample(String release, Kind kind) {
   enum Kind {
     /// The directory of a killed node.
     NODE,
-    /// A backup of a running node. Taking a backup empties the write-ahead log, which the `NODE`
-    /// sample must keep, so the backup is a separate sample.
+    /// A backup of a running node. It is recorded in a separate run, because taking a backup
+    /// empties the write-ahead log, and the data directory recorded for `NODE` must still contain
+    /// that log.
     BACKUP,
     /// The directories of three killed nodes.
     CLUSTER
@@ -35,8 +36,8 @@ record Sample(String release, Kind kind) {
   private static final Path RELEASES =
       Commands.inRepository("testing/system-tests/src/test/resources/releases");
 
-  /// The member addresses of every cluster sample. They are fixed, because the stored data contains
-  /// them. No other test uses their ports.
+  /// The node addresses in the recorded data of every cluster. They are fixed, because the stored
+  /// data contains them. No other test uses their ports.
   private static final String MEMBERS =
       "cluster.members=n1=127.0.0.1:19871,n2=127.0.0.1:19872,n3=127.0.0.1:19873";
 

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Runs the build of a release to write its [Sample]. No test suite runs this class; only
-/// `testing/system-tests/record-release` does. All data that can expire is set to expire in a
-/// hundred years.
+/// Runs the build of a release to record the test data that later builds must be able to read
+/// ([Sample]). No test suite runs this class; only `testing/system-tests/record-release` does. All
+/// data that can expire is set to expire in a hundred years.
 class SampleWriter {
   private static final String RELEASE = System.getProperty("relais.release", "");
   private static final Path LAUNCHER = Path.of(System.getProperty("relais.checkout", ""), "relais");
@@ -65,8 +65,8 @@ class SampleWriter {
     }
   }
 
-  /// Writes one sample. The nodes are restarted partway through, so that part of the data is in SST
-  /// files or a checkpoint, and the rest is in the log.
+  /// Records one set of test data. The nodes are restarted partway through, so that part of the
+  /// data is in RocksDB's SST files or a snapshot of the store, and the rest is only in the log.
   ///
   /// @return the OpenAPI document of the release
   private String write(Sample sample) throws IOException {
@@ -149,8 +149,9 @@ class SampleWriter {
             "store", "backup", sample.backup().toString(), "--url", cluster.url("n1")));
   }
 
-  /// Waits until the node has a checkpoint. A node creates one every few minutes, but only when it
-  /// applies a log entry, so this method keeps connecting a client to produce entries.
+  /// Waits until the node has a checkpoint (a snapshot of its store). A node creates one every few
+  /// minutes, but only when it applies a log entry, so this method keeps connecting a client to
+  /// produce entries.
   private void awaitCheckpoint(String node) {
     File checkpoints = cluster.home().resolve(node).resolve("checkpoints").toFile();
     await("a checkpoint of " + node)
@@ -187,7 +188,8 @@ class SampleWriter {
     Stream.of(sample.names()).forEach(node -> awaitResponse(cluster.api(node), POINTS, ",12"));
   }
 
-  /// Creates a board, a channel, a republishing rule and a Sparkplug birth message.
+  /// Creates a board with one dashboard tile, an alarm notification channel, a data rule that
+  /// republishes messages, and a Sparkplug birth message.
   ///
   /// @return the API paths that return this data
   private List<String> writeHomeData(Clients clients) {
@@ -205,9 +207,9 @@ class SampleWriter {
     return List.of("/boards", "/channels", "/retained?filter=$sparkplug/%23");
   }
 
-  /// Writes the data that was introduced with cluster format 4: a declarative configuration with
-  /// tenants and a secret, the data of those tenants, discovered devices, the creator of an API
-  /// key, and the time of the last backup.
+  /// Writes the data that was introduced with version 4 of the cluster's data format: a declarative
+  /// configuration with tenants and a secret, the data of those tenants, discovered devices, the
+  /// creator of an API key, and the time of the last backup.
   ///
   /// @param recorded receives the values that [StoredDataTest] needs to use this data
   /// @return the API paths that return this data

@@ -79,8 +79,8 @@ class StoredDataTest {
     assertAllDataIsIntact(sample, true);
   }
 
-  /// This test uses the stored data of an earlier release's cluster. All such samples use the same
-  /// fixed ports, so the tests that start them must all be in this class.
+  /// This test uses the stored data of an earlier release's cluster. All recorded clusters use the
+  /// same fixed ports, so the tests that start them must all be in this class.
   @Test
   @Tag("cluster")
   void a_node_with_an_empty_disk_gets_the_old_defaults_from_its_cluster() throws IOException {
@@ -97,8 +97,8 @@ class StoredDataTest {
   }
 
   /// @param isDirectory whether the data is an unpacked data directory rather than a restore or an
-  ///   import; if so, it includes the history, and the nodes run as processes that are killed again
-  ///   at the end
+  ///   import; if so, it includes the time series data, and the nodes run as processes that are
+  ///   killed again at the end
   private void assertAllDataIsIntact(Sample sample, boolean isDirectory) throws IOException {
     if (!isDirectory) {
       cluster.embed();

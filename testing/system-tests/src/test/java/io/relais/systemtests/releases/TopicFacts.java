@@ -16,8 +16,9 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// Lists the topics with a special meaning, such as `$SYS` and `$events`, as lines for
-/// [Interfaces]. It probes how a node handles each topic, and omits the line if the probe fails.
+/// Lists the topics with a special meaning, such as `$SYS` and `$events`, as text lines for the
+/// compatibility check between releases ([Interfaces]). It probes how a node handles each topic,
+/// and omits the line if the probe fails.
 ///
 /// Owner: the call that creates this object.
 final class TopicFacts {

@@ -25,7 +25,8 @@ public final class Asking {
     await().pollInSameThread().atMost(ProcessCluster.TIMEOUT).untilAsserted(assertion);
   }
 
-  /// Runs an SQL query on the history, and returns the rows as JSON with single quotation marks.
+  /// Runs an SQL query on the node's time series database, and returns the rows as JSON with single
+  /// quotation marks.
   public static String sql(Api api, String sql) {
     return api.post("/api/v1/history/sql", Json.MAPPER.writeValueAsString(Map.of("sql", sql)))
         .is(200)
@@ -52,8 +53,8 @@ public final class Asking {
     api.put("/api/v1/rules/" + name, Api.json(definition)).is(204);
   }
 
-  /// Waits until the rule's destinations have received all acknowledged messages, and returns the
-  /// rule's state.
+  /// Waits until the data rule has passed all acknowledged messages to its destinations, and
+  /// returns the rule's status from the REST API.
   static JsonNode settled(Api api, String rule) {
     return await()
         .pollDelay(Duration.ZERO)

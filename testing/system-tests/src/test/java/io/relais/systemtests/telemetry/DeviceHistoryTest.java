@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Tests recording the history of discovered devices. Each device gets its own data rule, and the
-/// test uses more devices than the 100 data rules that the configuration allows.
+/// Tests recording the values of discovered devices as time series. Each device gets its own data
+/// rule, and the test uses more devices than the 100 data rules that the configuration allows.
 class DeviceHistoryTest {
   private static final int DEVICES = 110;
 

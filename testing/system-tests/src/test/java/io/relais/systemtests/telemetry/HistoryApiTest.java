@@ -27,7 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Tests the path from a PUBLISH to the responses of the history API, on one node.
+/// Tests on one node that published messages are recorded as time series and returned by the REST
+/// API (`/api/v1/history`).
 class HistoryApiTest {
   private static final String RULE = "telemetry.rules.plant.filter=plant/{site}/{machine}";
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests real processes that are killed, lose power or fill their disk while they record history.
+/// Tests real node processes that are killed, lose power or fill their disk while they record
+/// messages as time series.
 @Tag("faults")
 class HistoryFaultsTest {
   private static final String RULE = "telemetry.rules.plant.filter=plant/{kind}";
@@ -127,9 +128,9 @@ class HistoryFaultsTest {
     nodes.startAlone("n", disk.environment(), RULE, data);
     MqttSocket client = nodes.connect("n", "device", options -> options);
     Api api = nodes.api("n");
-    // Each round also syncs the stream offset that the history reached in the previous round, so
-    // the store deletes those messages. Count the points with a query, because an export would sync
-    // the history's folder and so hide the loss of the new write-ahead log.
+    // Each round also makes the store sync how far DuckDB had recorded the messages in the previous
+    // round, so the store deletes its own copies of them. Count the points with a query, because an
+    // export would sync DuckDB's folder and so hide the loss of the new write-ahead log.
     for (int round = 0; round < 3; round++) {
       publish(client);
       soon(

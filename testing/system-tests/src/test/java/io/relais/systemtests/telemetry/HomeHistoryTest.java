@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the history features for home use: meter readings, days in a local time zone, and
+/// Tests the time series features for home use: meter readings, days in a local time zone, and
 /// spreadsheet import and export.
 class HomeHistoryTest {
   @RegisterExtension

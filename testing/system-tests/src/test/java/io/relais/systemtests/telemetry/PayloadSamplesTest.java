@@ -33,11 +33,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Stores the samples in `payloads.jsonl`, which are modelled on what real devices send. Each
-/// sample is stored with the data rule that comes with it and with the rule that Relais proposes.
-/// The expected rows were written by a language model (model-labelled). If a sample's `class` is
-/// `option`, its own rule lacks options that the payload needs, so usually only the proposed rule
-/// is checked.
+/// Tests how data rules store the sample payloads in `payloads.jsonl`, which are modelled on what
+/// real devices send. Each sample is stored twice: with the data rule given in the file, and with
+/// the rule that Relais proposes for the payload. The expected rows were written by a language
+/// model (model-labelled). Samples with `"class": "option"` need options that the given rule lacks,
+/// so usually only the proposed rule is checked for them.
 @Tag("servers")
 class PayloadSamplesTest {
   @RegisterExtension

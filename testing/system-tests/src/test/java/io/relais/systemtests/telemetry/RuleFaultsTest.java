@@ -25,17 +25,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the state that data rules keep in the store: the stream offset up to which they have
-/// republished messages, and the Sparkplug birth messages.
+/// Tests the state that data rules keep in the store: how far each rule has got in republishing the
+/// stored messages, and the Sparkplug birth messages.
 @Tag("faults")
 class RuleFaultsTest {
-  /// A birth message encoded with sparkplug-payload 1.0.3. Alias 1 is the Int32 metric `level`, and
-  /// alias 2 is the UInt32 metric `count`.
+  /// A Sparkplug birth message encoded with sparkplug-payload 1.0.3. Alias 1 is the Int32 metric
+  /// `level`, and alias 2 is the UInt32 metric `count`.
   static final String BIRTH = "Eg0KBWxldmVsEAEgA1ABEg0KBWNvdW50EAIgB1gCGAA=";
 
   static final String SWAPPED_BIRTH = "Eg0KBWxldmVsEAIgA1ABEg0KBWNvdW50EAEgB1gCGAA=";
 
-  /// A data message with only alias 1, whose value has the bit pattern of -12.
+  /// A Sparkplug data message with one metric, which is identified only by alias 1. Its value has
+  /// the bit pattern of -12.
   static final String DATA = "EggQAVD0////DxgB";
 
   private static final String[] ALL = {"n1", "n2", "n3"};
@@ -46,8 +47,8 @@ class RuleFaultsTest {
   @Test
   void killed_leaders_neither_lose_nor_duplicate_a_message_nor_forget_a_sparkplug_birth() {
     nodes.create(ALL);
-    // The expression is slow, so that the leader is killed while it is still processing its
-    // backlog.
+    // The data rule's condition is slow to evaluate, so that the leader is killed while messages
+    // are still waiting for the rule.
     soon(
         () ->
             rule(

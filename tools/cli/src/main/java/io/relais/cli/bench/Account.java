@@ -7,9 +7,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the messages that one receiver got, with one [Flow] per publisher. A receiver is either a
-/// subscriber or all members of a shared group together.
+/// subscriber or all members of a shared subscription together.
 ///
-/// Owner: the receiver's loop. All members of a group are on the same loop.
+/// Owner: the receiver's loop. All members of a shared subscription are on the same loop.
 final class Account {
   /// The maximum number of publishers to track if they are not known in advance, because they
   /// belong to another `relais bench` run.
@@ -28,14 +28,14 @@ final class Account {
     this.schedule = schedule;
   }
 
-  /// Creates the account of a receiver that should get all messages from a range of this run's
-  /// publishers.
+  /// Creates a tracker for a receiver that should get all messages from a range of publishers in
+  /// this `relais bench` run.
   static Account of(int firstPublisher, int publishers, Schedule schedule) {
     return new Account(firstPublisher, publishers, schedule);
   }
 
-  /// Creates the account of a receiver that does not know the publishers in advance. Each
-  /// publisher's [Flow] starts at the first message that arrives from that publisher.
+  /// Creates a tracker for a receiver that does not know the publishers in advance. Tracking of
+  /// each publisher starts at the first message that arrives from that publisher.
   static Account open() {
     return new Account(0, 0, null);
   }

@@ -27,7 +27,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One MQTT connection, from opening the socket to DISCONNECT. Output is collected in one buffer,
-/// which is written to the socket at the end of a turn. The connection owns the buffer until then.
+/// which is written to the socket after each batch of received packets or scheduled messages. The
+/// connection owns the buffer until then.
 ///
 /// Owner: the loop.
 final class Connection extends ChannelInboundHandlerAdapter {

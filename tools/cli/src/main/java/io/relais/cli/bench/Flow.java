@@ -4,10 +4,10 @@ package io.relais.cli.bench;
 /// order.
 ///
 /// Every sequence number below `base` has arrived or is no longer tracked. Messages that arrived
-/// after a gap are marked in a circular bit set, which grows up to [#WINDOW] bits. A gap that falls
-/// further behind is no longer tracked, only counted. A message from such a gap cannot be
-/// distinguished from a duplicate, so a message below `base` counts as new while any of those
-/// messages are still missing.
+/// after a gap are marked in a circular bit set, which grows up to [#WINDOW] bits. Older missing
+/// messages are only counted, and their sequence numbers are forgotten. If one of them arrives
+/// late, it cannot be distinguished from a duplicate. So a message below `base` counts as new while
+/// that count is above zero.
 ///
 /// Owner: the subscriber's loop.
 final class Flow {

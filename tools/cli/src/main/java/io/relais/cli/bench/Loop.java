@@ -65,10 +65,10 @@ final class Loop {
     events.execute(work);
   }
 
-  /// Passes each item of this loop's schedule to `sink` when the item is due. Does not block: the
-  /// method reschedules itself until the schedule ends.
+  /// Calls `sink` for each of this loop's scheduled messages or connection attempts when it is due.
+  /// Does not block: the method reschedules itself until the schedule ends.
   ///
-  /// @param onEnd called after the last item has been passed to the sink, or after [#stop]
+  /// @param onEnd called after the last call to `sink`, or after [#stop]
   void onDrive(Pace pace, Pace.Sink sink, long startNanos, Runnable onEnd) {
     collecting = true;
     long next = stopped ? -1 : pace.advance(now() - startNanos, sink);
@@ -113,8 +113,8 @@ final class Loop {
     return lastMessageNanos;
   }
 
-  /// Flushes the connection at the end of the current turn, or immediately if called outside a
-  /// turn.
+  /// Flushes the connection. If [#onDrive] is sending a batch of scheduled messages, the flush is
+  /// deferred until the end of that batch.
   void flushSoon(Connection connection) {
     if (collecting) {
       unflushed.add(connection);

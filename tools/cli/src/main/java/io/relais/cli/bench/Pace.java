@@ -1,16 +1,16 @@
 package io.relais.cli.bench;
 
-/// Iterates over one loop's part of a schedule in order of due time. It never waits for a client
-/// and never skips an item. After a stall, it emits all items that became due in the meantime, with
-/// their original due times.
+/// Iterates over one event loop's scheduled messages or connection attempts, in order of due time.
+/// It never waits for a client and never skips an item. After a stall, it emits all items that
+/// became due in the meantime, with their original due times.
 ///
 /// Owner: the loop.
 final class Pace {
-  /// The maximum number of items per turn, so that a loop that is behind schedule still reads from
-  /// its sockets.
+  /// The maximum number of scheduled items that one call to [#advance] emits, so that an event loop
+  /// that is behind schedule still reads from its sockets.
   private static final int TURN_MAX = 1_000;
 
-  /// Receives the items that are due.
+  /// Called for each scheduled message or connection attempt when it is due.
   interface Sink {
     void onDue(int publisher, long sequence, long dueNanos);
   }
@@ -30,11 +30,11 @@ final class Pace {
     publisher = first;
   }
 
-  /// Passes the items that are due to the sink.
+  /// Passes the scheduled items that are due to `sink`, at most [#TURN_MAX] per call.
   ///
   /// @param elapsedNanos the time since the start of the schedule
   /// @return the due time of the next item relative to the start, or -1 if there are no more items.
-  ///   The time is at or before `elapsedNanos` if the limit per turn was reached
+  ///   The time is at or before `elapsedNanos` if the limit per call was reached
   long advance(long elapsedNanos, Sink sink) {
     for (int n = 0; !isOver(); n++) {
       long due = schedule.dueNanos(publisher, sequence);

@@ -77,7 +77,8 @@ final class Subscriber implements Connection.Peer {
   }
 
   /// Starts counting the messages that were scheduled for `countFromNanos` or later. Applies only
-  /// to the `sub` scenario, which does not know the publishers (see [Account#open]).
+  /// to the `sub` scenario, in which the publishers belong to another benchmark run and are not
+  /// known in advance (see [Account#open]).
   void onStart(long countFromNanos) {
     this.countFromNanos = countFromNanos;
   }

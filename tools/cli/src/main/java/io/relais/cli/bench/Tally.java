@@ -5,8 +5,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The counters that all loops share. Warm-up messages are not counted, except in `written` and
-/// `settled`.
+/// The benchmark's counters, which all event loops share. Warm-up messages are not counted, except
+/// in `written` (sent) and `settled` (acknowledged or refused by the server).
 ///
 /// Owner: any thread may increment. The sums are exact once the loops are idle.
 final class Tally {

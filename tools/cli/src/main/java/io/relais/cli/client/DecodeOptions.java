@@ -82,7 +82,8 @@ final class DecodeOptions {
 
   /// Returns the filters for all Sparkplug birth messages under a topic prefix.
   ///
-  /// @param prefix the mount point of a tenant, or an empty string for no prefix
+  /// @param prefix the prefix of a tenant's topics, such as `acme/`, or an empty string for no
+  ///   prefix
   private static Stream<String> birthFiltersBelow(String prefix) {
     return Stream.of(
             Sparkplug.CERTIFICATES + "#",

@@ -363,8 +363,9 @@ final class ApiOptions {
     }
   }
 
-  /// Prints the response of an `explain` endpoint: one line for each step that the broker would
-  /// take, followed by the overall outcome.
+  /// Prints the response of an `explain` endpoint, which predicts how the broker would handle a
+  /// message, a subscription or a client. Prints one line for each processing step, followed by the
+  /// overall outcome.
   void explain(JsonNode explanation) {
     PrintWriter out = command.commandLine().getOut();
     if (json) {

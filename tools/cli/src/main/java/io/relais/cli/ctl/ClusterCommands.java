@@ -110,8 +110,8 @@ final class ClusterCommands implements Callable<Integer> {
               undo ? "DELETE" : "PUT",
               ApiClient.path("/api/v1/nodes/{}/drain", Map.of(), node),
               null);
-          // Do not claim that the node accepts clients again: a node that has paused itself because
-          // its disk is nearly full (StepAside) still refuses them after the drain.
+          // After `--undo`, do not say that the node accepts clients again. A node that has paused
+          // itself because its disk is nearly full still refuses clients.
           apiOptions.printText(
               undo ? "The drain of " + node + " has ended." : node + " is draining.");
         });

@@ -6,7 +6,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// The commands for bridges and sources.
+/// The commands for bridges to other MQTT brokers, and for sources, which read from Kafka, RabbitMQ
+/// or Redis.
 final class ConnectorCommands {
   private ConnectorCommands() {}
 

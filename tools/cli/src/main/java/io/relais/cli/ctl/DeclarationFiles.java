@@ -201,8 +201,8 @@ final class DeclarationFiles {
     }
   }
 
-  /// Moves the `groups` section into the users, because the node only knows groups as a field of
-  /// each user.
+  /// Converts the `groups` section, which lists the users of each group, into a `groups` field on
+  /// each user. The node accepts only the second form.
   private void addGroups() throws IOException {
     JsonNode groups = requireNonNullElse(all.remove("groups"), all.objectNode());
     if (!groups.isObject() || !groups.valueStream().allMatch(JsonNode::isArray)) {

@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// Explains why a history query returned nothing, and lists what exists instead.
+/// Explains why a query for stored time series data returned nothing, and lists the measurements,
+/// fields or tags that exist instead.
 final class EmptyQuery {
   private static final int NAMES_MAX = 30;
 

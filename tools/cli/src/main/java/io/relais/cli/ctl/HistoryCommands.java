@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The commands for the history, which holds the values that data rules have stored.
+/// The commands for the history, the built-in time series database to which data rules write.
 @Command(
     name = "history",
     mixinStandardHelpOptions = true,

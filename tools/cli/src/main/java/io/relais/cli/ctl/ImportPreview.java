@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// Describes how a node parses a file that is imported into the history.
+/// Describes to the user how a node parses a file that is imported into the built-in time series
+/// database.
 final class ImportPreview {
   private ImportPreview() {}
 
@@ -34,8 +35,9 @@ final class ImportPreview {
     return lines;
   }
 
-  /// Describes the point counts of an import. Also reports the points that are skipped or kept only
-  /// as summaries, so that the user knows this before deleting the imported file.
+  /// Describes how many data points an import contains. Also reports how many are skipped, or kept
+  /// only as aggregates per time interval, so that the user knows this before deleting the imported
+  /// file.
   static String counts(JsonNode result) {
     long points = result.path("points").asLong();
     long skipped = result.path("skipped").asLong(0);

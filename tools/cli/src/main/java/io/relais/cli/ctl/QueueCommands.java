@@ -11,7 +11,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands for queues and streams.
+/// The commands for the queues behind `$queue` subscriptions, and for the stored message streams
+/// that clients can replay.
 final class QueueCommands {
   private QueueCommands() {}
 

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// Warns the operator, after a change, how much of the history a shorter retention will delete.
+/// After a change that shortens a retention period, warns the operator how much stored time series
+/// data will be deleted.
 final class RetentionWarnings {
   static final String PATH = HistoryCommands.PATH + "pending-deletions";
 
@@ -20,8 +21,8 @@ final class RetentionWarnings {
   /// Prints the warnings. Never fails, because the change has already been made.
   static void print(ApiOptions options, ApiClient api) {
     try {
-      // Each node of a cluster reports its own history, so a measurement can be listed several
-      // times. Keep one warning per measurement.
+      // Each cluster node reports on its own time series database, so a measurement can be listed
+      // several times. Keep one warning per measurement.
       Map<String, String> byMeasurement = new LinkedHashMap<>();
       for (JsonNode pending : Lists.all(api, PATH, Map.of())) {
         byMeasurement.putIfAbsent(

@@ -13,7 +13,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The options that define a data rule, either directly, with a file, or both.
+/// The options that define a data rule. The user can give the rule's settings on the command line,
+/// in a file, or both.
 final class RuleOptions {
   private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
 

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The commands for data rules, which convert messages into points.
+/// The commands for data rules, which convert MQTT messages into time series data points.
 @Command(
     name = "data-rules",
     aliases = "telemetry",

@@ -34,7 +34,7 @@ final class ChangeOptions {
     }
   }
 
-  /// Returns the arguments for running another manager command on the same group.
+  /// Returns the arguments for running another `relais manager` command on the same managed broker.
   List<String> command(String name) throws IOException {
     List<String> words = new ArrayList<>(List.of("manager", name, "--group", group.files().name()));
     if (group.yes) {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that open a group's dashboard to the network.
+/// The options that make a managed broker's dashboard reachable from the network.
 final class DashboardOptions {
   @Option(
       names = "--dashboard",
@@ -26,10 +26,10 @@ final class DashboardOptions {
           "In a cloud, the networks that the firewall admits to the dashboard, like 203.0.113.0/24.")
   List<String> networks = List.of();
 
-  /// Returns the networks that may reach the dashboard. Prompts for them if the group needs them
-  /// and there is a terminal.
+  /// Returns the networks that may reach the dashboard. Prompts for them if the cloud firewall
+  /// still needs them and there is a terminal.
   ///
-  /// @return the networks, or an empty list to keep the group's current networks
+  /// @return the networks, or an empty list to keep the current networks
   List<String> networksFor(Group group, boolean mayAsk) {
     if (access == null && !networks.isEmpty()) {
       throw new InvalidInputException("--dashboard-from needs --dashboard https");

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that specify new instances, either by number or by host.
+/// The options that specify the broker nodes to create, either as a count or as a list of hosts.
 final class Machines {
   @Option(
       names = "--instances",

@@ -277,8 +277,9 @@ public final class ManagerCommand implements Callable<Integer> {
     change(
         options,
         group -> {
-          // The user gave no instance, so the last one was chosen. Add its name to the command for
-          // resuming, because by then another instance may be the last.
+          // The user named no node to remove, so the last node in the list was chosen. Add its name
+          // to the command that resumes an interrupted removal, because by then another node may be
+          // the last.
           if (instance == null) {
             resume = Stream.concat(requireNonNull(resume).stream(), Stream.of(name)).toList();
           }
@@ -625,8 +626,8 @@ public final class ManagerCommand implements Callable<Integer> {
         new ManagedGroup.Options(version, Duration.ZERO, false));
   }
 
-  /// Applies a change to a group. After a failure, reports what failed, what was done, and how to
-  /// continue.
+  /// Applies a change to a managed broker (a single node or a cluster). After a failure, reports
+  /// what failed, what was done, and how to continue.
   private void change(ChangeOptions options, Change change) throws IOException {
     GroupFiles files = options.group.files();
     var terminal =

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The options that describe a new group.
+/// The options that describe a new group, which is one managed broker: a single node or a cluster.
 final class NewGroup {
   @Mixin Machines machines = new Machines();
 
@@ -166,9 +166,9 @@ final class NewGroup {
         module == null ? null : module.toAbsolutePath().normalize().toString(), values);
   }
 
-  /// Returns the value of `--devices`. If the option is absent and the provider's default is TLS
-  /// only, returns both TLS and plain ports, because scripts written before the option existed
-  /// expect the plain ports too.
+  /// Returns the value of `--devices`, which selects TLS listeners, plain listeners or both. If the
+  /// option is absent and the hosting provider's default is TLS only, returns `BOTH`, because
+  /// scripts written before the option existed expect the plain ports too.
   private Group.@Nullable Devices devices() {
     return devices == null && Group.defaultDevices(provider(), image) != null
         ? Group.Devices.BOTH

@@ -22,7 +22,8 @@ final class Terminal implements Dialog {
   private static final String CLEAR_LINE = "\r\033[K";
   private static final int WIDTH = 78;
 
-  /// What is printed about the steps.
+  /// How the steps of a manager command are printed: as the plan of a dry run, as live progress, or
+  /// not at all.
   enum Shows {
     PLAN,
     PROGRESS,

@@ -28,8 +28,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `relais cluster try`: runs a local manager group for as long as the command runs, and suggests
-/// things to try with it. A node that is killed is restarted.
+/// `relais cluster try`: runs a three-node cluster on this machine for as long as the command runs,
+/// and suggests things to try with it. A node that is killed is restarted.
 ///
 /// Owner: the main thread. On exit, the JVM's shutdown thread interrupts the main thread and waits
 /// for it.
@@ -74,8 +74,8 @@ public final class TryCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Group newGroup = Group.local(instances(port));
     if (dir == null || !files(dir).exists()) {
-      // Check the ports before the group is saved, because later runs in the same directory reuse
-      // the saved ports.
+      // Check the ports before the cluster's definition is saved, because later runs in the same
+      // directory reuse the saved ports.
       requireFreePorts(newGroup.instances(), false);
     }
     Path folder = dir == null ? Files.createTempDirectory("relais-cluster-") : dir;

@@ -117,8 +117,8 @@ final class BridgeSection {
     return name;
   }
 
-  /// @param name the name that [#name] has returned
-  /// @return the entry, or null if the bridge is not imported
+  /// @param name the bridge's name in Relais, as returned by [#name]
+  /// @return the bridge's entry for the `bridges` setting, or null if the bridge is not imported
   @Nullable Map<String, Object> convert(String name) throws IOException {
     List<Map<String, Object>> entries = TopicLines.entries(topics, report);
     String problem =

@@ -248,8 +248,9 @@ final class DynamicSecurity {
       throw named.error(
           "has '%s' in the role %s, which is not a valid topic filter".formatted(filter, role));
     }
-    // Only mosquitto 2.1 and later substitute %u and %c. They also write changeIndex to this file,
-    // so without changeIndex, the placeholders are plain text.
+    // Only mosquitto 2.1 and later substitute %u and %c. These versions also write a `changeIndex`
+    // field to the plugin's JSON file. So if that field is missing, the placeholders are plain
+    // text.
     boolean isLiteral = AccessRule.hasPlaceholder(filter) && !root.has("changeIndex");
     if (filter.startsWith("$CONTROL") || AccessRule.isVoid(filter)) {
       return;

@@ -367,7 +367,8 @@ final class ListenerSection {
     return options.containsKey(key) ? required(key).firstWord() : defaultValue;
   }
 
-  /// Leaves the listener out if its mount point is not valid for a tenant.
+  /// Excludes the listener from the import if its `mount_point` cannot be used as the topic prefix
+  /// of a Relais tenant.
   void checkMountPoint(List<ListenerSection> all) {
     Line mountPoint = option("mount_point");
     if (mountPoint == null) {

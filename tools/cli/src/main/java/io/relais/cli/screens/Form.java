@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Prompts the user for the settings of a new group, or of additional instances.
+/// Prompts the user for the settings of a new managed broker (a single node or a cluster), or of
+/// additional nodes.
 record Form(Dialogs dialogs, String title) {
   private static final Map<Text, String> IMAGES =
       Map.of(Text.EMQX, "emqx/emqx:5.0.9", Text.MOSQUITTO, "eclipse-mosquitto:2");
@@ -264,7 +265,8 @@ record Form(Dialogs dialogs, String title) {
         List.of());
   }
 
-  /// Lets the user choose a backup file. Lists the group's own backups, newest first.
+  /// Lets the user choose a backup file. Lists the backups that the manager has taken of this
+  /// broker, newest first.
   Path backup(GroupFiles files) throws IOException {
     List<Choice<Optional<Path>>> choices = new ArrayList<>();
     for (Path file : files.listBackups()) {

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The screen that lists the instances of a group, and the menu for each instance. Every menu entry
-/// calls the same [ManagedGroup] method as the corresponding command.
+/// The screen that lists the nodes of one managed broker, and the menu for each node. Every menu
+/// entry calls the same [ManagedGroup] method as the corresponding command.
 ///
 /// Owner: the UI thread. The shutdown hook calls [#unfinished] and [#close].
 final class GroupScreen {
@@ -59,8 +59,8 @@ final class GroupScreen {
 
   private volatile @Nullable Watch watch;
   private volatile String unfinished = "";
-  // false for other brokers, whose menus offer neither adding instances nor upgrading from a
-  // package
+  // false if the managed broker is not Relais, in which case the menus offer neither adding nodes
+  // nor upgrading from a package
   private boolean isRelais = true;
   private boolean isLocal;
 
@@ -411,8 +411,8 @@ final class GroupScreen {
       plan.addAll(0, dialogs.rows(Text.PLAN));
       dialogs.confirm(job.title, plan, Text.RUN_PLAN);
     }
-    // If Add is interrupted, tell the user to resume with Install, because the group's file already
-    // lists the new instances and Add would create more.
+    // If the Add action is interrupted, tell the user to resume with Install. The broker's
+    // definition file already lists the new nodes, so Add would create more.
     List<Row> done = job.make(action == Text.ADD ? Text.INSTALL : action);
     done.addAll(networkAddress(instances().getFirst()));
     if (dialogs.choose(job.title, done, List.of(dashboardLabel(), Text.CONTINUE))
@@ -454,8 +454,8 @@ final class GroupScreen {
           return progress.run(
               () -> {
                 stopWatching(
-                    // stop the status polling, which would recreate the group's folder after a
-                    // destroy
+                    // stop the status polling, which would recreate the manager's folder for a
+                    // broker that has just been destroyed
                     options.timeout());
                 try (var group = new ManagedGroup(files, progress, runOptions)) {
                   change.make(group, remedies);
@@ -518,7 +518,8 @@ final class GroupScreen {
     return new Progress(dialogs, title, kind, passwords);
   }
 
-  /// Opens the group for work that reports no steps and does not prompt the user.
+  /// Opens the managed broker for background work, which shows no progress and does not prompt the
+  /// user.
   private ManagedGroup openQuietly() {
     return new ManagedGroup(files, progress(files.name(), Kind.LOOK), options);
   }

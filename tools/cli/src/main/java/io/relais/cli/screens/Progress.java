@@ -57,8 +57,8 @@ final class Progress implements Dialog {
   private int planned;
   private volatile boolean isShown;
 
-  /// @param passwords the passwords that have worked for this group. A successful task adds the
-  ///   passwords that it used
+  /// @param passwords the sudo and admin passwords that have worked for this managed broker. A
+  ///   successful task adds the passwords that it used
   Progress(Dialogs dialogs, String title, Kind kind, Map<Text, String> passwords) {
     this.dialogs = dialogs;
     this.title = title;

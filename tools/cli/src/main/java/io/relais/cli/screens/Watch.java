@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Polls the status of a group in the background, so that the UI never waits for a host.
+/// Polls the status of a managed broker's nodes in the background, so that the UI never waits for a
+/// host.
 ///
 /// Owner: the polling thread. Other threads may read the latest status and call [#stop].
 final class Watch {

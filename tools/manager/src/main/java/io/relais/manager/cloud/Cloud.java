@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Manages the machines that Terraform creates for a group. The Terraform module takes the instance
-/// names and returns the addresses.
+/// Manages the machines that Terraform creates for one managed broker. The Terraform module takes
+/// the node names and returns the addresses.
 ///
 /// The manager records each machine before installing anything on it. It never applies a plan that
 /// deletes a recorded machine, unless that is the purpose of the command.
 ///
-/// Owner: the thread that runs the command, which holds the group's lock.
+/// Owner: the thread that runs the command, which holds the broker's lock file.
 public final class Cloud {
   private static final String WAIT_FOR_LOCK = "-lock-timeout=15m";
   private static final String PLAN = "tfplan";
@@ -67,7 +67,7 @@ public final class Cloud {
     terraform = new TerraformProgram(folder, steps.environment.terraform());
   }
 
-  /// Whether Terraform may have created anything for this group.
+  /// Whether Terraform may have created any cloud resources for this managed broker.
   public static boolean wasUsed(GroupFiles files, Group group) {
     return (group.provider().isCloud()
             && group.instances().stream().anyMatch(instance -> instance.host() != null))
@@ -313,9 +313,9 @@ public final class Cloud {
             .formatted(call.toPrettyString().replaceAll("([$%])[{]", "$1$1{")));
   }
 
-  /// Returns the folder with the group's copy of the Terraform module for Scaleway. Each group
-  /// keeps its own copy, so that the module in a newer version of the manager does not change the
-  /// group's machines.
+  /// Returns the folder with this broker's copy of the Terraform module for Scaleway. Each managed
+  /// broker keeps its own copy, so that the module in a newer version of the manager does not
+  /// change existing machines.
   private Path scaleway() throws IOException {
     Path file = Home.createPrivate(folder.resolve("scaleway")).resolve("main.tf");
     if (!Files.exists(file)) {
@@ -388,9 +388,9 @@ public final class Cloud {
     }
   }
 
-  /// Applies the plan.
+  /// Applies the Terraform plan.
   ///
-  /// @return the group with the addresses of its machines
+  /// @return the broker's definition, updated with the addresses of its machines
   public Group apply() throws IOException {
     if (!steps.isDry) {
       writeConfiguration(names);

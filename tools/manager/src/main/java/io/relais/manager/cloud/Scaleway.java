@@ -37,8 +37,9 @@ public final class Scaleway {
     }
   }
 
-  /// Raises the required version of the Scaleway provider in the group's copy of the Terraform
-  /// module, if a manager before 1.0 created that copy. Preserves the user's edits.
+  /// Raises the required version of the Scaleway provider in a managed broker's copy of the
+  /// Terraform module, if a manager older than version 1.0 created that copy. Preserves the user's
+  /// edits.
   static void requireNewProvider(Path module) throws IOException {
     String text = Files.readString(module);
     String corrected =
@@ -49,8 +50,8 @@ public final class Scaleway {
     }
   }
 
-  /// Adds the firewall rule for the dashboard to the group's copy of the Terraform module. Copies
-  /// that a manager before 1.3 created lack this rule.
+  /// Adds the firewall rule for the dashboard to a managed broker's copy of the Terraform module.
+  /// The rule is missing if a manager older than version 1.3 created that copy.
   static void requireDashboardRule(Path module) throws IOException {
     String text = Files.readString(module);
     if (text.contains("var." + Group.DASHBOARD_FROM)) {

@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Reads the Scaleway machines and firewall rules from a Terraform plan. Unlike the group's file,
-/// the plan reflects the user's edits to the Terraform module. For another cloud provider, the
-/// results are empty.
+/// Reads the Scaleway machines and firewall rules from a Terraform plan. Unlike the broker's
+/// definition file, the plan reflects the user's edits to the Terraform module. For another cloud
+/// provider, the results are empty.
 public record ScalewayPlan(TerraformPlan plan) {
   private static final String SERVER = "scaleway_instance_server";
   private static final Map<String, Integer> GLIBC_MINOR =

@@ -1,4 +1,4 @@
-/// Creates and deletes the machines of a group at a cloud provider. Start with `Cloud`.
+/// Creates and deletes the machines of a managed broker at a cloud provider. Start with `Cloud`.
 ///
 /// This package is internal.
 @NullMarked

@@ -37,7 +37,7 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
         });
   }
 
-  /// @param target a file or a folder, or null for the group's backup folder
+  /// @param target a file or a folder, or null for the manager's backup folder for this broker
   /// @return the backup file
   public Path take(Installation from, @Nullable Path target) throws IOException {
     Path destination =

@@ -80,8 +80,8 @@ public final class Deployment {
     checkMachines();
   }
 
-  /// Fails if too few members still have data to form a majority. Nodes without data do not vote,
-  /// so they would wait for the others forever.
+  /// Fails if too few cluster nodes still have data to form a majority. Nodes without data do not
+  /// vote, so they would wait for the others forever.
   private void requireMajorityWithData() throws IOException {
     List<String> members =
         files.installed().stream()
@@ -107,8 +107,8 @@ public final class Deployment {
         node -> steps.step(node, "check the machine", () -> checkMachine(node)));
   }
 
-  /// Rejects a group file that omits a cluster member or gives it another address, so that an
-  /// editing mistake cannot lose a node.
+  /// Fails if the broker's definition file omits a node that belongs to the cluster, or gives it
+  /// another address, so that an editing mistake cannot lose a node.
   private void checkMember(String name, JsonNode member) throws IOException {
     Instance listed =
         group.instances().stream()
@@ -179,8 +179,8 @@ public final class Deployment {
     }
   }
 
-  /// Fails unless the group is a Relais cluster with no pending changes. Call this before
-  /// [#writeCertificates].
+  /// Fails unless the managed broker is a Relais cluster whose nodes already match its definition
+  /// file. Call this before [#writeCertificates].
   void requireNoOtherChange() throws IOException {
     if (!clustered || group.image() != null) {
       throw new IOException(
@@ -299,8 +299,9 @@ public final class Deployment {
   }
 
   /// Whether waiting for a node will not help, so it must be restarted. That is the case if the
-  /// node does not respond, and runs an outdated release or configuration with which it has never
-  /// become ready. A node that has been ready with its current release before may just be slow.
+  /// node does not respond, and runs an outdated package or configuration with which it has never
+  /// become ready. A node that has been ready with the same package and configuration before may
+  /// just be slow.
   private boolean isStuck(Installation node) throws IOException {
     return !(isCurrent(node) && isConfigured(node))
         && !node.lastSurvey().current().equals(node.lastSurvey().good())

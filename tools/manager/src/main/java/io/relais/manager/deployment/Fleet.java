@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Treats the running instances of a group as one broker: waits for them, changes the cluster
+/// Operates on the running nodes of one managed broker: waits for them, changes the cluster
 /// membership, and performs rolling restarts.
 ///
 /// Owner: the thread that runs the command.
@@ -346,10 +346,11 @@ public final class Fleet {
     }
   }
 
-  /// Restarts nodes one at a time, followers first. If a node fails, it is rolled back to its
-  /// previous release, and the other nodes are left as they are.
+  /// Restarts nodes one at a time, the cluster leader last. If a node fails, it is rolled back to
+  /// its previous package and configuration, and the other nodes are left as they are.
   ///
-  /// @param releases the ID of the release that each node should run
+  /// @param releases for each node, the ID of the release (package and configuration) that it
+  ///   should run
   public void roll(Map<Installation, String> releases, String title) throws IOException {
     List<Installation> remaining =
         new ArrayList<>(all.stream().filter(releases::containsKey).toList());

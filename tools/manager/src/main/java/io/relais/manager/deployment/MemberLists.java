@@ -15,13 +15,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Updates `cluster.members` on the hosts after an instance was removed, without a restart.
-/// Otherwise, a node that has to form the cluster again, as after a restore, would wait for the
-/// removed member.
+/// Updates `cluster.members` on the hosts after a node was removed, without a restart. Otherwise, a
+/// node that has to form the cluster again, as after a restore, would wait for the removed node.
 ///
-/// @param versions the versions of the group's definition that the hosts may be running. Each host
-///   is updated from the version that it runs, because the group's file may have edits that a
-///   removal must not deploy
+/// @param versions the versions of the broker's definition that the hosts may be running. Each host
+///   is updated from the version that it runs, because the current definition file may have edits
+///   that a removal must not deploy
 public record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
   /// Removes an instance from the configuration of the other instances. Warns about each instance
   /// that cannot be updated.
@@ -53,9 +52,10 @@ public record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
     }
   }
 
-  /// Returns the release that the node is running, but without `removed` in its member list.
+  /// Returns the package and configuration that the node is running, but without `removed` in
+  /// `cluster.members`.
   ///
-  /// @return null if the node's release matches none of the group definitions in `versions`
+  /// @return null if what the node runs matches none of the broker definitions in `versions`
   private @Nullable Release currentReleaseWithout(String removed, Installation node)
       throws IOException {
     for (Group group : versions) {

@@ -63,7 +63,8 @@ public record NewInstances(GroupFiles files, Steps steps) {
                 .orElse(0));
   }
 
-  /// Returns the ports of all local groups, including groups that are not running.
+  /// Returns the ports of all managed brokers on this machine, including those that are not
+  /// running.
   private Set<Integer> localPorts(Group thisGroup) throws IOException {
     Set<Integer> taken = new HashSet<>();
     thisGroup.instances().forEach(instance -> taken.addAll(instance.ports().all()));

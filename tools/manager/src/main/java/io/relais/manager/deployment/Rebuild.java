@@ -34,7 +34,8 @@ public final class Rebuild {
   private final Steps steps;
   private final Secrets secrets;
 
-  /// @param deployment a deployment of the group without its lost instances
+  /// @param deployment installs and configures the broker's remaining nodes, excluding those whose
+  ///   hosts are lost
   public Rebuild(
       GroupFiles files, Survivors survivors, Deployment deployment, Steps steps, Secrets secrets) {
     this.files = files;

@@ -54,7 +54,8 @@ public enum RebuildProgress {
     }
   }
 
-  /// Returns instructions for finishing the rebuild, or null if no rebuild is unfinished.
+  /// Returns instructions for finishing an interrupted restore or recovery, or null if there is
+  /// none.
   public static @Nullable String advice(GroupFiles files) throws IOException {
     return switch (read(files)) {
       case NONE -> null;

@@ -10,9 +10,9 @@ import java.util.List;
 ///
 /// @param notes warnings about data that may be missing
 public record RecoveredLog(Instant logTime, long position, List<String> notes) {
-  /// Sorts from oldest to newest. Compares the log time before the position, because a former
-  /// leader can have many entries that no other node has confirmed, and still lack entries that a
-  /// later leader has acknowledged.
+  /// Sorts from oldest to newest data. Compares the timestamp of the latest change (`logTime`)
+  /// before the number of changes (`position`). A former leader can have many log entries that no
+  /// other node has confirmed, and still lack entries that a later leader has acknowledged.
   public static final Comparator<RecoveredLog> BY_AGE =
       Comparator.comparing(RecoveredLog::logTime).thenComparingLong(RecoveredLog::position);
 

@@ -5,13 +5,14 @@ import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
 import java.util.List;
 
-/// Gives the running nodes of a group new certificates. Replacing the CA takes three rounds, so
+/// Gives the running nodes of a cluster new certificates. Replacing the CA takes three rounds, so
 /// that any two nodes trust each other at all times: trust both CAs, switch to the new
 /// certificates, and trust only the new CA. Running an interrupted renewal again resumes it.
 ///
 /// Owner: the thread that runs the command.
 public final class Renewal {
-  /// Creates a deployment from the current certificate files in `Secrets`.
+  /// Creates a [Deployment] that writes the certificates currently stored in `Secrets` to the
+  /// hosts.
   public interface Deployments {
     Deployment now() throws IOException;
   }

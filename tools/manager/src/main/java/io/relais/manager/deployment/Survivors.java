@@ -15,10 +15,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// The instances of a group before a restore or a recovery, divided by whether their hosts respond.
+/// The nodes of a managed broker before a restore or a recovery, divided by whether their hosts
+/// respond.
 ///
-/// @param reached the instances whose hosts could be inspected
-/// @param lost the other instances
+/// @param reached the nodes whose hosts could be inspected
+/// @param lost the other nodes
 /// @param problems for each lost host, the reason why it could not be inspected
 public record Survivors(
     List<Installation> reached, List<Installation> lost, List<String> problems) {

@@ -1,5 +1,5 @@
-/// Changes all instances of a group in a safe order: installs, upgrades, repairs and restores them.
-/// Start with `Deployment`.
+/// Changes all nodes of a managed broker in a safe order: installs, upgrades, repairs and restores
+/// them. Start with `Deployment`.
 ///
 /// This package is internal.
 @NullMarked

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 public record Backup(Path file, Key key) {
   public sealed interface Key {}
 
-  /// @param text the passphrase, or null to use the group's passphrase
+  /// @param text the passphrase, or null to use the backup passphrase that the manager has
+  ///   generated for this broker
   public record Passphrase(@Nullable String text) implements Key {
     @Override
     public String toString() {

@@ -10,17 +10,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The desired state of a group, as stored in the group's file.
+/// The definition of one managed broker (a single node or a cluster): its desired state, as stored
+/// in a YAML file.
 ///
 /// @param terraform how Terraform creates the machines, or null if Terraform is not used
 /// @param image the container image of another broker, or null for Relais
-/// @param packageId the ID of the package that the instances should run, or null for the manager's
-///   own package
+/// @param packageId the ID of the package that the nodes should run, or null for the manager's own
+///   package
 /// @param dockerVersion the version to install on hosts without Docker, or null for the newest
 ///   version that apt offers
 /// @param sshOptions additional arguments for `ssh`
-/// @param listen the bind address for MQTT and WebSocket. If null, local instances bind to
-///   loopback, and remote instances to all addresses
+/// @param listen the bind address for MQTT and WebSocket. If null, local nodes bind to loopback,
+///   and remote nodes to all addresses
 /// @param devices how devices connect. If null, they connect without TLS
 /// @param dashboard who can reach the dashboard and the API. If null, only the host itself can
 /// @param settings Relais settings, in the format of its configuration file
@@ -194,9 +195,9 @@ public record Group(
     return provider.isCloud() || image != null ? Software.DOCKER : Software.PACKAGE;
   }
 
-  /// Returns the default `devices` setting for a new group: TLS for Relais in a cloud, and
-  /// otherwise null. This default does not apply to existing groups, so a group's file without the
-  /// setting keeps its plain ports.
+  /// Returns the default `devices` setting for a new managed broker: TLS for Relais in a cloud, and
+  /// otherwise null. This default does not apply to existing brokers, so a broker whose definition
+  /// lacks the setting keeps its non-TLS ports.
   public static @Nullable Devices defaultDevices(Provider provider, @Nullable String image) {
     return provider.isCloud() && image == null ? Devices.TLS : null;
   }
@@ -223,7 +224,7 @@ public record Group(
     }
   }
 
-  /// The settings of the group, merged with the settings of one of its instances.
+  /// Returns the settings that all nodes share, merged with the settings of this one node.
   public ObjectNode settingsOf(Instance instance) {
     ObjectNode all = GroupFiles.YAML.createObjectNode();
     merge(all, settings);
@@ -269,7 +270,8 @@ public record Group(
         : instance.mqtt();
   }
 
-  /// Returns the broker that the group runs instead of Relais, or null if the group runs Relais.
+  /// Returns the third-party broker that the nodes run instead of Relais, or null if they run
+  /// Relais.
   public @Nullable OtherBroker otherBroker() {
     return image == null ? null : OtherBroker.of(image);
   }
@@ -299,12 +301,12 @@ public record Group(
     }
   }
 
-  /// Returns a group whose instances are processes on this machine.
+  /// Returns the definition of a broker whose nodes are processes on this machine.
   public static Group local(List<Instance> instances) {
     return of(Provider.LOCAL, null, Software.PACKAGE, null).withInstances(instances);
   }
 
-  /// Returns a group without instances or settings.
+  /// Returns a broker definition without nodes or settings.
   public static Group of(
       Provider provider, @Nullable Terraform terraform, Software software, @Nullable String image) {
     return new Group(
@@ -385,8 +387,8 @@ public record Group(
         instances);
   }
 
-  /// Whether both groups have the same definition. Ignores the ports, which the manager chooses for
-  /// local instances.
+  /// Whether two broker definitions are the same. Ignores the ports, which the manager chooses for
+  /// local nodes.
   public boolean hasSameDefinition(Group other) {
     Function<Group, List<String>> hosts =
         group ->

@@ -2,7 +2,7 @@ package io.relais.manager.group;
 
 import java.io.IOException;
 
-/// Another manager is working on the group.
+/// Another `relais manager` process is working on the same managed broker.
 public final class GroupBusyException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -28,8 +28,8 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 import tools.jackson.dataformat.yaml.YAMLParser;
 import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
-/// The files of a group: its definition, `NAME.yaml`, and the `NAME.d` folder, in which the manager
-/// stores its data for the group.
+/// The files of one managed broker (a single node or a cluster): its definition, `NAME.yaml`, and
+/// the `NAME.d` folder, in which the manager stores its data about that broker.
 public record GroupFiles(Home home, String name) {
   public static final String FIRST_PASSWORD = "first-password";
   public static final String FOR_DEVICES = "devices-authority";
@@ -213,20 +213,21 @@ public record GroupFiles(Home home, String name) {
     PrivateFile.replace(file(), HEAD.replace("GROUP", name) + YAML.writeValueAsString(group));
   }
 
-  /// Saves a copy of the definition that the hosts are running, in case the group's file is damaged
-  /// later.
+  /// Saves a copy of the broker definition that the hosts are running, in case the original,
+  /// `NAME.yaml`, is damaged later.
   public void keepCopy(Group group) throws IOException {
     PrivateFile.replace(copy(), HEAD.replace("GROUP", name) + YAML.writeValueAsString(group));
   }
 
-  /// Returns the group as it was last installed, or empty if it was never installed.
+  /// Returns the broker's definition as it was last installed, or empty if the broker was never
+  /// installed.
   public Optional<Group> installed() throws IOException {
     return Files.exists(copy())
         ? Optional.of(read(copy())).filter(group -> group.packageId() != null)
         : Optional.empty();
   }
 
-  /// Returns the group as it was created, if its installation was attempted and has never
+  /// Returns the broker's original definition, if its installation was attempted and has never
   /// succeeded.
   public Optional<Group> failedInstallation() throws IOException {
     return Files.exists(folder().resolve(ATTEMPTED)) && Files.exists(copy())
@@ -238,8 +239,8 @@ public record GroupFiles(Home home, String name) {
     Home.touch(folder().resolve(ATTEMPTED));
   }
 
-  /// Returns the instances that a restore or a recovery has declared lost, as they were defined in
-  /// the group's file.
+  /// Returns the nodes that a restore or a recovery has declared lost, as they were listed in the
+  /// broker's definition file.
   public List<Instance> lostInstances() throws IOException {
     Path file = folder().resolve(LOST);
     try {
@@ -258,14 +259,15 @@ public record GroupFiles(Home home, String name) {
 
   public void createFolder() throws IOException {
     Home.createPrivate(folder());
-    // Make the state folder private only if it contains nothing but this group's folder, because
-    // then it is new and not used for anything else.
+    // Make the manager's state folder private only if it contains nothing but this broker's
+    // subfolder, because then the state folder is new and not used for anything else.
     if (Home.list(home.state()).size() == 1) {
       Files.setPosixFilePermissions(home.state(), PosixFilePermissions.fromString("rwx------"));
     }
   }
 
-  /// Locks the group against other managers until the result is closed or this process exits.
+  /// Locks this managed broker against other manager processes, until the result is closed or this
+  /// process exits.
   public Closeable lock() throws IOException {
     createFolder();
     Path file = Home.touch(folder().resolve("lock"));

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /// The manager's folders.
 ///
-/// @param state the folder for groups, which only its owner can read
+/// @param state the folder for the definitions and secrets of the managed brokers, which only its
+///   owner can read
 /// @param cache the folder for packages
 public record Home(Path state, Path cache) {
   public Home {
@@ -41,7 +42,7 @@ public record Home(Path state, Path cache) {
             .resolve("relais"));
   }
 
-  /// Returns all groups, sorted by name.
+  /// Returns the files of each managed broker, sorted by the broker's name.
   public List<GroupFiles> groups() throws IOException {
     return list(state).stream()
         .map(file -> file.getFileName().toString())

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/// One node of a group.
+/// One node of a managed broker.
 ///
 /// @param host the destination for `ssh`, or null for this machine or for a machine that Terraform
 ///   has yet to create
@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///   created the machine
 /// @param clusterAddress the address at which the other nodes reach the node, or null to use
 ///   `address`
-/// @param settings Relais settings that override the group's settings
+/// @param settings Relais settings that override those shared by all nodes
 public record Instance(
     String name,
     @Nullable String host,

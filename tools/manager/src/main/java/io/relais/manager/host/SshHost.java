@@ -80,8 +80,8 @@ public final class SshHost implements Host {
         .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
   }
 
-  /// Returns ssh options that add the group's pinned host keys to the user's known hosts. Host key
-  /// checking is never less strict than in the user's configuration.
+  /// Returns ssh options that add the host keys that the manager has pinned to the user's known
+  /// hosts. Host key checking is never less strict than in the user's configuration.
   private synchronized List<String> hostKeyOptions() throws IOException {
     if (hostKeyOptions.isEmpty()) {
       Map<String, String> userConfig = configuration(destination, options);

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// The record of the machines that Terraform has created for a group, and SSH access to them.
+/// The record of the machines that Terraform has created for a managed broker, and SSH access to
+/// them.
 public final class CloudMachines {
   private CloudMachines() {}
 

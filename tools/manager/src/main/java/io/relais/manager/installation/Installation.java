@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// One instance (node) of a group on its host. This class controls the instance by calling the
-/// shell functions of `instance.sh` on the host, and through the node's API.
+/// One instance (node) of a managed broker on its host. This class controls the instance by calling
+/// the shell functions of `instance.sh` on the host, and through the node's API.
 ///
 /// Owner: any thread.
 public final class Installation implements AutoCloseable {
@@ -230,9 +230,9 @@ public final class Installation implements AutoCloseable {
   }
 
   /// Requests the node's health over HTTP, and then over HTTPS if that fails. Both are tried
-  /// because, during a rollout or a rollback, the group's file does not show whether a node uses
-  /// TLS. HTTP comes first, because a TLS port rejects it immediately, while a plain port would
-  /// keep waiting if it received a TLS handshake.
+  /// because, during a rollout or a rollback, the broker's definition file does not show whether a
+  /// node uses TLS. HTTP comes first, because a TLS port rejects it immediately, while a plain port
+  /// would keep waiting if it received a TLS handshake.
   private JsonNode requestHealth(int localPort) throws IOException {
     try {
       JsonNode response = Probes.health(dashboard(localPort, null), null);

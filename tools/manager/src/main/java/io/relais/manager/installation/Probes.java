@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// Probes that check whether a group works.
+/// Checks whether a managed broker works, with health requests, MQTT connections and test messages.
 public final class Probes {
   /// The topic for test messages. Wildcard filters such as `#` do not match it.
   private static final String TOPIC = "$manager/test";

@@ -23,8 +23,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
-/// Runs, displays and logs steps. A dry run only displays them, so the plan and the real work come
-/// from the same code.
+/// Runs, displays and logs the steps of a manager command, such as starting a node. A dry run only
+/// displays them, so the plan and the real work come from the same code.
 ///
 /// Owner: any thread.
 public final class Steps {

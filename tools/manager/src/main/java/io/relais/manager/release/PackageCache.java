@@ -91,8 +91,8 @@ public final class PackageCache {
         : text;
   }
 
-  /// Searches a package for the file with its version, for when repacking has moved that file from
-  /// its usual path. Reads the package twice, which takes seconds.
+  /// Searches a package for the file that contains its version number. This is needed if repacking
+  /// has moved that file from its usual path. Reads the package twice, which takes seconds.
   private static String searchVersion(Path file, boolean isImage) throws IOException {
     Programs.Result listed =
         Programs.run(TIMEOUT, "tar", isImage ? "-tf" : "-tzf", file.toString());

@@ -21,10 +21,11 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The ID, passwords and certificates of a group, each stored in a file and created on first use.
+/// The ID, passwords and certificates of a managed broker, each stored in a file and created on
+/// first use.
 ///
-/// Owner: guarded by this object's lock. Only the manager that holds the group's lock may create a
-/// secret.
+/// Owner: guarded by this object's lock. Only the manager process that holds the broker's lock file
+/// may create a secret.
 public final class Secrets {
   private static final String AUTHORITY = "authority";
   private static final String NEXT = "next-authority";
@@ -36,7 +37,7 @@ public final class Secrets {
     this.files = files;
   }
 
-  /// Returns a random ID that distinguishes this group from other groups with the same name.
+  /// Returns a random ID that distinguishes this managed broker from others with the same name.
   public String id() throws IOException {
     return random("id", 4);
   }
@@ -45,8 +46,8 @@ public final class Secrets {
     return random(FIRST_PASSWORD, 10);
   }
 
-  /// Returns the passphrase of the group's backups. It protects the encryption key in each backup,
-  /// which in turn decrypts the stored secrets.
+  /// Returns the passphrase of this broker's backups. It protects the encryption key in each
+  /// backup, which in turn decrypts the stored secrets.
   public String backupPassphrase() throws IOException {
     return random(BACKUP_PASSPHRASE, 16);
   }
@@ -153,7 +154,8 @@ public final class Secrets {
     return stored == null ? newAuthority(FOR_DEVICES) : stored;
   }
 
-  /// Returns the certificate of the devices' CA, or null if the group has never needed that CA.
+  /// Returns the certificate of the CA that devices trust, or null if this broker has never needed
+  /// that CA.
   public @Nullable String existingDevicesAuthority() throws IOException {
     return read(FOR_DEVICES + ".crt");
   }

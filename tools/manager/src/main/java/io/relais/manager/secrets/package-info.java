@@ -1,4 +1,4 @@
-/// Creates and stores the passwords and certificates of a group. Start with `Secrets`.
+/// Creates and stores the passwords and certificates of a managed broker. Start with `Secrets`.
 ///
 /// This package is internal.
 @NullMarked

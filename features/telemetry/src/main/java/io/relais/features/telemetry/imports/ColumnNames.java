@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Maps the columns of an imported file to the tags and fields of the history. The data rule
-/// determines a field's type, value map and unit. The rule renames and scales fields only if the
-/// rows are MQTT messages (see [MessageRows]).
+/// Maps the columns of an imported file to the tags and fields of the points to store. The data
+/// rule determines a field's type, value map and unit. The rule renames and scales fields only if
+/// the rows are MQTT messages (see [MessageRows]).
 ///
 /// Owner: one import.
 final class ColumnNames {
@@ -38,7 +38,8 @@ final class ColumnNames {
   private final List<String> textColumns;
   private final Set<String> seen = new HashSet<>();
 
-  /// @param stored the rule's measurement in the history, or null if there is none
+  /// @param stored the measurement in which the data rule has already stored points, or null if
+  ///   there is none
   ColumnNames(Rule rule, @Nullable Measurement stored, Import.Options options, Findings findings) {
     this.findings = findings;
     textColumns = options.texts();

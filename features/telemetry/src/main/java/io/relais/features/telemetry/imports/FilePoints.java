@@ -53,7 +53,8 @@ final class FilePoints implements PointSource {
   private @Nullable MessageRows messages; // null if the rows are not MQTT messages
   private long otherRows; // rows whose topic does not match the rule's filter
 
-  /// @param stored the rule's measurement in the history, or null if there is none
+  /// @param stored the measurement in which the data rule has already stored points, or null if
+  ///   there is none
   FilePoints(
       Path file,
       boolean wasParquet,
@@ -261,7 +262,8 @@ final class FilePoints implements PointSource {
         });
   }
 
-  /// Passes each row that belongs to the rule to `taker`, with the time split off from the row.
+  /// Passes each row and its time to `taker`. If the rows are MQTT messages, it skips those whose
+  /// topic does not match the data rule's filter.
   private void eachPoint(TimedRowTaker taker) throws IOException, InterruptedException {
     otherRows = 0;
     eachRow(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// `ENERGY_Power_0`. Keys can contain underscores too, so this class prefers known paths, and
 /// guesses the rest. Immutable.
 final class FlattenedNames {
-  /// Matches Tasmota topics. Tasmota nests all readings in objects whose names contain no
+  /// Matches Tasmota topics. Tasmota nests all sensor values in objects whose names contain no
   /// underscores.
   private static final Pattern TASMOTA_TOPIC = Pattern.compile("(.*/)?(SENSOR|STATE|STATUS\\d*)");
 

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Imports the rows of a file into the history of a rule. It validates all rows first. The points
-/// then pass through the rule's stream, so that every node receives them, even a node that is
-/// offline.
+/// Imports the rows of a file as recorded points of a data rule. It validates all rows first. The
+/// points are then appended to the rule's stream (its replicated message log), so that every node
+/// receives them, even a node that is offline.
 ///
 /// Owner: the importing thread.
 public final class Import {
@@ -49,14 +49,15 @@ public final class Import {
     static final Options NONE = new Options(List.of(), List.of(), null, null, null, null, false);
   }
 
-  /// Receives the imported points, and adds them to the stream of the data rule.
+  /// Receives the imported points, and queues them for the time series database of every node.
   public interface Destination {
     void add(Message entry) throws IOException, InterruptedException;
 
-    /// Waits until this node's history contains everything that was added.
+    /// Waits until this node's time series database contains everything that was added.
     void awaitHistory() throws IOException, InterruptedException;
 
-    /// Returns how many of the rule's points this node's history has rejected so far.
+    /// Returns how many of the data rule's points this node's time series database has rejected so
+    /// far.
     long rejectedPoints() throws IOException;
   }
 
@@ -77,7 +78,7 @@ public final class Import {
     this.replaces = replaces;
   }
 
-  /// Runs the import, and returns when this node's history contains the points.
+  /// Runs the import, and returns when this node's time series database contains the points.
   ///
   /// @throws QueryException if the file is invalid
   public HistoryImport run(InputStream upload, Options options, boolean isDryRun)
@@ -118,8 +119,9 @@ public final class Import {
       long rejected = isDryRun ? 0 : send(points);
       return new HistoryImport(
           checked.points(),
-          // For a database rule, `rejected` includes the points that were skipped because a summary
-          // covers them. Subtract them, because they are reported separately.
+          // For a data rule that InfluxDB clients write to, `rejected` includes the points that
+          // were skipped because a stored 15-minute aggregate covers their time. Subtract them,
+          // because they are reported separately.
           rule.isDatabase() ? Math.max(0, rejected - losses.skipped()) : rejected,
           withNotes(read, notes),
           losses.skipped(),
@@ -164,7 +166,7 @@ public final class Import {
         read.firstRows());
   }
 
-  /// @return how many points the history has rejected
+  /// @return how many points the time series database has rejected
   private long send(PointSource points) throws IOException, InterruptedException {
     var entry = new ByteWriter(ENTRY_BYTES);
     try {

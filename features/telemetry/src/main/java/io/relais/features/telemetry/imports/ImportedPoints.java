@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Encodes imported points as an entry of a data rule's stream. The entry's topic begins with `$`,
-/// and no rule's filter matches it, so a client cannot forge such an entry by publishing. The
-/// encoding is part of the store's format.
+/// Encodes imported points as a message that is stored among the MQTT messages that a data rule
+/// records. Its topic begins with `$`, and no rule's filter matches it, so a client cannot forge
+/// such a message by publishing. The encoding is part of the store's format.
 public final class ImportedPoints {
   private static final String TOPIC = "$import";
   private static final String REPLACING_TOPIC = "$replace"; // since cluster format 5

@@ -47,7 +47,8 @@ final class MessageRows {
   // value would mean that the option merges different topics.
   private final Map<String, String> replacedLevels = new HashMap<>();
 
-  /// @param stored the rule's measurement in the history, or null if there is none
+  /// @param stored the measurement in which the data rule has already stored points, or null if
+  ///   there is none
   MessageRows(
       Rule rule,
       @Nullable Measurement stored,
@@ -164,10 +165,10 @@ final class MessageRows {
     }
   }
 
-  /// Removes the column that holds the rule's name field from a row, and returns its value, such as
+  /// Removes the column that names the measured value from a row, and returns that name, such as
   /// `temp` for `{"name": "temp", "value": 21}`.
   ///
-  /// @return an empty string if the rule has no name field
+  /// @return an empty string if the data rule defines no such name field
   private String takeName(Map<String, @Nullable Object> cells, Map<String, String> tags)
       throws Unreadable {
     if (layout.nameField() == null) {
@@ -223,11 +224,11 @@ final class MessageRows {
         : value;
   }
 
-  /// Returns the name of the field in which a column is stored, or null if the rule does not keep
-  /// the column.
+  /// Returns the name of the field in which a column is stored, or null if the data rule does not
+  /// keep the column.
   ///
-  /// @param prefix the start of the field name, which comes from the topic's `{field}` level and
-  ///   from the rule's name field
+  /// @param prefix the start of the field name. It comes from the topic's `{field}` level, and from
+  ///   the payload field that names the measured value
   private @Nullable String field(String prefix, String column, String topic, boolean wasLine)
       throws Unreadable {
     List<String> key = List.of(prefix, column);
@@ -263,7 +264,8 @@ final class MessageRows {
   }
 
   /// Converts a column name like `ENERGY_Power` back to its payload path, like `ENERGY.Power`. If
-  /// the rule has a value field, the path is relative to that field.
+  /// the data rule takes its values from one payload field (the value field), the path is relative
+  /// to that field.
   ///
   /// @return an empty string if the column is the whole value, or null if it is outside the value
   ///   field
@@ -293,8 +295,8 @@ final class MessageRows {
     return path;
   }
 
-  /// Returns the payload paths that are known from the rule and the history, for the fields whose
-  /// names begin with this prefix.
+  /// Returns the payload paths that are known from the data rule and from already stored fields.
+  /// Only fields whose names begin with `prefix` are considered.
   private FlattenedNames knownPaths(String prefix) {
     List<String> known = new ArrayList<>(storedFields);
     for (Rule.Mapping field : rule.fields()) {

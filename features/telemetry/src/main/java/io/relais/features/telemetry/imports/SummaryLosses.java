@@ -10,9 +10,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Counts the points of an imported file that will not be stored individually, because the history
-/// keeps only 15-minute summaries for their time. Such a point is either skipped, because a summary
-/// already covers it, or becomes part of a new summary.
+/// Counts the points of an imported file that will not be stored individually, because only
+/// summaries (15-minute aggregates) are kept for data of their age. Such a point is either skipped,
+/// because a summary already covers it, or becomes part of a new summary.
 ///
 /// Owner: one import. Limits: buffers [#BATCH_POINTS] points.
 final class SummaryLosses {
@@ -27,7 +27,8 @@ final class SummaryLosses {
   private long summarized;
   private boolean losesStrings;
 
-  /// @param replaces whether the points replace the summaries that cover them
+  /// @param replaces whether the points replace the stored 15-minute aggregates that cover their
+  ///   time
   SummaryLosses(History history, String rule, boolean replaces, long nowMillis) {
     this.history = history;
     this.rule = rule;

@@ -25,8 +25,8 @@ final class TopicSurvey {
   private static final int NAMES_MAX = 10 * Rule.FIELDS_MAX;
   private static final int TAG_VALUES_MAX = 100_000;
 
-  /// The survey results for one candidate topic prefix, such as a tenant's mount point. They cover
-  /// the rows whose topics match the rule's filter once that prefix is added.
+  /// The survey results for one candidate topic prefix, such as a tenant's prefix. They cover the
+  /// rows whose topics match the data rule's filter once that prefix is added.
   static final class Matches {
     /// The prefix to add to the topics in the file.
     final String prefix;
@@ -66,7 +66,8 @@ final class TopicSurvey {
   private final TreeMap<Integer, Matches> matches = new TreeMap<>(); // by index into `prefixes`
   private @Nullable String otherTopic;
 
-  /// @param stored the rule's measurement in the history, or null if there is none
+  /// @param stored the measurement in which the data rule has already stored points, or null if
+  ///   there is none
   /// @param fixedTags the tags that are added to all rows
   TopicSurvey(Rule rule, @Nullable Measurement stored, Map<String, String> fixedTags) {
     this.rule = rule;
@@ -77,8 +78,9 @@ final class TopicSurvey {
                 .flatMap(kind -> stored.columns(kind).stream())
                 .anyMatch(column -> column.name().equals(HOST));
     // Treat the leading levels of the filter as possible topic prefixes. The filter of a tenant's
-    // rule includes the mount point, but the topics that the tenant's clients have recorded do not.
-    // The filter must have another fixed level after the prefix, or almost any topic would match.
+    // data rule includes the tenant's prefix, but the topics that the tenant's clients have
+    // recorded do not. The filter must have another non-wildcard level after the prefix, or almost
+    // any topic would match.
     List<String> levels = List.of(rule.filter().split("/", -1));
     for (int i = 0; levels.stream().skip(i + 1L).anyMatch(TopicSurvey::isFixed); i++) {
       String level = levels.get(i);

@@ -1,4 +1,4 @@
-/// Imports files, such as CSV and Parquet files, into the history.
+/// Imports files, such as CSV and Parquet files, into the built-in time series database.
 @NullMarked
 package io.relais.features.telemetry.imports;
 

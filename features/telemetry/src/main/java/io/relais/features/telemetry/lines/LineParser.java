@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// [Rule#MEASUREMENT_TAG]. Unlike InfluxDB 1.6, the parser also accepts unsigned integers up to
 /// 2^63 - 1.
 ///
-/// Streams store accepted lines as text ([WrittenLines]), which is parsed again later. So the
+/// The store keeps accepted lines as text ([WrittenLines]), which is parsed again later. So the
 /// meaning of a line that this class has ever accepted must never change.
 ///
 /// Owner: one thread.

@@ -11,10 +11,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the accepted lines of an InfluxDB write request into one entry for the database's
-/// stream. Such entries exist since cluster format 6. The payload is line protocol in which every
-/// line has a timestamp in nanoseconds, so a sink that sends raw messages can forward it. No rule's
-/// filter matches the entry's topic, so a client cannot forge such an entry by publishing.
+/// Collects the accepted lines of an InfluxDB write request into one message, which the store
+/// queues for the database's sinks. Such messages exist since cluster format 6. The payload is line
+/// protocol in which every line has a timestamp in nanoseconds, so a sink that sends raw messages
+/// can forward it. No data rule's filter matches the topic, so a client cannot forge such a message
+/// by publishing.
 ///
 /// Owner: the request thread.
 public final class WrittenLines {
@@ -25,8 +26,8 @@ public final class WrittenLines {
   private final ByteArrayOutputStream payload = new ByteArrayOutputStream();
   private int lines;
 
-  /// @param bytesMax the size at which an entry is full. The line that reaches this size is still
-  ///   included
+  /// @param bytesMax the total size of the collected lines at which this buffer is full. The line
+  ///   that reaches this size is still included
   public WrittenLines(int bytesMax) {
     this.bytesMax = bytesMax;
   }
@@ -51,7 +52,7 @@ public final class WrittenLines {
     return lines == LINES_MAX || payload.size() >= bytesMax;
   }
 
-  /// Returns the entry, and begins the next one.
+  /// Returns the collected lines as one message, and empties the buffer.
   public Message take() {
     Message entry = Message.of(TOPIC, payload.toByteArray(), 1, false);
     payload.reset();

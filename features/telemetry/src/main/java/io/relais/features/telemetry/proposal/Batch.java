@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The elements that one candidate path, such as `sensors.*`, selects in the sample messages. If
-/// the proposed rule uses that path, each element is stored as a separate reading.
+/// The payload elements that one candidate path, such as `sensors.*`, selects in the sample
+/// messages. If the proposed data rule uses that path, it stores each element separately.
 ///
 /// Owner: one proposal.
 final class Batch {
@@ -23,7 +23,7 @@ final class Batch {
     DEVICE,
     /// The name of what is measured.
     NAME,
-    /// The ID of one reading.
+    /// A unique ID of one set of measured values, as opposed to the ID of a device.
     KEY
   }
 
@@ -37,7 +37,8 @@ final class Batch {
 
   private final List<Sample> samples;
   private final ReadingPath path;
-  private final Map<String, KeyRole> roles; // by the name of the field that receives the key
+  // what the keys matched by each path placeholder, such as `{device}`, stand for
+  private final Map<String, KeyRole> roles;
   private final List<Found> found;
   private final List<Part> parts;
   private @Nullable ReadingKeys ownKeys;
@@ -63,7 +64,7 @@ final class Batch {
     try {
       return path.elements(sample.payload().tree());
     } catch (Unreadable e) {
-      return List.of(); // too many values for a rule, which the preview would report
+      return List.of(); // too many values for a data rule; the rule's preview reports that error
     }
   }
 
@@ -116,15 +117,16 @@ final class Batch {
     return ownKeys;
   }
 
-  /// Returns what remains of each message's payload when the elements of this batch are removed.
+  /// Returns what remains of each message's payload when the elements that `path` selects are
+  /// removed.
   List<Part> surroundings() {
     return samples.stream()
         .map(sample -> Part.of(sample, path.surroundings(sample.payload().tree())))
         .toList();
   }
 
-  /// Returns the intermediate elements that the first `steps` steps of the path select, without the
-  /// elements nested in them.
+  /// Returns the payload elements that the first `steps` segments of the path select, without the
+  /// nested elements that the rest of the path selects.
   List<Part> groups(int steps) {
     var inner = new ReadingPath(path.steps().subList(steps, depth()));
     return new Batch(samples, path.steps().subList(0, steps), roles)
@@ -133,12 +135,14 @@ final class Batch {
             .toList();
   }
 
-  /// Whether every message has at least one element.
+  /// Whether the path selects at least one element in every sample message.
   boolean isInEachMessage() {
     return Part.bySample(parts).size() == samples.size();
   }
 
-  /// Returns a copy of this batch in which `field` receives the array index at the given step.
+  /// Returns a copy whose path stores an array index in `field`.
+  ///
+  /// @param step the index of the path segment that selects the array's elements
   Batch withPosition(int step, String field) {
     List<Step> steps = new ArrayList<>(path.steps());
     steps.set(step, new Step(steps.get(step).path(), field));

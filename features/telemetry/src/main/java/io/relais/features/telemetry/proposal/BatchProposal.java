@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the path to the readings in messages that contain several readings. The path can lead
-/// through arrays, and through objects whose keys are devices or times.
+/// Finds the path to the readings (sets of measured values that are stored separately) in messages
+/// that contain several. The path can lead through arrays, and through objects whose keys are
+/// devices or times.
 ///
 /// Owner: one proposal. Limits: [#STEPS_MAX] and [#CONTAINERS_MAX].
 final class BatchProposal {
@@ -37,7 +38,9 @@ final class BatchProposal {
     this.questions = questions;
   }
 
-  /// @return null if each message is one reading
+  /// Finds the payload elements, such as `sensors.*`, that the data rule should store separately.
+  ///
+  /// @return null if each message should be stored as a whole
   @Nullable Batch find() {
     List<Container> payloads =
         samples.stream()
@@ -54,8 +57,9 @@ final class BatchProposal {
         .orElse(null);
   }
 
-  /// Returns the candidate batches within `roots`. A batch is a set of elements that may be
-  /// separate readings. Each batch is listed after the batches nested in its elements.
+  /// Returns the candidate batches within `roots`. A batch is a set of payload elements, such as
+  /// `sensors.*`, that the data rule could store separately. Each batch is listed after the batches
+  /// nested in its elements.
   ///
   /// @param outer the batch whose elements are `roots`, or null if `roots` are the whole payloads
   private List<Batch> candidates(@Nullable Batch outer, List<Container> roots) {
@@ -87,8 +91,9 @@ final class BatchProposal {
     return candidates;
   }
 
-  /// Returns the nested batches that may be the readings. Inner elements qualify if they have
-  /// times, or if the outer elements contain no measured values.
+  /// Returns the arrays and objects inside the elements of `outer` whose own elements could be
+  /// stored separately. They qualify if their elements have times, or if the outer elements contain
+  /// no measured values.
   private List<Batch> innerCandidates(Batch outer) {
     if (outer.depth() >= STEPS_MAX) {
       return List.of();
@@ -158,7 +163,8 @@ final class BatchProposal {
                 array -> TimeProposal.isTime(String.valueOf(array.getFirst()), container.sample));
   }
 
-  /// Returns a batch of the objects' members if their keys are data, such as device names or times.
+  /// Selects the values of the JSON objects as separate elements if the keys are data, such as
+  /// device names or times.
   ///
   /// @return null if the keys are just field names
   private @Nullable Batch ofKeys(
@@ -210,7 +216,7 @@ final class BatchProposal {
         || TimeProposal.of(batch.parts(), local, true, new Questions(Map.of())) != null;
   }
 
-  /// Whether each element of the batch should be stored as a separate reading. Lists of other
+  /// Whether the data rule should store each payload element in `batch` separately. Lists of other
   /// things, such as lamps or waypoints, are recognized because they have no measured numbers or
   /// occur only in some messages.
   private boolean hasReadings(Batch batch) {
@@ -234,8 +240,8 @@ final class BatchProposal {
         Questions.Kind.READINGS, subject, measures && (keys.time() != null || isAlways), !measures);
   }
 
-  /// Returns the path of the batch's innermost array or object, which is empty for the payload
-  /// itself.
+  /// Returns the path of the array or object that directly contains the elements of `batch`. The
+  /// path is empty for the payload itself.
   private static String subject(Batch batch) {
     List<Step> steps = batch.path().steps();
     return Trees.join(

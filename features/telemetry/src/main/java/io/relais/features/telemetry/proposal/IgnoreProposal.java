@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the values that a rule should ignore: large arrays and objects, arrays in which the
-/// meaning of a position varies, and readings of bad quality.
+/// Finds the payload values that a proposed data rule should ignore: large arrays and objects,
+/// arrays in which the meaning of a position varies, and values that the device marks as bad.
 ///
 /// Owner: one proposal.
 final class IgnoreProposal {
@@ -29,8 +29,8 @@ final class IgnoreProposal {
   private final Questions questions;
   private final List<String> ignored = new ArrayList<>();
 
-  /// @param readings the path to the separate readings within a message, such as `sensors.*`, or
-  ///   null if each message is one reading
+  /// @param readings the path to the payload elements that are stored separately, such as
+  ///   `sensors.*`, or null if each message is stored as a whole
   IgnoreProposal(
       List<Sample> samples,
       @Nullable ReadingPath readings,
@@ -52,8 +52,8 @@ final class IgnoreProposal {
     return ignored;
   }
 
-  /// Returns the paths of the arrays in the samples, except for those that hold the readings or are
-  /// inside a reading.
+  /// Returns the paths of the arrays in the sample payloads. It omits arrays whose elements are
+  /// stored separately, and arrays inside such elements.
   private List<String> arrays() {
     Set<String> paths = new LinkedHashSet<>();
     for (Sample sample : samples) {
@@ -111,7 +111,7 @@ final class IgnoreProposal {
     return false;
   }
 
-  /// Whether the array contains a date, which suggests that it holds an earlier reading.
+  /// Whether the array contains a date, which suggests that its values were measured earlier.
   private boolean hasDate(String path) {
     return samples.stream()
         .flatMap(sample -> array(sample, path).stream())

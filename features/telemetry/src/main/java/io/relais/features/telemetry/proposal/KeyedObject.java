@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyedObject {
   private static final int DEPTH_MAX = 6;
 
-  /// Matches the usual names for a list of readings.
+  /// Matches the usual names for a list of measured values.
   private static final Pattern LIST_NAME =
       Pattern.compile(
           "[a-z][a-zA-Z_]*s|(?i:(.*[_a-z])?(data|values|readings|records|messages|measurements|samples|items|metrics|events|points|results|telemetry|payload|body|log|history|buffer|batch|list)|d)");
@@ -33,9 +33,9 @@ final class KeyedObject {
   private static final Pattern ADDRESS =
       Pattern.compile("(?=(.*\\d){2})(0x)?\\p{XDigit}{2}([:-]?\\p{XDigit}){4,}");
 
-  /// What the keys stand for.
+  /// What the keys of the JSON objects stand for.
   ///
-  /// @param hasArrays whether each key has an array of readings
+  /// @param hasArrays whether each key maps to an array whose elements are stored separately
   record Keys(KeyRole role, boolean hasArrays) {}
 
   /// @param quantities the innermost keys of the measured numbers in the value, at any depth
@@ -46,7 +46,7 @@ final class KeyedObject {
   }
 
   private final String path;
-  // the members that are objects or arrays of objects
+  // the JSON members whose values are objects or arrays of objects
   private final List<Member> members = new ArrayList<>();
   private boolean hasTimeKeys;
   private boolean hasOtherContainers;
@@ -106,7 +106,8 @@ final class KeyedObject {
 
   /// Decides what the keys of the objects stand for, such as devices or times.
   ///
-  /// @param isNested whether the objects are inside the elements of an outer [Batch]
+  /// @param isNested whether the objects are inside payload elements that an outer path, such as
+  ///   `sensors.*`, selects
   /// @param hasValuesOutside whether there are measured numbers outside the objects
   /// @return null if the keys are just field names
   @Nullable Keys decide(boolean isNested, boolean hasValuesOutside, Questions questions) {
@@ -163,8 +164,8 @@ final class KeyedObject {
     return member.value instanceof List;
   }
 
-  /// Whether the member's elements contain arrays. If so, the member is a list of devices, and not
-  /// the buffered readings of one device.
+  /// Whether the elements of this JSON member contain arrays. If so, the member is a list of
+  /// devices, and not a list of one device's buffered values.
   private static boolean hasInnerArrays(Member member) {
     return Trees.members(member.value).values().stream()
         .flatMap(element -> Trees.members(element).values().stream())
@@ -179,7 +180,7 @@ final class KeyedObject {
     return candidates.stream().allMatch(Member::hasTime);
   }
 
-  /// Whether every member has the name of a measured value, such as `temp`, in common with the
+  /// Whether each JSON member shares at least one measured value name, such as `temp`, with the
   /// first member.
   private static boolean areAlike(List<Member> candidates) {
     return candidates.stream()

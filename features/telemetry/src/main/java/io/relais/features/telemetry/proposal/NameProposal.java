@@ -33,9 +33,12 @@ record NameProposal(String nameField, @Nullable String valueField) {
 
   private static final List<String> VALUE_FIELDS = List.of("value", "v", "val");
 
-  /// @param time the path of the readings' time, or an empty list if they have none
+  /// Finds the payload field that names the measured value, such as `name` in `{"name": "temp",
+  /// "value": 21}`.
+  ///
+  /// @param time the path of the time field, or an empty list if there is none
   /// @param tags the paths that are known to distinguish devices
-  /// @return null if the readings have no names, or too many distinct names to use as columns
+  /// @return null if there is no such field, or if it has too many distinct names to use as columns
   static @Nullable NameProposal of(
       List<Part> all, boolean areElements, List<String> time, List<String> tags) {
     String value = valueField(all);
@@ -86,7 +89,7 @@ record NameProposal(String nameField, @Nullable String valueField) {
         .orElse(null);
   }
 
-  /// Returns the parts that contain the name field.
+  /// Returns the payloads or payload elements that contain `nameField`.
   List<Part> named(List<Part> parts) {
     return parts.stream().filter(part -> part.values().containsKey(nameField)).toList();
   }

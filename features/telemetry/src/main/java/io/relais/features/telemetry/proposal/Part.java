@@ -102,16 +102,16 @@ record Part(Sample sample, Map<String, Object> values) {
     return BOOKKEEPING.matcher(words(path)).matches();
   }
 
-  /// Counts the parts that would overwrite a value if only `paths` identified them. Such a part has
-  /// the same values at `paths` as an earlier part of the same message, but a different number in
-  /// some field.
+  /// Counts the payload elements that would overwrite a stored value if only the fields at `paths`
+  /// identified them. Such an element has the same values at `paths` as an earlier element of the
+  /// same message, but a different number in some field.
   static int conflicts(List<Part> parts, List<String> paths) {
     return bySample(parts).stream().mapToInt(message -> overlaps(message, paths)).sum();
   }
 
-  /// Like [#conflicts], counts the parts that would overwrite a number of an earlier part with the
-  /// same values at `paths`. But it compares across all messages of a topic, and not only within
-  /// one message.
+  /// Counts the payloads or payload elements that would overwrite a number from an earlier one with
+  /// the same values at `paths`. Unlike [#conflicts], it compares across all messages of a topic,
+  /// and not only within one message.
   static int overlaps(List<Part> parts, List<String> paths) {
     int count = 0;
     for (List<Part> same : series(parts, paths)) {

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The time, name and tags that distinguish readings.
+/// The time, name and tag fields that distinguish readings. A reading is a payload, or an element
+/// of a payload, that a data rule stores separately.
 ///
 /// @param path the path to the readings within a message, or null if each message is one reading
 /// @param needsReadingPath whether the rule needs the `reading-path` setting, because the simpler
@@ -31,7 +32,7 @@ record ReadingKeys(
         Level.MESSAGE, messages, TimeProposal.of(messages, local, false, questions), questions);
   }
 
-  /// Finds the time, name and tag fields in the elements of a batch themselves, ignoring the
+  /// Finds the time, name and tag fields in the payload elements that `batch` selects, ignoring the
   /// objects that enclose them. Asks the user no questions.
   static ReadingKeys ofElements(Batch batch, @Nullable ZoneId local) {
     var unasked = new Questions(Map.of());
@@ -54,8 +55,9 @@ record ReadingKeys(
     return new ReadingKeys(time, name, tags, null, false);
   }
 
-  /// Finds the time, name and tag fields of a batch. Tags can come from every nesting level: the
-  /// message, the elements that contain the readings, and the readings themselves.
+  /// Finds the time, name and tag fields for the payload elements that `batch` selects. Tags can
+  /// come from every nesting level: the message, the enclosing elements, and the selected elements
+  /// themselves.
   static ReadingKeys of(Batch batch, @Nullable ZoneId local, Questions questions) {
     TimeProposal time = time(batch, local, questions);
     List<String> tags = new ArrayList<>(batch.keyFields(KeyRole.DEVICE));
@@ -101,9 +103,10 @@ record ReadingKeys(
     return time != null ? time : TimeProposal.of(batch.surroundings(), local, false, questions);
   }
 
-  /// Finds the field that names what each reading measures, or returns null if there is none.
+  /// Finds the field that says what each payload element measures, such as `"name": "temp"`, or
+  /// returns null if there is none.
   ///
-  /// @param tags receives a name field of an enclosing element if that field turns out to identify
+  /// @param tags receives such a field of an enclosing element if that field turns out to identify
   ///   a device instead
   private static @Nullable NameProposal name(
       Batch batch, @Nullable TimeProposal time, List<String> tags, Questions questions) {
@@ -124,8 +127,8 @@ record ReadingKeys(
     return name;
   }
 
-  /// Determines whether the readings need a tag from the enclosing element at the given nesting
-  /// level, to tell their devices apart.
+  /// Determines whether the payload elements in `batch` need a tag from the enclosing element at
+  /// the given nesting level, to tell their devices apart.
   private static Need need(
       Batch batch,
       int level,
@@ -168,8 +171,8 @@ record ReadingKeys(
         .anyMatch(tree -> Trees.textAt(tree, path) != null);
   }
 
-  /// Returns the readings with their own values. Of the values that they inherit from enclosing
-  /// elements, only those listed in `keys` are included.
+  /// Returns the payload elements in `batch` with their own values. Of the values that they inherit
+  /// from enclosing elements, only those listed in `keys` are included.
   private static List<Part> readings(Batch batch, @Nullable NameProposal name, List<String> keys) {
     List<Part> readings = new ArrayList<>();
     for (Batch.Found found : batch.found()) {
@@ -189,11 +192,11 @@ record ReadingKeys(
     return name == null ? readings : name.named(readings);
   }
 
-  /// Adds the array index as a tag if many readings of a message still have the same time, name and
-  /// tags, because then only their position distinguishes them. A few such readings just mean that
-  /// a device has measured twice in one second.
+  /// Adds the array index as a tag if many elements of one payload still have the same time, name
+  /// and tags, because then only the index distinguishes them. A few such elements just mean that a
+  /// device has measured twice in one second.
   ///
-  /// @param tags receives the field that contains the position
+  /// @param tags receives the name of the field that contains the index
   private static Batch withPositions(
       Batch batch,
       @Nullable NameProposal name,

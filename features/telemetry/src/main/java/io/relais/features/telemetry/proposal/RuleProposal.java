@@ -169,9 +169,10 @@ public final class RuleProposal {
     return text.equals("*") ? null : text.substring(0, text.length() - ".*".length());
   }
 
-  /// Returns the value field if it is the only number of a reading that the rule should store.
+  /// Returns the field that holds the measured value, such as `value` in `{"name": "temp", "value":
+  /// 21}`, if the data rule should store only that number.
   ///
-  /// @return null if the other numbers of a reading should be kept too
+  /// @return null if the other numbers next to it should be stored too
   private @Nullable String onlyValue(List<Part> parts, NameProposal name, ReadingKeys keys) {
     List<String> others =
         Part.measured(name.named(parts)).stream()

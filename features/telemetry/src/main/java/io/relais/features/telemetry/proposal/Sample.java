@@ -96,7 +96,7 @@ record Sample(Arrival arrival, Format format, Decoded payload) {
         : Trees.members(tree).values().stream().anyMatch(Sample::hasNestedJson);
   }
 
-  /// Returns this message as the clients of its tenant see it, without the mount point.
+  /// Returns this message as the clients of its tenant see it, without the tenant's topic prefix.
   Sample withoutPrefix(String mountPoint) {
     Message local =
         Message.of(topic().substring(mountPoint.length()), arrival.message().payload(), 0, false);

@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Finds the fields that distinguish devices. With the right tags, each series continues from
-/// message to message, and has only one reading per timestamp.
+/// Finds the payload fields that distinguish devices, so that a proposed data rule can use them as
+/// tags. With the right tags, each series continues from message to message, and has only one point
+/// per timestamp.
 ///
 /// Owner: one proposal.
 final class TagProposal {
@@ -25,7 +26,8 @@ final class TagProposal {
   private static final Pattern DEVICE =
       Pattern.compile("(?i)(device|dev|sensor|node|station|meter)[_-]?(id|eui|name)|device");
 
-  /// Matches fields that identify a device if they differ between the readings of a topic.
+  /// Matches the names of fields that identify a device, provided that their values vary within one
+  /// topic.
   private static final Pattern SOURCE =
       Pattern.compile(
           "(?i)(device\\.|tags\\.)?(id|idx|model|channel|device|sensor|node|station|meter|mac|serial|sn|addr|address|slave|register|name|host|room|location|zone|phase)");
@@ -43,7 +45,7 @@ final class TagProposal {
       Pattern.compile(
           ".*\\b(msg|message|packet|event|seq|sequence|trace|request|req|correlation|deduplication|transaction|frame|header|record|uplink|batch) ?(id|uuid|no|number|num|key)?|mid");
 
-  /// Matches fields whose strings change between the readings of a single device.
+  /// Matches the names of string fields whose values change over time even for a single device.
   private static final Pattern STATE =
       Pattern.compile(
           "(?i)(.* )?(status|state|mode|units?|u|uom|q|quality|level|event|action|message|msg|type|kind|error|alarm|result|reason|direction|comment|text|description|payload|data|raw|value|val|v)");
@@ -55,25 +57,26 @@ final class TagProposal {
 
   /// The nesting level of the payload parts in which to look for tags.
   enum Level {
-    /// Messages that each contain one reading.
+    /// Whole messages that each contain one set of measured values.
     MESSAGE,
-    /// Messages that each contain several readings.
+    /// The outer level of messages that each contain several sets of measured values.
     ENVELOPE,
-    /// Nested objects that each contain several readings, such as one object per device.
+    /// Nested objects that each contain several sets of measured values, such as one object per
+    /// device.
     GROUP,
-    /// The individual readings of messages that contain several.
+    /// The individual sets of measured values, in messages that contain several.
     READING
   }
 
-  /// Whether nested readings need a tag from the object that encloses them, to tell their devices
-  /// apart.
+  /// Whether nested payload elements need a tag from the object that encloses them, to tell their
+  /// devices apart.
   enum Need {
-    /// Without a tag from the enclosing object, readings from different messages would overwrite
-    /// each other.
+    /// Without a tag from the enclosing object, values from different messages would overwrite each
+    /// other.
     REQUIRED,
     POSSIBLE,
-    /// The readings already identify their devices, so they probably need no tag from the enclosing
-    /// object.
+    /// The nested payload elements already identify their devices, so they probably need no tag
+    /// from the enclosing object.
     UNLIKELY
   }
 
@@ -149,8 +152,9 @@ final class TagProposal {
     return tags;
   }
 
-  /// Looks for a field that identifies a device, even if the sample readings can be told apart
-  /// without it. Messages with several readings often cover several devices, or will do so later.
+  /// Looks for a field that identifies a device, even if the sample values can be told apart
+  /// without it. Messages with several sets of values often cover several devices, or will do so
+  /// later.
   private void findDevice(List<String> paths, Need need) {
     List<String> named =
         paths.stream()
@@ -183,7 +187,7 @@ final class TagProposal {
     }
   }
 
-  /// Adds an integer field as a tag if it tells apart readings that would otherwise overwrite each
+  /// Adds an integer field as a tag if it tells apart points that would otherwise overwrite each
   /// other, and looks more like an ID than a measured value.
   private void findNumber(List<String> paths) {
     List<String> integers =
@@ -298,11 +302,11 @@ final class TagProposal {
         && identifiesReadings(parts, path, used);
   }
 
-  /// Whether the field at `path` is a unique ID of each reading across several messages, as opposed
-  /// to the ID of a device. UUIDs that never repeat always qualify. Counters and long IDs qualify
-  /// only if the `used` paths already distinguish the readings.
+  /// Whether the field at `path` gives each payload element a unique ID across several messages, as
+  /// opposed to the ID of a device. UUIDs that never repeat always qualify. Counters and long IDs
+  /// qualify only if the `used` paths already distinguish the elements.
   ///
-  /// @param used the paths of the readings' time and of their other identifying fields
+  /// @param used the paths of the elements' time field and other identifying fields
   static boolean identifiesReadings(List<Part> parts, String path, List<String> used) {
     int further = Part.collisions(parts, List.of());
     if (further == 0 || further == parts.size() - 1 || !neverRepeats(parts, path)) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The field that contains the time of a reading.
+/// The payload field that contains the time at which the values were measured.
 ///
 /// @param zone the time zone, or null if the times are in UTC or have an offset
 record TimeProposal(String field, @Nullable ZoneId zone) {
@@ -35,11 +35,11 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
   private static final Pattern ANY =
       Pattern.compile(".*(time|date|stamp|epoch|utc).*|(.* )?(at|ts|tst|t|dt|origin|created)");
 
-  /// Finds the field that contains the time of the readings.
+  /// Finds the payload field that contains the time at which the values were measured.
   ///
   /// @param local the user's time zone
-  /// @param areBuffered whether the parts are elements of an array. They then share one arrival
-  ///   time, so they need a time of their own
+  /// @param areBuffered whether `parts` are elements of an array. They then share one arrival time,
+  ///   so they need a time of their own
   /// @return null if it is better to use the arrival time
   static @Nullable TimeProposal of(
       List<Part> parts, @Nullable ZoneId local, boolean areBuffered, Questions questions) {

@@ -13,10 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers what rules have published on each topic, for the `throttle` and `on-change` settings.
+/// Remembers what data rules have republished on each topic, for the `throttle` and `on-change`
+/// settings.
 ///
-/// Owner: the follower that republishes. Limits: a sixteenth of the heap. At the limit, known
-/// topics are kept, and messages on new topics pass unchecked.
+/// Owner: the thread that republishes. Limits: a sixteenth of the heap. At the limit, known topics
+/// are kept, and messages on new topics pass unchecked.
 public final class Throttle {
   static final int TOPICS_MIN = 200_000;
   private static final int TOPIC_BYTES = 100;
@@ -86,7 +87,10 @@ public final class Throttle {
     return topics.size() < topicsMax;
   }
 
-  /// Forgets the topics that [#passes] has recorded for a `run`, once that run has ended.
+  /// Forgets the topics that [#passes] has recorded for `run`.
+  ///
+  /// @param run identifies a period, now ended, in which this node saw all messages of one data
+  ///   rule
   public void forget(long run) {
     topics.values().removeIf(sent -> sent.run == run);
   }
@@ -100,7 +104,8 @@ public final class Throttle {
   /// Confirms what [#passes] has recorded since the last call, or reverts it for messages that were
   /// not published after all.
   ///
-  /// @param below the stream offset of the first message whose output was not published
+  /// @param below the offset (sequence number) of the first input message whose output was not
+  ///   published
   public void settle(long below) {
     for (Change change : unsettled.reversed()) {
       if (change.offset >= below) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The rejections that a sink has reported for one batch.
 ///
-/// Owner: the thread that writes the batch, and then the follower.
+/// Owner: the thread that writes the batch, and then the thread that reads the sink's messages from
+/// the store.
 final class BatchResult implements Sink.Rejections {
   private final Batch batch;
   private final IdentityHashMap<Point, Batch.Entry> origins = new IdentityHashMap<>();

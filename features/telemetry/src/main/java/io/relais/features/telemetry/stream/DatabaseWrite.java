@@ -14,17 +14,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
-/// Validates the lines of one InfluxDB write request, and adds the accepted lines to the stream of
-/// the database.
+/// Validates the lines of one InfluxDB write request, and queues the accepted lines in the store.
+/// They are written to the time series database later.
 ///
-/// The limits on series and fields are checked against the history, which lags behind the stream.
-/// So a request that adds a series or a field holds a lock until the history has caught up, or
-/// concurrent requests could exceed the limits together. All other requests run in parallel.
+/// The limits on series and fields are checked against the time series database, which does not
+/// have the queued lines yet. So a request that adds a series or a field holds a lock until that
+/// storage has caught up, or concurrent requests could exceed the limits together. All other
+/// requests run in parallel.
 ///
 /// Owner: the request thread.
 final class DatabaseWrite {
-  /// The timeout of each wait for the lock or the history. It is short because Telegraf and Home
-  /// Assistant time out after five seconds.
+  /// How long to wait for the lock, or for the time series database to catch up. It is short
+  /// because Telegraf and Home Assistant time out after five seconds.
   private static final Duration WAIT = Duration.ofSeconds(2);
 
   private final String database;

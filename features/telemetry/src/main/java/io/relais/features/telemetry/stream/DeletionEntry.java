@@ -10,9 +10,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Encodes a [Deletion] as an entry of a data rule's stream. Such entries exist since cluster
-/// format 5. No rule's filter matches the entry's topic, so a client cannot forge such an entry by
-/// publishing. The encoding is part of the store's format.
+/// Encodes a [Deletion] as a message that is stored among the MQTT messages that a data rule
+/// records. Such messages exist since cluster format 5. No rule's filter matches the topic, so a
+/// client cannot forge such a message by publishing. The encoding is part of the store's format.
 final class DeletionEntry {
   private static final String TOPIC = "$delete";
 

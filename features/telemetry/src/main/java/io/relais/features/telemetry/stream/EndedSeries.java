@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// An index of the series whose devices were removed. Such a series raises no alarm until it gets a
 /// newer point. Immutable.
 public final class EndedSeries {
-  /// The sentinel end time of a series that has not ended.
+  /// The removal time that is returned for a series whose device was not removed.
   static final long NOT_ENDED = Long.MIN_VALUE;
 
   /// Selects the series of a rule that have at least these tags.
@@ -33,7 +33,7 @@ public final class EndedSeries {
   /// @param name the most recent name of the device
   /// @param millis when the device was removed, by the system clock, which also timestamps the
   ///   points
-  /// @param logTimeMillis the same moment in log time, which timestamps discovery messages
+  /// @param logTimeMillis the same moment by the store's clock, which timestamps discovery messages
   public record Ending(String name, long millis, long logTimeMillis, List<Selector> series) {}
 
   private final Map<Selector, Long> endedMillis = new HashMap<>();

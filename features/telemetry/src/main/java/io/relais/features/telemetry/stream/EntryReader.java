@@ -21,9 +21,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the entries of a rule's stream to the points that one sink receives.
+/// Converts the stored messages of a data rule to the points that one sink receives.
 ///
-/// Owner: the follower of that sink.
+/// Owner: the thread that writes to that sink.
 final class EntryReader {
   private final ActiveRule active;
   private final long stream;
@@ -40,7 +40,7 @@ final class EntryReader {
     reader = new PointReader(active.rule(), active.libraries());
   }
 
-  /// @return null if the entry is not for this sink
+  /// @return null if the stored message is not meant for this sink
   @Nullable List<Point> read(StreamBlock.Entry entry) throws Unreadable {
     if (DeletionEntry.isIn(entry.message())) {
       return null;
@@ -50,7 +50,8 @@ final class EntryReader {
     }
     if (WrittenLines.isIn(entry.message())) {
       if (sink instanceof Republisher) {
-        return null; // an InfluxDB write from before the rule was changed to republish
+        // lines from an InfluxDB client, stored before the data rule was changed to republish
+        return null;
       }
       return sink.needsPoints()
           ? WrittenLines.read(entry.message(), active.seriesKeys())
@@ -114,8 +115,8 @@ final class EntryReader {
     return new Point(point.timeNanos(), tags, point.fields());
   }
 
-  /// Whether an entry changes data that the sink already has. Such an entry must be in a separate
-  /// batch.
+  /// Whether a stored message deletes or replaces data that the sink already has. Such a message
+  /// must be in a separate batch.
   boolean isCorrection(StreamBlock.Entry entry) {
     return DeletionEntry.isIn(entry.message())
         ? sink instanceof History || sink instanceof ValueAlarms
@@ -141,7 +142,8 @@ final class EntryReader {
       corrections.overwrite(batch, rejections);
     } else {
       corrections.delete(batch.measurement(), deletion);
-      sink.write(batch, rejections); // writes no points, but advances the history's offset
+      // writes no points, but records that this message was processed
+      sink.write(batch, rejections);
     }
   }
 

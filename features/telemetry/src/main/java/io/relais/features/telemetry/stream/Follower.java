@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Delivers the streams of a set of rules to one sink. It reads messages, converts them to points,
-/// writes the points, and then advances its offset in the store. If the sink fails, the messages
-/// wait in the store, and the follower's thread sleeps.
+/// Delivers the messages that the store has recorded for a set of data rules to one sink. It reads
+/// messages, converts them to points, writes the points, and then saves its read offset in the
+/// store. If the sink fails, the messages wait in the store, and the follower's thread sleeps.
 ///
 /// Owner: the follower's thread. Any thread may call the non-private methods, except those of
 /// `Worker.Task`. Limits: one page of [#PAGE_BYTES] and one batch of about [#BATCH_BYTES] in
@@ -67,17 +67,18 @@ final class Follower implements Worker.Task {
   // The pause while there are no rules. It is short because Sink.maintain must run several times
   // per second.
   private static final Duration WITHOUT_RULES = Duration.ofMillis(300);
-  // The pause while the history is unused. It matches the check interval of HistoryRepair.
+  // The pause while the sink is the built-in time series database and is not in use. It matches the
+  // check interval of HistoryRepair.
   private static final Duration UNUSED_HISTORY = Duration.ofSeconds(2);
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
-  /// The settings of a follower.
+  /// The settings for delivering the stored messages of data rules to one sink.
   ///
   /// @param name the name of the sink
-  /// @param key the name under which the store keeps this follower's offset in each stream
+  /// @param key the name under which the store keeps the sink's read offset for each rule
   /// @param isOnDuty whether this node currently writes to the sink
-  /// @param forcesSyncs whether the follower reads new messages immediately, although that forces
-  ///   the store to sync before its interval has passed
+  /// @param forcesSyncs whether new messages are read immediately, although that forces the store
+  ///   to sync to disk before its sync interval has passed
   record Task(
       String name,
       String key,
@@ -105,8 +106,8 @@ final class Follower implements Worker.Task {
 
   /// A batch that is ready to be written.
   ///
-  /// @param correction the batch's only entry if that entry changes data that the sink already has,
-  ///   and otherwise null
+  /// @param correction the batch's only message if that message deletes or replaces data that the
+  ///   sink already has, and otherwise null
   private record Prepared(
       Place place,
       Action.Send send,
@@ -117,7 +118,7 @@ final class Follower implements Worker.Task {
       long bytes,
       StreamBlock.@Nullable Entry correction) {}
 
-  /// The follower's position and delivery state in the stream of one rule.
+  /// The sink's read offset and delivery state for the stored messages of one data rule.
   private final class Place {
     final long stream;
     final ActiveRule active;
@@ -161,7 +162,7 @@ final class Follower implements Worker.Task {
   private final Store store;
   private final Lane lane;
   private final Worker worker;
-  // each stream's end offset when the follower was created, by stream ID
+  // the end offset of each data rule's stored messages when this object was created, by stream ID
   private final Map<Long, Long> endsAtStart = new HashMap<>();
   private final Map<String, Place> places = new ConcurrentHashMap<>(); // by rule
   private final Retry upkeep;
@@ -220,7 +221,7 @@ final class Follower implements Worker.Task {
     return pause.multipliedBy(1 + rules.size() / 200);
   }
 
-  /// Whether to ignore wake-ups, because the follower was already woken less than `task.batchTime`
+  /// Whether to ignore wake-ups, because the thread was already woken less than `task.batchTime`
   /// ago. One wake-up per batch is enough.
   private boolean ignoresWakes() {
     return clock.nanos() - wokenNanos < task.batchTime.toNanos();
@@ -231,7 +232,8 @@ final class Follower implements Worker.Task {
     sink.close();
   }
 
-  /// Processes one page per rule, so that a long backlog does not hold up the other rules.
+  /// Processes at most one page of stored messages per data rule, so that a rule with many waiting
+  /// messages does not hold up the other rules.
   ///
   /// @return whether more messages may be waiting
   private boolean turn() throws InterruptedException {
@@ -302,8 +304,8 @@ final class Follower implements Worker.Task {
 
   private Place place(ActiveRule active, StreamState stream, StreamState.Position stored) {
     Place place = places.get(stream.name());
-    // Use the larger offset. The store's offset is ahead of this follower's if the store has
-    // deleted messages, or if another node has written them to the sink.
+    // Use the larger offset. The offset saved in the store is ahead of the offset in memory if the
+    // store has deleted messages, or if another node has written them to the sink.
     long offset =
         place == null || place.stream != stream.id()
             ? stored.offset()
@@ -433,12 +435,12 @@ final class Follower implements Worker.Task {
     advance(place, place.offset + 1, 0, 0, 1);
   }
 
-  /// Returns the offset up to which the sink has the rule's messages. After a crash, this can be
-  /// ahead of the offset that the store has recorded for the sink.
+  /// Returns the offset up to which the sink has the data rule's messages. After a crash, this can
+  /// be ahead of the offset that the store has recorded for the sink.
   ///
-  /// The result is capped at the end that the stream had at startup. A sink can be beyond that end
-  /// only if the store was restored from a backup, and then the store reuses those offsets for new
-  /// messages, which must not be skipped.
+  /// The result is capped at the offset at which the rule's stored messages ended at startup. A
+  /// sink can be beyond that offset only if the store was restored from a backup. The store then
+  /// reuses those offsets for new messages, which must not be skipped.
   private long offsetOfSink(Place place) throws IOException {
     long sinkOffset = sink.offset(place.active.rule().name(), place.stream);
     long end = endsAtStart.getOrDefault(place.stream, Long.MAX_VALUE);
@@ -449,8 +451,8 @@ final class Follower implements Worker.Task {
     return Math.min(sinkOffset, Math.min(end, place.end));
   }
 
-  /// Ensures that the page begins within the given range of offsets, reading from the store if
-  /// necessary.
+  /// Ensures that the buffered messages in `place.page` begin within the given range of offsets,
+  /// reading from the store if necessary.
   ///
   /// @return false if the store has deleted that range
   private boolean read(Place place, long from, long below) throws InterruptedException {
@@ -635,8 +637,8 @@ final class Follower implements Worker.Task {
 
   // ---- for other threads
 
-  /// Wakes the follower, so that a follower with a short batch time checks for new messages
-  /// immediately.
+  /// Wakes the sink's thread, so that it checks for new messages immediately if the sink has a
+  /// short batch time.
   void wake() {
     if (!ignoresWakes()) {
       wokenNanos = clock.nanos();
@@ -644,9 +646,10 @@ final class Follower implements Worker.Task {
     }
   }
 
-  /// Makes the follower write the messages that it is delaying only to save syncs.
+  /// Requests an immediate write to the sink of the messages that are delayed only to save disk
+  /// syncs.
   ///
-  /// @param isChosen selects rules by name
+  /// @param isChosen selects data rules by name
   /// @param includesUnsynced whether to also make the store sync its newest messages
   /// @return a condition that becomes true when there is nothing more to wait for
   BooleanSupplier flush(Predicate<String> isChosen, boolean includesUnsynced) {
@@ -672,7 +675,8 @@ final class Follower implements Worker.Task {
     };
   }
 
-  /// Makes the follower write everything that is in the stream now, however large the backlog is.
+  /// Requests that all messages now stored in `stream` be written to the sink, however many are
+  /// waiting.
   ///
   /// @return a condition that becomes true when there is nothing more to wait for
   BooleanSupplier request(StreamState stream) {
@@ -689,7 +693,9 @@ final class Follower implements Worker.Task {
     return () -> isWritten.getAsBoolean() || worker.isStopped() || problem() != null;
   }
 
-  /// @return `Long.MAX_VALUE` if the stream no longer has this follower
+  /// Returns the sink's read offset as saved in the store.
+  ///
+  /// @return `Long.MAX_VALUE` if the store no longer keeps these messages for the sink
   private long storedOffset(long streamId) {
     StreamState stream = store.streams().withId(streamId);
     StreamState.Position position = stream == null ? null : stream.followers().get(task.key);

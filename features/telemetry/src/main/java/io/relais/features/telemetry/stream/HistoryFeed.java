@@ -18,12 +18,12 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Adds imports, deletions and InfluxDB write requests to a data rule's stream. Every node's
-/// history therefore receives them at the same position among the messages, even if the node is
-/// currently down.
+/// Appends imports, deletions and InfluxDB write requests to a data rule's stream (its replicated
+/// message log). The time series database of every node therefore applies them in the same order
+/// relative to the rule's messages, even if the node is currently down.
 ///
-/// Owner: the thread that created it. Limits: at most about [#AHEAD_BYTES_MAX] bytes of added
-/// entries wait for this node's history.
+/// Owner: the thread that created it. Limits: at most about [#AHEAD_BYTES_MAX] appended bytes wait
+/// to be written on this node.
 final class HistoryFeed implements Import.Destination {
   private static final long AHEAD_BYTES_MAX = 16 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -32,8 +32,9 @@ final class HistoryFeed implements Import.Destination {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration QUICK_POLL = Duration.ofMillis(2);
 
-  /// The backlog size above which InfluxDB write requests must wait. It is small because a query
-  /// first waits for the history to write that backlog.
+  /// InfluxDB write requests must wait while more than this many bytes are queued for the time
+  /// series database. The limit is small because a query first waits until the queued data is
+  /// written.
   private static final long WRITE_BACKLOG_BYTES_MAX = 4 << 20;
 
   private static final int WRITE_ENTRY_BYTES_MAX = 512 << 10;
@@ -69,8 +70,8 @@ final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Adds an entry with the lines of one database write as soon as the history's backlog is small
-  /// enough.
+  /// Queues the lines of one InfluxDB write request for the time series database. First waits until
+  /// the data that is already queued is below its limit.
   void addWrite(Message entry, Duration backlogTimeout) throws IOException, InterruptedException {
     awaitBacklog(writeBacklogBytesMax(), backlogTimeout);
     submit(entry, WRITE_TIMEOUT);
@@ -92,8 +93,9 @@ final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Returns the maximum size of a stream entry. A full backlog drops its oldest entries, so this
-  /// is only a fraction of the stream's share of the backlog limit.
+  /// Returns the maximum size of one queued message. The oldest messages are dropped when the size
+  /// limit for waiting messages is reached, so this is only a fraction of the data rule's share of
+  /// that limit.
   int entryBytesMax() {
     return (int) Math.min(WRITE_ENTRY_BYTES_MAX, store.streams().fairShareBytes() / 4);
   }
@@ -105,9 +107,9 @@ final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Makes the history write everything that is now in the stream, and waits until it has done so.
-  /// A timeout is not an error, because the entries are safely stored and a failing history raises
-  /// an alarm.
+  /// Makes the time series database write all waiting messages of the data rule, and waits until it
+  /// has done so. A timeout is not an error, because the messages are safe in the store, and
+  /// failing writes raise an alarm.
   void catchUp(Duration timeout) throws InterruptedException {
     StreamState stream = store.streams().get(rule);
     if (stream == null) {
@@ -148,7 +150,8 @@ final class HistoryFeed implements Import.Destination {
     aheadBytes = 0;
   }
 
-  /// Waits briefly for the histories of the other nodes to reach the current end of the stream.
+  /// Waits briefly until the other nodes have written all current messages of the data rule to
+  /// their time series database.
   void awaitOtherHistories() throws IOException, InterruptedException {
     long end = stream().next();
     long deadline = clock.nanos() + OTHER_NODES_TIMEOUT.toNanos();

@@ -10,12 +10,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks once after startup whether the history is behind the offsets that the store has recorded
-/// for it. If so, the history has lost points that the backlog can no longer supply, for example
-/// because the disk lost synced data. Without this check, the gap would go unnoticed until the
-/// rule's next message.
+/// Checks once after startup whether the history (the built-in time series database) lacks messages
+/// that the store has marked as written to it. If so, the history has lost points that the store
+/// can no longer supply, for example because the disk lost synced data. Without this check, the gap
+/// would go unnoticed until the data rule's next message.
 ///
-/// Owner: the history's follower.
+/// Owner: the thread that writes the history.
 final class HistoryLossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryLossCheck.class);
 
@@ -25,7 +25,8 @@ final class HistoryLossCheck {
   private final Clock clock;
   private boolean isDone;
 
-  /// @param follower the name under which the history follows streams
+  /// @param follower the name under which the store keeps the read offsets of this node's time
+  ///   series database
   HistoryLossCheck(Store store, History history, String follower, Clock clock) {
     this.store = store;
     this.history = history;
@@ -48,8 +49,8 @@ final class HistoryLossCheck {
 
   private void check(StreamState stream, long offset) throws IOException {
     long historyOffset = history.offset(stream.name(), stream.id());
-    // An empty history is not a loss in a cluster, because a new node has no history yet, and
-    // copies it from another node.
+    // In a cluster, an empty time series database is not a loss, because a new node starts empty
+    // and copies the data from another node.
     if (historyOffset < offset && (historyOffset > 0 || !store.isShared())) {
       LOG.warn(
           "The history is missing the last {} messages of the rule {}",

@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replaces this node's history with a copy from another node that has all of this node's points
-/// and more. This is needed if the node is new, has lost its disk, or was offline for longer than
-/// the backlog covers. The history is compared with that of every other node after startup, and
-/// whenever it gets a new gap.
+/// Replaces this node's history (its time series database) with a copy from another node that has
+/// all of this node's points and more. This is needed if the node is new, has lost its disk, or was
+/// offline for longer than the store keeps waiting messages. The history is compared with that of
+/// every other node after startup, and whenever it gets a new gap.
 ///
-/// The copy does not have to be fully up to date. It only has to reach this node's offsets in the
-/// streams, because the streams still hold all later messages.
+/// The copy does not have to be fully up to date. It only has to reach this node's read offset for
+/// each data rule, because the store still holds all later messages.
 ///
-/// Owner: the history's follower, which writes nothing during a repair, so those offsets do not
-/// advance.
+/// Owner: the thread that writes the history. It writes nothing during a repair, so those offsets
+/// do not advance.
 final class HistoryRepair {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRepair.class);
   private static final String COVERAGE = "history coverage";
@@ -57,7 +57,8 @@ final class HistoryRepair {
   private Set<Curves.Gap> knownGaps = Set.of();
   private final Interval checkInterval;
 
-  /// @param follower the name under which the history follows streams
+  /// @param follower the name under which the store keeps the read offsets of this node's time
+  ///   series database
   HistoryRepair(Store store, Transfers transfers, History history, String follower, Clock clock) {
     this.clock = clock;
     checkInterval = new Interval(clock, CHECK_INTERVAL);
@@ -85,7 +86,7 @@ final class HistoryRepair {
         });
   }
 
-  /// @return whether the history was replaced
+  /// @return whether this node's time series database was replaced with a copy from another node
   boolean poll() throws IOException, InterruptedException {
     if (!checkInterval.tryStart()) {
       return false;
@@ -133,8 +134,8 @@ final class HistoryRepair {
       checkInterval.endAfter(RETRY_DELAY);
       return false;
     }
-    // Wait until this node has caught up with the cluster's log, because the copied history may be
-    // ahead of this node's streams.
+    // Wait until this node has caught up with the cluster's log, because the copied data may come
+    // from messages that this node's store has not received yet.
     var caughtUp = new CountDownLatch(1);
     lane.catchUp();
     lane.look(unused -> true, unused -> caughtUp.countDown());
@@ -143,7 +144,7 @@ final class HistoryRepair {
     return true;
   }
 
-  /// Asks another node which messages its history contains.
+  /// Asks another node which messages its time series database contains.
   ///
   /// @return null if that node does not respond, for example during its startup
   private @Nullable Coverage requestCoverage(String other) {
@@ -155,9 +156,9 @@ final class HistoryRepair {
     }
   }
 
-  /// Returns the other node's [Coverage], without the measurements that this node lacks only
-  /// because their messages are all still waiting in its backlog. Those measurements need no
-  /// repair.
+  /// Returns what the other node's time series database contains, without the measurements that
+  /// need no repair. This node lacks those measurements only because all their messages are still
+  /// waiting in its store.
   private Coverage withoutBacklog(Coverage remote, Coverage local) {
     Map<String, Coverage.Part> parts = new TreeMap<>(remote.parts());
     parts
@@ -170,9 +171,9 @@ final class HistoryRepair {
     return new Coverage(parts);
   }
 
-  /// Whether the other node's history has reached this node's offset in every stream. Otherwise, a
-  /// copy would leave a gap, because the streams may already have deleted the messages before that
-  /// offset.
+  /// Whether the other node's time series database has reached this node's read offset for every
+  /// data rule. Otherwise, a copy would leave a gap, because the store may already have deleted the
+  /// messages before that offset.
   private boolean hasCaughtUp(Coverage remote, Coverage local) {
     for (Map.Entry<String, Coverage.Part> entry : remote.parts().entrySet()) {
       Coverage.Part part = entry.getValue();
@@ -186,8 +187,8 @@ final class HistoryRepair {
     return true;
   }
 
-  /// @return the offset of this node's history in the stream, or -1 if the history does not follow
-  ///   the stream
+  /// @return the offset up to which this node has written the data rule's messages to its time
+  ///   series database, or -1 if the store keeps no such offset
   private long offsetIn(String name, long streamId) {
     StreamState stream = store.streams().get(name);
     StreamState.Position position =

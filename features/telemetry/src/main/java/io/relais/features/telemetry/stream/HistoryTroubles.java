@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Describes the history's damage and pending deletions to operators.
+/// Describes damage to the built-in time series database, and its pending deletions, to operators.
 public final class HistoryTroubles {
   private HistoryTroubles() {}
 

@@ -8,11 +8,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Decides how far a [Follower] reads its streams when the store batches its syncs. Reading an
-/// unsynced message forces a sync, so a follower normally reads only messages that are already
-/// synced. It reads further if the messages have been requested, or if many are waiting.
+/// Decides how far a sink may read the stored messages of its data rules when the store batches its
+/// disk syncs. Reading an unsynced message forces a sync, so a sink normally reads only messages
+/// that are already synced. It reads further if the messages have been requested, or if many are
+/// waiting.
 ///
-/// Owner: the follower's thread. Any thread may call [#request] and [#isBacklogLarge].
+/// Owner: the thread that writes to the sink. Any thread may call [#request] and [#isBacklogLarge].
 final class ReadSchedule {
   private static final long LARGE_BACKLOG_BYTES = 1 << 20;
 
@@ -32,9 +33,9 @@ final class ReadSchedule {
     nextWriteNanos = clock.nanos();
   }
 
-  /// Sets the minimum interval between regular writes to the sink. Even messages that are already
-  /// synced wait for it. This saves syncs for a sink that syncs each of its own writes, such as the
-  /// history.
+  /// Sets the minimum interval between regular writes to the sink. Even messages that the store has
+  /// already synced to disk wait for it. This saves syncs for a sink that syncs each of its own
+  /// writes, such as the built-in time series database.
   void setWriteInterval(Supplier<Duration> interval) {
     writeInterval = interval;
   }
@@ -44,15 +45,15 @@ final class ReadSchedule {
     requested.merge(stream.id(), below, Math::max);
   }
 
-  /// Starts one pass of the follower over its streams. It decides once, for all streams, whether a
-  /// regular write is due, so that they can share one write.
+  /// Starts one pass over the sink's data rules. It decides once, for all rules, whether a regular
+  /// write is due, so that their messages can share one write.
   void beginTurn() {
     isWriteDue = clock.nanos() - nextWriteNanos >= 0;
   }
 
-  /// Whether a call to [#request] is still waiting for messages of this stream.
+  /// Whether messages that were requested with [#request] have not been written to the sink yet.
   ///
-  /// @param offset the offset up to which the follower has written the stream
+  /// @param offset the offset up to which the messages in `stream` have been written
   boolean isRequested(StreamState stream, long offset) {
     Long below = requested.get(stream.id());
     if (below != null && below <= offset) {
@@ -61,7 +62,8 @@ final class ReadSchedule {
     return below != null && below > offset;
   }
 
-  /// Returns the offset (exclusive) up to which the follower may read now.
+  /// Returns the offset (exclusive) up to which the messages in `stream` may now be read for the
+  /// sink.
   long end(StreamState stream, long offset) {
     if (offset >= stream.next()
         || task.forcesSyncs()

@@ -24,16 +24,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
-/// The sink for rules that republish messages. Each message's output and the new offset are stored
-/// by a single command, so neither a killed process nor a second leader can lose or duplicate
+/// The sink for data rules that republish messages. A single command stores both a message's output
+/// and the new read offset, so neither a killed process nor a second leader can lose or duplicate
 /// output.
 ///
-/// Owner: its follower. Limits: at most about [#PENDING_BYTES_MAX] bytes are in flight to the
-/// store.
+/// Owner: the thread that writes to this sink. Limits: at most about [#PENDING_BYTES_MAX] bytes are
+/// in flight to the store.
 final class Republisher implements Sink {
   static final String NAME = "republish";
 
-  /// The name under which the republisher follows streams. No configured sink can have this name.
+  /// The name under which the store keeps the republisher's read offsets. No configured sink can
+  /// have this name.
   static final String KEY = "$republish";
 
   private static final int PENDING_BYTES_MAX = 1 << 20;
@@ -176,8 +177,8 @@ final class Republisher implements Sink {
   }
 
   /// Submits the commands and waits for their outcomes. If the store refuses a command, the later
-  /// commands have no effect, because each one applies only at the offset at which the previous one
-  /// ends.
+  /// commands have no effect, because each command applies only if the previous one has advanced
+  /// the read offset.
   private void submit(Run run, List<Command.Republish> commands)
       throws IOException, InterruptedException {
     var outcomes = new Outcome[commands.size()];

@@ -8,11 +8,12 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Detects a rule that creates a new series for every message, because one of its tags is a message
-/// ID. A new fleet of devices also creates many series, but it is not reported, because its
+/// Detects a data rule that creates a new series for every message, because one of its tags is a
+/// message ID. A new fleet of devices also creates many series, but it is not reported, because its
 /// messages come from many clients and topics.
 ///
-/// Owner: the history's follower. Limits: remembers at most [#MESSAGES] series.
+/// Owner: the thread that writes to the time series database. Limits: remembers at most [#MESSAGES]
+/// series.
 final class SeriesGrowth {
   static final int MESSAGES = 100;
 

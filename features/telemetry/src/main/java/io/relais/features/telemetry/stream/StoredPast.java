@@ -17,8 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Supplies the value alarms with the latest values from the history, after startup or a leader
-/// change.
+/// Supplies the threshold and silence alarms with the latest recorded values, after startup or a
+/// leader change.
 record StoredPast(History history) implements ValueAlarms.Past {
   @Override
   public List<Measurement> measurements() throws IOException {

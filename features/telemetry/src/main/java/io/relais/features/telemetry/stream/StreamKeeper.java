@@ -24,14 +24,15 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the store's streams consistent with the rules, and keeps their backlog within its limits.
+/// Makes the store keep one stream (a log of the matching messages) for each data rule, and deletes
+/// the oldest messages when they exceed the size or age limit.
 ///
 /// Owner: the lock of [Telemetry].
 final class StreamKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(StreamKeeper.class);
 
-  /// Low disk space never reduces the backlog limit below this size. It is also the backlog limit
-  /// of an in-memory store.
+  /// Low disk space never reduces the size limit for messages that wait for sinks below this value.
+  /// It is also the limit for an in-memory store.
   private static final long SMALL_BYTES = 64 << 20;
 
   /// For this long after startup, no messages are deleted because of their age. The node may have
@@ -54,12 +55,13 @@ final class StreamKeeper {
   StreamKeeper(Store store) {
     this.store = store;
     this.lane = store.lane(Runnable::run);
-    // empty outside a cluster, where a node can be renamed
+    // The node name is left empty outside a cluster, because a single node can be renamed.
     this.self = store.isShared() ? store.node() : "";
     this.startMillis = store.logTimeMillis();
   }
 
-  /// Returns the name under which this node's history follows streams.
+  /// Returns the name under which the store keeps the read offsets of this node's time series
+  /// database.
   String ownHistory() {
     return historyOf(self);
   }
@@ -78,8 +80,8 @@ final class StreamKeeper {
     return members;
   }
 
-  /// Returns the names of a rule's followers. They include the history of every node, so that a
-  /// node that is currently offline misses nothing.
+  /// Returns the names of all readers of a data rule's stored messages. They include the time
+  /// series database of every node, so that a node that is currently offline misses nothing.
   private List<String> followers(Rule rule) {
     Set<String> names = new TreeSet<>(rule.to());
     if (names.remove(Rule.HISTORY)) {
@@ -94,8 +96,8 @@ final class StreamKeeper {
     return List.copyOf(names);
   }
 
-  /// Requests a stream for each rule in the settings. When this method returns, the store is
-  /// recording messages for these rules, unless the cluster has no quorum.
+  /// Asks the store to record the matching messages for each data rule in the settings. When this
+  /// method returns, recording has begun, unless the cluster has no quorum.
   void requestStreams(TelemetrySettings settings) throws InterruptedException {
     if (settings.rules().isEmpty()
         && store.streams().all().isEmpty()
@@ -184,9 +186,9 @@ final class StreamKeeper {
     return stream != null && followers(rule).equals(stream.wanted().get(self));
   }
 
-  /// Returns the size limit of the backlog: the configured size, capped at the free disk space, so
-  /// that the backlog is trimmed before publishers are refused. The cap is never below
-  /// [#SMALL_BYTES].
+  /// Returns the size limit for messages that wait for sinks: the configured size, capped at the
+  /// free disk space, so that old messages are deleted before publishers are refused. The cap is
+  /// never below [#SMALL_BYTES].
   private long bytesMax(TelemetrySettings settings) {
     return Math.min(
         settings.backlogBytes(), Math.max(SMALL_BYTES, store.isDurable() ? store.spareBytes() : 0));
@@ -203,8 +205,8 @@ final class StreamKeeper {
     lane.flush();
   }
 
-  /// Returns a problem for each rule whose backlog has reached half of a limit, or has just lost
-  /// messages.
+  /// Returns a problem for each data rule whose waiting messages have reached half of the size or
+  /// age limit, or that has just lost messages to such a limit.
   List<Trouble> troubles(TelemetrySettings settings) {
     List<StreamState> streams =
         store.streams().all().stream().filter(stream -> !stream.wanted().isEmpty()).toList();

@@ -22,9 +22,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Reads the newest values from the end of the rules' streams, where messages wait for the next
-/// sync before the history receives them. Reading does not trigger a sync, so a power failure can
-/// lose these values: they may be displayed, but must not be stored.
+/// Reads the newest values of data rules from the store, where messages wait for the next disk sync
+/// before they are written to the time series database. Reading does not trigger a sync, so a power
+/// failure can lose these values: they may be displayed, but must not be stored.
 ///
 /// Owner: its lock. The thread that holds the lock waits up to [#TIMEOUT_SECONDS] for the store.
 /// Limits: per rule, a call reads the newest [#MESSAGES_MAX] messages, and at most [#VALUES_MAX]
@@ -57,15 +57,16 @@ final class StreamTails {
   private final String historyKey;
   private final Map<Long, Tail> tails = new HashMap<>(); // by stream ID
 
-  /// @param historyKey the name of this node's history among the followers of a stream
+  /// @param historyKey the name under which the store keeps the read offsets of this node's time
+  ///   series database
   StreamTails(Store store, String historyKey) {
     this.store = store;
     this.historyKey = historyKey;
     lane = store.lane(Runnable::run);
   }
 
-  /// Returns the newest value of each series and field that the history has not written yet, by
-  /// rule name.
+  /// Returns the newest value of each series and field that is still waiting to be written to the
+  /// time series database, by data rule name.
   synchronized Map<String, List<Point>> read(List<ActiveRule> rules) throws IOException {
     tails.entrySet().removeIf(tail -> historyOffset(tail.getKey()) >= tail.getValue().nextOffset);
     Map<Long, CompletableFuture<List<StreamBlock>>> pages = new HashMap<>();
@@ -93,8 +94,8 @@ final class StreamTails {
     return points;
   }
 
-  /// @return the history's offset in the stream, or `Long.MAX_VALUE` if the history does not follow
-  ///   the stream
+  /// @return the offset up to which this node has written the stream's messages to its time series
+  ///   database, or `Long.MAX_VALUE` if the store keeps no such offset
   private long historyOffset(long streamId) {
     StreamState stream = store.streams().withId(streamId);
     StreamState.Position position = stream == null ? null : stream.followers().get(historyKey);
@@ -162,7 +163,8 @@ final class StreamTails {
       Decoded payload = tail.reader.admit(arrival);
       return payload == null ? List.of() : tail.reader.read(arrival, payload, false).points();
     } catch (Unreadable reportedByTheHistory) {
-      // The history's follower reads the same message later, and counts it as a rule failure.
+      // The thread that writes to the time series database reads the same message later, and counts
+      // it as a failure of the data rule.
       return List.of();
     }
   }

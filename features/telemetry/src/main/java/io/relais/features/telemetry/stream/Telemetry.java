@@ -43,10 +43,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the data rules and sinks of a node. Each rule has a stream in the store, and each sink has
-/// a [Follower]. Every node of a cluster writes its own history, and [HistoryRepair] fills gaps in
-/// that history. Only the leader writes to the other sinks, republishes messages and evaluates
-/// value alarms. If there are no rules, nothing runs.
+/// Runs the data rules and sinks of a node. The store records the messages of each rule, and one
+/// [Follower] per sink delivers them. Every node of a cluster writes its own history (the built-in
+/// time series database), and [HistoryRepair] fills gaps in it. Only the leader writes to the other
+/// sinks, republishes messages and evaluates alarms on values. If there are no rules, nothing runs.
 ///
 /// Owner: its lock guards changes. Query methods may be called from any thread.
 public final class Telemetry implements AutoCloseable {
@@ -61,8 +61,8 @@ public final class Telemetry implements AutoCloseable {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration UNUSED_POLL = Duration.ofSeconds(2);
 
-  /// The history normally commits only once in this many sync intervals of the store. A query makes
-  /// it commit earlier.
+  /// The time series database normally commits only once in this many disk sync intervals of the
+  /// store. A query makes it commit earlier.
   private static final int SYNCS_PER_COMMIT = 6;
 
   private record Running(NamedSink settings, Follower follower) {}
@@ -90,11 +90,11 @@ public final class Telemetry implements AutoCloseable {
   private boolean hasBegun;
   private boolean checksStarted;
 
-  /// Nothing runs before the first call to [#change]. Until then, the streams from the previous run
-  /// keep recording.
+  /// Nothing runs before the first call to [#change]. Until then, the store keeps recording
+  /// messages for the data rules of the previous run.
   ///
   /// @param store the store, which must already be started
-  /// @param folder the folder for the history, or null to keep the history in memory
+  /// @param folder the folder for the time series database, or null to keep that data in memory
   /// @param heapBytes how much of the heap the node may use
   public Telemetry(
       Store store, @Nullable Path folder, long heapBytes, TelemetrySettings settings, Clock clock) {
@@ -267,17 +267,19 @@ public final class Telemetry implements AutoCloseable {
     return Math.clamp(clock.millis() - alarmFollower.upToMillis(rule), 0, lagMax);
   }
 
-  /// Brings the history up to date for a query, and waits briefly for the write to finish.
+  /// Brings the time series database up to date for a query, and waits briefly for the write to
+  /// finish.
   ///
   /// @param isChosen selects measurements by name
-  /// @param includesUnsynced whether to write unsynced messages too. A reader that polls
-  ///   continuously passes false, so that it causes no extra syncs of the store
+  /// @param includesUnsynced whether to include messages that the store has not synced to disk yet.
+  ///   A caller that polls continuously passes false, so that it causes no extra syncs
   public void flushHistory(Predicate<String> isChosen, boolean includesUnsynced) {
     flush(List.of(historyFollower), isChosen, includesUnsynced);
   }
 
-  /// Returns the newest values that are still waiting for a sync or a history commit, by rule name.
-  /// Reading them triggers neither a sync nor a commit.
+  /// Returns the newest values that are still waiting for the store's disk sync or for a commit of
+  /// the time series database, by data rule name. Reading them triggers neither a sync nor a
+  /// commit.
   ///
   /// @param isChosen selects rules by name
   public Map<String, List<Point>> unwrittenPoints(Predicate<String> isChosen) throws IOException {
@@ -289,7 +291,8 @@ public final class Telemetry implements AutoCloseable {
                 .toList());
   }
 
-  /// Brings the history, the sinks and the value alarms up to date for the selected rules.
+  /// Delivers the waiting messages of the selected data rules to the time series database, the
+  /// sinks and the alarms.
   public void flushAll(Predicate<String> isChosen) {
     flush(followers(), isChosen, true);
   }
@@ -365,7 +368,8 @@ public final class Telemetry implements AutoCloseable {
     return all;
   }
 
-  /// Returns the status of the history, followed by the other sinks sorted by name.
+  /// Returns the status of the built-in time series database, followed by the other sinks sorted by
+  /// name.
   public List<SinkStatus> sinks() {
     List<SinkStatus> all = new ArrayList<>();
     all.add(SinkStatus.of(historyFollower, Rule.HISTORY, historyAddress, store.streams()));
@@ -414,7 +418,7 @@ public final class Telemetry implements AutoCloseable {
   }
 
   /// @param replaces whether imported values replace existing values, which requires [#canCorrect]
-  /// @return null if no rule with this name writes to the history
+  /// @return null if no data rule with this name writes to the built-in time series database
   public @Nullable Import importTo(String rule, boolean replaces) {
     ActiveRule active = rules.get(rule);
     return active == null || !active.rule().to().contains(Rule.HISTORY)
@@ -444,7 +448,7 @@ public final class Telemetry implements AutoCloseable {
         .run(lines, new LineParser(seriesKeys, unitNanos, nowNanos - nowNanos % unitNanos));
   }
 
-  /// Waits until the history has the points that were written to a database, so that a client can
+  /// Waits until queries can see the points that were written to a database, so that a client can
   /// read its own writes.
   public void catchUp(String database) throws InterruptedException {
     feedOf(database).catchUp(CATCH_UP_TIMEOUT);
@@ -464,13 +468,14 @@ public final class Telemetry implements AutoCloseable {
     return history.queries();
   }
 
-  /// Lets a backup read the history's files. New points wait until it has finished.
+  /// Lets a backup read the files of the time series database. New points wait until the backup has
+  /// finished.
   public void lendHistory(Backup.Reader to) throws IOException {
     history.lend(to);
   }
 
-  /// Returns the time up to which the history is complete: it has all of the measurement's messages
-  /// that arrived earlier.
+  /// Returns a time such that all of the measurement's messages that arrived earlier are in the
+  /// time series database.
   public Instant upTo(String measurement) {
     long known = historyFollower.upToMillis(measurement);
     if (known != 0) {
@@ -485,7 +490,7 @@ public final class Telemetry implements AutoCloseable {
     return clock.instant().minusMillis(store.logTimeMillis() - stream.oldestMillis());
   }
 
-  /// Deletes series from this node's history, and clears their alarms.
+  /// Deletes series from this node's time series database, and clears their alarms.
   ///
   /// @return the number of deleted series
   public int delete(String measurement, TagFilter tags) throws IOException {
@@ -504,14 +509,15 @@ public final class Telemetry implements AutoCloseable {
     return store.isShared() && canCorrect() && ruleOf(measurement) != null;
   }
 
-  /// Deletes values, including the values of messages that the history has not written yet. The
-  /// deletion reaches other nodes through the rule's stream, so if the measurement has no rule,
-  /// only this node deletes the values. Requires [#canCorrect].
+  /// Deletes recorded values, including those of messages that are still waiting to be written. The
+  /// deletion is replicated together with the data rule's messages, so if the measurement has no
+  /// rule, only this node deletes the values. Requires [#canCorrect].
   public void delete(String measurement, Deletion deletion)
       throws IOException, InterruptedException {
     String rule = ruleOf(measurement);
-    // Bypass the stream if there is none, or if the history of a single node is failing. When the
-    // disk is full, the history does not read its streams, but a direct deletion can free space.
+    // Delete directly if the measurement has no data rule, or if the time series database of a
+    // single node is failing. When the disk is full, a queued deletion would not be processed, but
+    // a direct deletion can free space.
     if (rule == null || (!store.isShared() && historyFollower.problem() != null)) {
       requireNonNull(history.corrections()).delete(measurement, deletion);
       return;
@@ -596,7 +602,7 @@ public final class Telemetry implements AutoCloseable {
     }
   }
 
-  /// Prevents sinks from starting from now on. Their backlogs are kept.
+  /// Prevents sinks from starting from now on. The messages that are waiting for them are kept.
   public void holdSinks() {
     holdsSinks = true;
   }

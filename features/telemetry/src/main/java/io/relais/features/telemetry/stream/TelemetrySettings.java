@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /// The `telemetry` section of the configuration.
 ///
-/// @param backlogBytes the maximum total size of the waiting messages in all streams
+/// @param backlogBytes the maximum total size of the messages that wait for sinks, across all data
+///   rules
 /// @param backlogAge how long a message may wait
 /// @param deviceRules the names of the rules that each cover a single device
 /// @param sinkTags the tags that are added to each point sent to a sink, by rule name
@@ -37,8 +38,8 @@ public record TelemetrySettings(
   public record NamedSink(
       String name, String type, Sink.Settings destination, int batchPoints, Duration batchTime) {}
 
-  /// Returns a copy with the given sink tags and device rules. A device rule is skipped if an
-  /// existing rule has the same name.
+  /// Returns a copy with the data rules of discovered devices, and with the extra tags that sinks
+  /// receive. A device's rule is skipped if an existing rule has the same name.
   public TelemetrySettings with(List<Rule> ofDevices, Map<String, Map<String, String>> tags) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     rules.forEach(rule -> taken.add(rule.name()));

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Watches the points of data rules for values beyond a threshold, and for series that stop
 /// reporting. It is a separate sink, so it keeps working while other sinks fail. After startup, it
-/// loads the latest values from the history.
+/// loads the latest recorded values.
 ///
 /// Owner: its lock. Limits: the watched series use at most [#HEAP_BYTES_MAX]. For each alarm
 /// condition of a rule, up to [#LISTED_MAX] series get their own alarm, and one additional alarm
@@ -64,8 +64,9 @@ final class ValueAlarms implements Sink {
   interface Past {
     List<Measurement> measurements() throws IOException;
 
-    /// Returns the current values that forecasts hide. For each numeric field whose latest value
-    /// has a timestamp after `futureNanos`, this is the last value up to that time.
+    /// Returns the current value of each numeric field whose latest value is a forecast, meaning
+    /// that its timestamp is after `futureNanos`. The current value is the last value up to that
+    /// time.
     default List<Point> hiddenByForecasts(Measurement database, long futureNanos)
         throws IOException {
       return List.of();
@@ -89,14 +90,14 @@ final class ValueAlarms implements Sink {
   /// The state of one series for one condition.
   private static final class Watched {
     long seenMillis;
-    long arrivalMillis; // when its newest point arrived, in calendar time
+    long arrivalMillis; // when the series' newest point arrived, by the system clock
     long pointNanos;
     long currentPointMillis; // the time of its newest point that was not in the future
     boolean hasFutureValue;
     double value; // the last value that was beyond a threshold
     long beyondSinceMillis = NEVER;
     boolean isUnreported; // the condition was met since the last check, perhaps only briefly
-    boolean isListed; // it has its own alarm (their number is limited) and keeps it
+    boolean isListed; // this series has one of the limited individual alarms, and keeps it
   }
 
   private static final class Watch {
@@ -281,9 +282,10 @@ final class ValueAlarms implements Sink {
     }
   }
 
-  /// Whether the point has a future timestamp and must be ignored. Such a point is evaluated after
-  /// all if the series has had no current point for [#FORECAST_IGNORED_MILLIS]. In that case, this
-  /// method resets the series' alarm state when the next current point arrives.
+  /// Whether the point has a future timestamp and must be ignored. Such a point is not ignored if
+  /// the series has had no point with a current timestamp for [#FORECAST_IGNORED_MILLIS]. In that
+  /// case, this method resets the series' alarm state when the next point with a current timestamp
+  /// arrives.
   private static boolean isForecast(Watched series, Point point, long latestMillis) {
     long pointMillis = TimeUnit.NANOSECONDS.toMillis(point.timeNanos());
     if (pointMillis > latestMillis + FUTURE_MILLIS) {

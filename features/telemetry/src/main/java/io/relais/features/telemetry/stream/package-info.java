@@ -1,4 +1,5 @@
-/// The streams of data rules, and their followers: sinks, republishing and value alarms.
+/// Records the messages of data rules in the store, and delivers them to sinks, republishing and
+/// alarms.
 @NullMarked
 package io.relais.features.telemetry.stream;
 

@@ -30,7 +30,8 @@ class RandomBatchesTest {
 
   private final Random random = new Random(Long.getLong("relais.seed", 1));
 
-  /// The value is unique, so it identifies the reading in a point.
+  /// One measured value of a device. The value is unique, so the test can recognize it in a stored
+  /// point.
   private record Reading(int device, long millis, double value) {}
 
   @Test
@@ -104,8 +105,8 @@ class RandomBatchesTest {
     return batches;
   }
 
-  /// One random structure for writing batches. The readings are grouped by device and by time, in
-  /// either order, and each grouping is an array or an object.
+  /// One random payload structure for messages with several measured values. The values are grouped
+  /// by device and by time, in either order, and each grouping is an array or an object.
   private final class Structure {
     final boolean hasDevicesOutside = random.nextInt(4) > 0;
     private final boolean hasDeviceKeys = random.nextBoolean();

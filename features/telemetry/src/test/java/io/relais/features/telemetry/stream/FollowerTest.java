@@ -32,8 +32,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests a [Follower] on an in-memory store by calling its steps directly. The topic of each
-/// message is a number.
+/// Tests how a [Follower] delivers messages from an in-memory store to a sink. The test calls
+/// `step()` itself instead of starting a thread. The topic of each message is a number.
 class FollowerTest {
   private final ManualClock clock = new ManualClock();
   private final Store store =
@@ -116,7 +116,8 @@ class FollowerTest {
     store.close();
   }
 
-  /// Creates the stream if necessary, and waits until all earlier commands have been applied.
+  /// Makes the store record messages for the test's data rule, if it does not yet, and waits until
+  /// all earlier commands have been applied.
   private void awaitStore() {
     var outcome = new CompletableFuture<Outcome>();
     lane.submit(

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records damage as files in the history's folder, so that the alarm stays raised until an
-/// operator removes those files.
+/// Records database damage as files in the database's folder, so that the damage alarm stays raised
+/// until an operator removes those files.
 ///
 /// Owner: any thread. Limits: keeps at most [#SET_ASIDE_MAX] damaged databases.
 public final class DamageRecords {

@@ -8,8 +8,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Checks a history that is not open by reading every value, which makes DuckDB verify the
-/// checksums of all blocks in use.
+/// Checks a closed time series database for damage. It reads every value, which makes DuckDB verify
+/// the checksums of all blocks in use.
 public final class HistoryCheck {
   private HistoryCheck() {}
 

@@ -61,7 +61,8 @@ public final class HistoryFile implements AutoCloseable {
   private final Set<Database> readers = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Database database;
   private volatile @Nullable Catalog catalog;
-  private int damages; // failures that suggest damage, since points were last written
+  // the number of failures that suggest a damaged file, since the last successful write of points
+  private int damages;
   // The folder with a copy of the damaged WAL, if the WAL was found damaged when the database was
   // opened.
   private @Nullable Path recoveredLog;
@@ -127,9 +128,9 @@ public final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// Syncs the history's folder if its entries have changed. After each checkpoint, DuckDB creates
-  /// a new WAL and fsyncs the file, but not its folder. A power failure could otherwise lose the
-  /// WAL, including points whose messages the store has already deleted.
+  /// Syncs the database's folder if files were created or removed in it. After each checkpoint,
+  /// DuckDB creates a new WAL and fsyncs the file, but not its folder. A power failure could
+  /// otherwise lose the WAL, including points whose messages the store has already deleted.
   private void syncFolderIfChanged() throws IOException {
     if (folderChanges != null) {
       folderChanges.ifChanged(() -> PrivateFiles.sync(requireNonNull(folder)));
@@ -238,7 +239,7 @@ public final class HistoryFile implements AutoCloseable {
     DataDirectory.delete(requireNonNull(folder).resolve(COPY));
   }
 
-  /// Call this within [#write] if the history turns out to lack points that it had committed. If a
+  /// Call this within [#write] if committed points turn out to be missing from the database. If a
   /// damaged WAL was found when the database was opened, its saved copy is marked as the cause of
   /// the loss.
   public void onLostPoints() throws IOException {

@@ -27,11 +27,12 @@ import org.slf4j.LoggerFactory;
 /// Owner: the thread that opens the database. Limits: keeps at most [#HARMLESS_COPIES_MAX] copies
 /// of logs whose damage lost no points.
 final class LogRecovery {
-  /// The name prefix of folders with a damaged log that has lost committed points.
+  /// The name prefix of folders that hold a copy of a damaged write-ahead log, if committed points
+  /// were lost because of the damage.
   static final String DAMAGED = "damaged-log-";
 
-  /// The name prefix of folders that hold a copy of a damaged log whose damage lost no points. The
-  /// affected messages were still in their stream, so they could be written again.
+  /// The name prefix of folders that hold a copy of a damaged write-ahead log, if no points were
+  /// lost. The broker still had the affected messages, so their points could be written again.
   private static final String RECOVERED = "recovered-log-";
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -86,7 +87,8 @@ final class LogRecovery {
     }
   }
 
-  /// Renames the folder with a log's copy to show that the damage has lost committed points.
+  /// Renames the folder with the copy of a damaged write-ahead log, to show that committed points
+  /// were lost.
   static void markAsLoss(Path copy) throws IOException {
     Files.move(
         copy, copy.resolveSibling(copy.getFileName().toString().replace(RECOVERED, DAMAGED)));

@@ -8,11 +8,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Builds the SQL that aggregates one field by group and time bucket.
+/// Builds the SQL that aggregates one field for each `GROUP BY` group of series and each time
+/// bucket.
 final class AggregateSql {
   private AggregateSql() {}
 
-  /// Whether an aggregate can be computed from summaries.
+  /// Whether an aggregate can be computed from summaries (precomputed totals per time bucket),
+  /// without reading the raw points.
   static boolean isInSummaries(Aggregate aggregate) {
     return switch (aggregate.kind()) {
       case COUNT, SUM, MEAN, MIN, MAX, FIRST, LAST, SPREAD -> true;
@@ -47,7 +49,8 @@ final class AggregateSql {
     };
   }
 
-  /// Like [#ofPoints], but for the rows of [Readings#totalsWithFirst].
+  /// Returns the SQL that computes an aggregate from summaries (precomputed totals per time
+  /// bucket), as returned by [Readings#totalsWithFirst]. [#ofPoints] does the same for raw points.
   static String ofSummaries(Aggregate aggregate, boolean isOneSeries) {
     return switch (aggregate.kind()) {
       case COUNT -> "sum(n)::BIGINT";
@@ -69,9 +72,9 @@ final class AggregateSql {
     return (isOneSeries ? "arg_max(%s, %s)" : "max({k: %2$s, v: %1$s}).v").formatted(value, key);
   }
 
-  /// Returns the summary columns with the time and value that a selector, such as `min()` or
-  /// `first()`, picks from one summary. A summary does not store the times of its minimum and
-  /// maximum, so for those, the time of its last value is used.
+  /// Returns the columns with the time and value that a selector, such as `min()` or `first()`,
+  /// picks from one summary (a precomputed row for many points). A summary does not store the times
+  /// of its minimum and maximum, so for those, the time of its last value is used.
   static String pointOfSummary(Aggregate selector) {
     return switch (selector.kind()) {
       case MIN -> "time, low";
@@ -95,8 +98,8 @@ final class AggregateSql {
     };
   }
 
-  /// Whether each summary of `summaryMillis` lies entirely within one of the query's time buckets,
-  /// which begin at `starts`.
+  /// Whether aggregates that were precomputed for intervals of `summaryMillis` are usable: each
+  /// interval must lie entirely within one of the query's time buckets, which begin at `starts`.
   static boolean fitsBuckets(long[] starts, long summaryMillis) {
     long nanos = TimeUnit.MILLISECONDS.toNanos(summaryMillis);
     return Arrays.stream(starts, 1, starts.length).allMatch(start -> start % nanos == 0);

@@ -37,8 +37,8 @@ final class CsvLines {
   /// header line.
   ///
   /// @param guards whether to protect against spreadsheet formulas; see [FormulaGuard]
-  /// @param untyped the labels of the string columns that are not quoted just because a value looks
-  ///   like a number, for example tags
+  /// @param untyped the names of the string columns, such as tags, in which values that look like
+  ///   numbers need no quotes
   static String of(
       Database database, String select, boolean guards, TimeFormat times, Set<String> untyped)
       throws SQLException {

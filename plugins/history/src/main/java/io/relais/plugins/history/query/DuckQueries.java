@@ -51,8 +51,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Runs user queries against the history. It uses its own platform threads, because a virtual
-/// thread in native code would block other API requests.
+/// Runs user queries against the built-in time series database. It uses its own platform threads,
+/// because a virtual thread in native code would block other API requests.
 ///
 /// Owner: any thread; calls may block. Limits: at most [#THREADS] queries and one SQL statement run
 /// at a time, and up to [#WAITING_MAX] are queued. Only one export or import runs at a time, and an
@@ -220,9 +220,9 @@ public final class DuckQueries implements Queries {
     return filled(export -> write(executor, rows, options, export.file()));
   }
 
-  /// Returns the labels of the columns that a CSV export does not quote just because a string looks
-  /// like a number. These are the tags and the numeric fields. A numeric field is included because
-  /// an export of a single field puts its numbers and strings into one column.
+  /// Returns the names of the tag columns and numeric field columns. In other columns, a CSV export
+  /// quotes strings that look like numbers, but in these it does not. Numeric fields are included
+  /// because an export of a single field puts its numbers and strings into one column.
   ///
   /// @param measurement the exported measurement, or null to return only the tags, but of all
   ///   measurements

@@ -189,7 +189,8 @@ WHERE %1$s < last_bucket LIMIT 1
     }
   }
 
-  /// Whether some values in the range exist only as summaries, because their points have expired.
+  /// Whether some raw points in the range have expired, so that only their 15-minute aggregates
+  /// (summaries) remain.
   ///
   /// @param needsPoints names the part of the query that needs raw points, such as `median()`, or
   ///   is null if summaries are sufficient. If it is not null and points have expired, this method
@@ -215,8 +216,8 @@ WHERE %1$s < last_bucket LIMIT 1
     return newestNanos >= 0;
   }
 
-  /// @return a description of the part of the query that needs raw points, or null if summaries are
-  ///   sufficient
+  /// @return a description of the part of the query that needs raw points, or null if precomputed
+  ///   aggregates are sufficient
   private static @Nullable String needsPoints(Scan scan, List<Aggregate> aggregates) {
     return aggregates.stream()
         .filter(aggregate -> !AggregateSql.isInSummaries(aggregate))
@@ -286,7 +287,8 @@ WHERE %1$s < last_bucket LIMIT 1
             sql.withGroupKey(summaries == null ? sql.points(List.of(field)) : summaries));
   }
 
-  /// Returns a table expression with the usable summaries and the points that they do not cover.
+  /// Returns a table expression with the usable summaries (precomputed aggregates) and the raw
+  /// points that they do not cover.
   ///
   /// @return null if no summary is usable. A plain scan of the points is then faster
   private @Nullable String summaries(
@@ -366,7 +368,8 @@ GROUP BY 1, 2
       rest = LastValues.read(rest, field, consumer);
     }
     List<List<Series>> pending = new ArrayList<>(rest.groups());
-    // The last value is usually recent, so a short scan finds it for most groups.
+    // The last value is usually recent, so first scan only a short, recent time range. That finds
+    // the value for most `GROUP BY` groups.
     long recentNanos = recentNanos(rest, field);
     if (selector.kind() == Aggregate.Kind.LAST
         && bucketStarts.length == 1
@@ -474,8 +477,8 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
     readPoints(sql, selected, fields, consumer);
   }
 
-  /// Returns a table expression with the points chosen by a selector that picks several points per
-  /// bucket.
+  /// Returns a table expression with the points that `top()`, `bottom()` or `distinct()` selects.
+  /// These InfluxQL functions can pick several points per time bucket.
   private static String selectSeveral(
       ScanSql sql, long[] bucketStarts, Aggregate selector, List<Column> fields) {
     String value = Columns.sql(fields.getFirst());
@@ -529,9 +532,9 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
     }
   }
 
-  /// Wraps a statement so that it stops just after its rows exceed the budget, because DuckDB holds
-  /// the whole result off-heap. The row that exceeds the budget is still returned and makes the
-  /// query fail, so a result is never silently truncated.
+  /// Wraps a statement so that it stops just after its rows exceed the query's limit on result
+  /// values (`budget`), because DuckDB holds the whole result off-heap. The row that exceeds the
+  /// limit is still returned and makes the query fail, so a result is never silently truncated.
   private static String limited(String statement, List<ValueType> types, ValueBudget budget) {
     String rows =
         "FROM (%s) LIMIT %s".formatted(statement, budget.remaining() / (types.size() + 1) + 1);

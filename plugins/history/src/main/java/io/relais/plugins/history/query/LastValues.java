@@ -21,8 +21,11 @@ final class LastValues {
 
   private LastValues() {}
 
+  /// Passes the last value of each `GROUP BY` group to `consumer`, if that value is known from
+  /// memory.
+  ///
   /// @param scan a scan in which every series has the field
-  /// @return the scan without the groups that were resolved from memory
+  /// @return the scan for the remaining groups, which must be read from the database
   static Scan read(Scan scan, Column field, Snapshot.PointConsumer consumer) {
     if (!(scan.measurement() instanceof DatabaseMeasurement) || scan.filter() != null) {
       return scan;

@@ -31,7 +31,8 @@ final class QueryPlan {
   private static final int SERIES_MAX = 100;
   private static final int POINTS_MAX = 100_000;
 
-  /// The SQL that computes each aggregate from the rows of [Readings].
+  /// The SQL that computes each aggregate function from rows of partial aggregates (count, total,
+  /// minimum and so on), as produced by [Readings].
   private static final Map<String, String> OF_READINGS =
       Map.of(
           "mean", "sum(total) / sum(n)",
@@ -213,8 +214,8 @@ final class QueryPlan {
             within.sql());
   }
 
-  /// Returns a table expression with a count `n`, a number `v` and a string `s` for each point and
-  /// each 15-minute summary of expired points.
+  /// Returns a table expression with the columns `n` (count), `v` (number) and `s` (string). It has
+  /// one row per point, and where points have expired, one row per remaining 15-minute aggregate.
   private String withTexts(String series, TimeRange within) {
     return "(SELECT series, time, 1 AS n, %s AS v, %s AS s FROM %s UNION ALL SELECT series, time, n, newest, NULL FROM %s WHERE slot = %s AND %s AND %s)"
         .formatted(
@@ -256,12 +257,12 @@ final class QueryPlan {
     };
   }
 
-  /// Returns a statement with a counter's increase per step (time bucket). The increase between two
-  /// values belongs to the step of the later value.
+  /// Returns a statement with a counter's increase per time bucket. The increase between two values
+  /// belongs to the bucket of the later value.
   ///
-  /// Dips are ignored. A dip is a single low value from which the counter recovers, as in 100, 0,
-  /// 101. A summary already excludes the dips inside it, but only the neighboring rows show whether
-  /// its first or last value is a dip.
+  /// Dips are ignored. A dip is a single low value from which the counter recovers, as in `100, 0,
+  /// 101`. A precomputed row that aggregates several values already excludes the dips inside it,
+  /// but only the neighboring rows show whether its first or last value is a dip.
   private String increases(Readings readings, List<StoredSeries> chosen, String series)
       throws SQLException {
     List<TimeRange> ranges =
@@ -292,9 +293,9 @@ FROM %s)
         withoutDips);
   }
 
-  /// Returns a statement with the time-weighted mean per step. Each value applies until the next
-  /// value, even across step boundaries. The time before the first value of a series does not
-  /// count, and neither does the future.
+  /// Returns a statement with the time-weighted mean per time bucket. Each value applies until the
+  /// next value, even across bucket boundaries. The time before the first value of a series does
+  /// not count, and neither does the future.
   private String timeWeightedMeans(Readings readings, List<StoredSeries> chosen, String series)
       throws SQLException {
     String rows =

@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Builds SQL that reads the values of one numeric field from as few rows as possible. Each row has
-/// the columns of `Summaries`, and a raw point appears as a summary of one value.
+/// Builds SQL that reads the values of one numeric field from as few rows as possible, by using
+/// summaries (precomputed aggregates) instead of raw points. Each row has the columns of
+/// `Summaries`, and a raw point appears as a summary of one value.
 ///
 /// Owner: the query thread, within its transaction.
 final class Readings {
@@ -50,15 +51,17 @@ final class Readings {
   private static final Shape COUNTER =
       new Shape(
           "n, oldest, newest, increase, second_oldest, second_newest",
-          // Summaries from earlier versions lack `second_oldest` and `second_newest`. With these
-          // fallbacks, their first and last values are never ignored as dips (single low readings).
+          // Aggregate rows that earlier versions stored lack `second_oldest` and `second_newest`.
+          // With these fallbacks, the first and last value of such a row are never ignored as a
+          // brief dip of the counter.
           "n, oldest, newest, increase, coalesce(second_oldest, CASE WHEN n > 1 THEN oldest END) AS second_oldest, coalesce(second_newest, CASE WHEN n > 1 THEN newest END) AS second_newest",
           "1, v, v, 0, NULL, NULL");
   private static final Shape AREAS =
       new Shape(
           "since, newest, coalesce(area, 0)",
-          // Summaries from earlier versions lack `area`, the integral of the value over time.
-          // Estimate it from the plain mean, which gives all of their values the same weight.
+          // Aggregate rows that earlier versions stored lack `area`, the integral of the value over
+          // time. Estimate it from the plain mean, which gives all values of the row the same
+          // weight.
           "since, newest, coalesce(area, total / n * (epoch_ns(time) - epoch_ns(since)) / 1e9) AS area",
           "time, v, 0");
 
@@ -77,7 +80,8 @@ final class Readings {
   /// Returns a table expression for aggregates that do not depend on the order of the values.
   ///
   /// @param series an SQL condition that selects the series
-  /// @param fits tests whether summaries with the given bucket size are usable
+  /// @param fits tests whether the query can use aggregates that were precomputed with the given
+  ///   bucket size
   String totals(TimeRange range, String series, LongPredicate fits) throws SQLException {
     var minutes =
         new TimeRange(
@@ -99,12 +103,12 @@ final class Readings {
     return !spans.summarized(range, fits).isEmpty();
   }
 
-  /// Like [#totals], but adds the first time and value of each row. The table also includes the
-  /// points of one extra millisecond on either side of the range, so that the caller can filter it
-  /// with nanosecond precision.
+  /// Returns a table expression of partial aggregates like [#totals], but adds the first time and
+  /// value of each row. The table also includes the points of one extra millisecond on either side
+  /// of the range, so that the caller can filter it with nanosecond precision.
   ///
-  /// @param withQuarters whether to include the 15-minute summaries of expired points. The caller
-  ///   may pass false only if the range [has cached summaries][#hasCachedSummaries]
+  /// @param withQuarters whether to include the 15-minute aggregates that remain of expired points.
+  ///   The caller may pass false only if [#hasCachedSummaries] is true for the range
   String totalsWithFirst(TimeRange range, String series, LongPredicate fits, boolean withQuarters) {
     return table(
         TOTALS_WITH_FIRST,
@@ -124,8 +128,8 @@ final class Readings {
     return table(AREAS, ranges, series, fits);
   }
 
-  /// @param ranges consecutive ranges. No cached summary that crosses a boundary between them is
-  ///   used
+  /// @param ranges consecutive time ranges. Cached aggregates are not used where their time bucket
+  ///   crosses a boundary between two of the ranges
   private String table(Shape shape, List<TimeRange> ranges, String series, LongPredicate fits) {
     var whole = new TimeRange(ranges.getFirst().from(), ranges.getLast().below());
     List<Spans.Part> parts =

@@ -35,7 +35,8 @@ final class ScanSql {
   final Scan scan;
   final StoredMeasurement measurement;
 
-  /// Whether each group has at most one series. The group key is then the series ID.
+  /// Whether each `GROUP BY` group of the query has at most one series. The `group_key` column is
+  /// then the series ID.
   final boolean isGroupedBySeries;
 
   private record Member(StoredSeries series, int group) {}
@@ -87,7 +88,8 @@ final class ScanSql {
             condition);
   }
 
-  /// Returns a table expression with the selected summaries whose points have expired.
+  /// Returns a table expression with the 15-minute aggregates that remain of expired points, for
+  /// the scan's series and time range.
   String quarters(List<Column> fields) {
     return "(FROM %s WHERE %s AND %s AND slot IN (%s))"
         .formatted(

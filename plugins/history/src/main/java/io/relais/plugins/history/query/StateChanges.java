@@ -22,8 +22,8 @@ final class StateChanges {
   /// `omits` is true if changes between this row and the next are left out.
   ///
   /// @param values a table with the columns `series`, `time`, `number`, `text` and `omits`
-  /// @param gaps the gaps in the history. The state is unknown after a gap, so the next value
-  ///   counts as a change
+  /// @param gaps the periods whose messages were not recorded. The field's value is unknown after a
+  ///   gap, so the next value counts as a change
   static String of(String values, Steps steps, List<Curves.Gap> gaps) {
     String followsGap =
         gaps.stream()
@@ -55,11 +55,10 @@ FROM kept
         .formatted(values, steps.local(), followsGap, FIRST_CHANGES, VALUES_MAX);
   }
 
-  /// Returns a statement with the first and last value of each summary, for the table that [#of]
-  /// reads.
+  /// Returns a statement with the first and last value of each summary (a 15-minute aggregate of
+  /// expired points). The rows become part of the `values` table of [#of].
   ///
-  /// @param summaries a table name followed by a WHERE clause, which selects summaries whose points
-  ///   have expired
+  /// @param summaries a table name followed by a WHERE clause, which selects the summaries
   static String ofSummaries(String summaries) {
     return
 """

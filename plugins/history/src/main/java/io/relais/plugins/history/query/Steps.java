@@ -32,14 +32,14 @@ final class Steps {
     this.query = query;
     step = TimeUnit.MILLISECONDS.toNanos(query.stepMillis());
     ZoneRules rules = requireNonNullElse(query.zone(), ZoneOffset.UTC).getRules();
-    // Look back a little more than one step. Monthly steps need a larger margin, because months
-    // differ in length.
+    // Look back a little more than one time bucket. Monthly buckets need a larger margin, because
+    // months differ in length.
     long margin = query.stepMonths() > 0 ? 3 * TimeRange.DAY : TimeRange.HOUR;
     Instant from =
         Instant.ofEpochMilli(Math.max(0, query.fromMillis() - query.stepMillis() - margin));
     first = rules.getOffset(from);
-    // Steps of up to an hour use a single offset, so that the hour that repeats when the clocks go
-    // back gets separate steps.
+    // Time buckets of up to an hour use a single zone offset, so that the hour that repeats when
+    // the clocks go back gets separate buckets.
     for (ZoneOffsetTransition change = step > HOUR_NANOS ? rules.nextTransition(from) : null;
         change != null && change.getInstant().toEpochMilli() < query.belowMillis();
         change = rules.nextTransition(change.getInstant())) {
@@ -47,7 +47,7 @@ final class Steps {
     }
   }
 
-  /// Returns an expression for the start of the step that contains the `time` column, in
+  /// Returns an expression for the start of the time bucket that contains the `time` column, in
   /// nanoseconds of local time.
   String local() {
     String local = "epoch_ns(time) + " + offset("epoch_ns(time)", false);
@@ -59,8 +59,8 @@ final class Steps {
     return "(%1$s + %2$s) // %3$s * %3$s - %2$s".formatted(local, shift, step);
   }
 
-  /// Given a result of [#local], returns an expression for the start of the next step, also in
-  /// local time.
+  /// Given the start of a time bucket in local time ([#local]), returns an expression for the start
+  /// of the next bucket, also in local time.
   String next(String column) {
     return query.stepMonths() > 0
         ? "epoch_ns(make_timestamp(%s // 1000) + to_months(%s))"
@@ -68,8 +68,8 @@ final class Steps {
         : "(%s + %s)".formatted(column, step);
   }
 
-  /// Whether each summary bucket of this size lies entirely within one of the query's steps (time
-  /// buckets), so that the query can use such summaries.
+  /// Whether the query can use aggregates that were precomputed for intervals of this size. Each
+  /// such interval must lie entirely within one of the query's time buckets.
   boolean consistOf(long bucketMillis) {
     long bucket = TimeUnit.MILLISECONDS.toNanos(bucketMillis);
     return (query.stepMonths() > 0 || step % bucket == 0)

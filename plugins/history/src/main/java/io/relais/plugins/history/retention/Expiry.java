@@ -14,15 +14,15 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the data of one measurement that is older than its [Retention]. If summaries are kept
-/// longer than points, the points are first summarized into [Quarters]. Each step is one short
-/// transaction that leaves the tables consistent, so new points can be written between steps, and a
-/// restart loses no progress.
+/// Deletes the data of one measurement that is older than its [Retention]. If aggregates are kept
+/// longer than points, the points are first reduced to 15-minute aggregates ([Quarters]). Each step
+/// is one short transaction that leaves the tables consistent, so new points can be written between
+/// steps, and a restart loses no progress.
 ///
 /// Owner: the history's writer. Any thread may call [#knownPending] and [#hasCounted].
 public final class Expiry {
-  /// One expiry transaction may grow to this many values, so that it does not have to end in the
-  /// middle of a 15-minute summary interval.
+  /// The maximum number of values in one expiry transaction. It is larger than the usual size, so
+  /// that a transaction can aggregate a whole 15-minute interval.
   private static final long QUARTER_VALUES_MAX = 10 * Slice.VALUES;
 
   /// A batch with at least this many expired points is assumed to be part of an import.
@@ -34,7 +34,7 @@ public final class Expiry {
   /// limit, a device that keeps sending old points could stop the expiry.
   private static final long PAUSES_MILLIS_MAX = TimeRange.HOUR;
 
-  /// The oldest times that are kept, for points and for summaries.
+  /// The oldest timestamps that are kept, for raw points and for their 15-minute aggregates.
   private record Cutoff(long points, long summaries) {
     static Cutoff of(RetentionPolicy policy, long nowMillis) {
       return new Cutoff(
@@ -86,8 +86,8 @@ public final class Expiry {
   }
 
   /// Pauses the expiry while old points are being imported. Otherwise, the import's first batches
-  /// would be summarized at once. Later points within those summaries would then be skipped as
-  /// duplicates or, if they overwrite values, would delete the summaries.
+  /// would be replaced by 15-minute aggregates at once. Later points within those intervals would
+  /// then be skipped as duplicates or, if they overwrite values, would delete the aggregates.
   public void onWriting(List<Row> rows, RetentionClock clock) {
     RetentionPolicy policy = retention.current();
     if (policy.hasLastingSummaries()) {
@@ -124,7 +124,7 @@ public final class Expiry {
 
   private @Nullable Slice nextSlice(TimeRange expired, Cutoff cutoff) throws SQLException {
     if (cutoff.summaries >= cutoff.points) {
-      // deleting without summarizing is fast
+      // take a larger range, because deleting points without aggregating them first is fast
       return Slice.first(database, measurement, expired, 20 * Slice.VALUES);
     }
     Slice slice = Slice.first(database, measurement, expired, Slice.VALUES);
@@ -143,8 +143,9 @@ public final class Expiry {
     var summarized = new TimeRange(Math.max(range.from(), cutoff.summaries), range.below());
     if (!summarized.isEmpty()) {
       Quarters.add(database, measurement, summarized);
-      // Store the latest values if the points that are deleted here include one of them. Otherwise
-      // it would be lost at a restart, because startup reads recent latest values from the points.
+      // If one of the deleted points holds the latest value of its series, save the latest values
+      // to their own table. Otherwise that value would be lost at a restart, because startup reads
+      // recent latest values from the points.
       if (measurement.series.values().stream()
           .flatMap(series -> series.values().stream())
           .anyMatch(value -> summarized.containsNanos(value.timeNanos()))) {
@@ -176,8 +177,8 @@ public final class Expiry {
     return pending;
   }
 
-  /// Whether the result of [#knownPending] was computed with the given retention, and so is up to
-  /// date.
+  /// Whether the count of data that awaits deletion ([#knownPending]) was computed with the given
+  /// retention, and so is up to date.
   ///
   /// @param rulePolicy the retention of the measurement's data rule, or null if it has no rule
   public boolean hasCounted(@Nullable RetentionPolicy rulePolicy) {

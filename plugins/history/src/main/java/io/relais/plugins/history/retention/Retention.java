@@ -6,8 +6,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/// How long a measurement keeps its data. If the retention is shortened, a hold keeps the previous
-/// retention in effect for [#DELAY_MILLIS], so that a mistake can be undone.
+/// How long a measurement keeps its data. If the retention is shortened, the previous retention
+/// stays in effect for [#DELAY_MILLIS], so that a mistake can be undone.
 ///
 /// Owner: the history's writer.
 public final class Retention {
@@ -36,7 +36,7 @@ public final class Retention {
     }
   }
 
-  /// Returns the retention that the rule specifies.
+  /// Returns the retention that the data rule specifies, even if it is not in effect yet.
   public RetentionPolicy configured() {
     return configured;
   }
@@ -53,7 +53,8 @@ public final class Retention {
             configured.isDatabase());
   }
 
-  /// Returns when the rule's retention takes effect, or null if it is already in effect.
+  /// Returns when the data rule's shortened retention takes effect, or null if it is already in
+  /// effect.
   @Nullable Long dueMillis() {
     return hold == null ? null : hold.untilMillis;
   }

@@ -6,8 +6,8 @@ import java.sql.SQLException;
 import java.util.function.LongSupplier;
 
 /// The clock that determines when points expire. It advances while the node runs, is stored in the
-/// history, and follows a jump of the system clock only after a delay. A wrong system clock
-/// therefore does not delete the history.
+/// database, and follows a jump of the system clock only after a delay. A wrong system clock
+/// therefore does not delete the recorded data.
 ///
 /// A forward jump, which may also be the time during which the node was stopped, is accepted after
 /// the node has run with the new time for a day. A jump of more than [#FOLLOWED_MILLIS_MAX] is
@@ -32,7 +32,8 @@ public final class RetentionClock {
   private long trusted;
   // how far the system clock has jumped, if this clock has not followed yet; otherwise 0
   private long doubtedJump;
-  private long doubtedSince; // when the system clock's jump was noticed, according to `trusted`
+  // when the system clock's jump was noticed, in this clock's own time (`trusted`)
+  private long doubtedSince;
   private long stored;
 
   /// @param steadyMillis a monotonic clock
@@ -51,8 +52,8 @@ public final class RetentionClock {
     return steadyMillis.getAsLong();
   }
 
-  /// Resumes from the time that is stored in the history. An earlier version did not store this
-  /// time, so for its history, the arrival time of the last message is used instead.
+  /// Resumes from the time that is stored in the database. A database from an earlier version lacks
+  /// this time, so the arrival time of its last message is used instead.
   public void restore(Database database) throws SQLException {
     steady = steadyMillis();
     trusted =

@@ -1,4 +1,5 @@
-/// Decides when data expires, and deletes or summarizes it. Start with `Expiry`.
+/// Decides when data expires, and deletes it or reduces it to 15-minute aggregates. Start with
+/// `Expiry`.
 ///
 /// This package is internal.
 @NullMarked

@@ -19,15 +19,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The 15-minute summaries that remain after their points have expired. There is one per numeric
-/// field, series and quarter hour. A quarter hour is used because in every time zone, a day starts
-/// on a quarter hour. These summaries never cover points that are still stored.
+/// The 15-minute aggregates (summaries) that remain after their points have expired. There is one
+/// per numeric field, series and quarter hour. A quarter hour is used because in every time zone, a
+/// day starts on a quarter hour. These summaries never cover points that are still stored.
 public final class Quarters {
   private static final String QUARTER = "epoch_ns(time) // 900000000000";
 
   private Quarters() {}
 
-  /// Summarizes the points in a range. Points within an existing summary are skipped as duplicates.
+  /// Adds the 15-minute aggregates of the points in a range. Points that an existing aggregate
+  /// already covers are skipped as duplicates.
   public static void add(Database database, StoredMeasurement measurement, TimeRange range)
       throws SQLException {
     measurement.onQuartersAdded();
@@ -55,7 +56,8 @@ ANTI JOIN (SELECT slot, series, since, time, %1$s AS quarter FROM %3$s WHERE %4$
     }
   }
 
-  /// Returns the table of these summaries, with all columns of the current format.
+  /// Returns a table expression for the measurement's 15-minute aggregates. Columns that a table in
+  /// the old format lacks are added as NULL.
   public static String withAllColumns(StoredMeasurement measurement) {
     return measurement.tables.hasOldFormat
         ? "(SELECT *, NULL::DOUBLE AS second_oldest, NULL::DOUBLE AS second_newest, NULL::DOUBLE AS area FROM %s)"
@@ -63,7 +65,7 @@ ANTI JOIN (SELECT slot, series, since, time, %1$s AS quarter FROM %3$s WHERE %4$
         : measurement.quarters();
   }
 
-  /// Deletes the summaries that cover any value in the given rows.
+  /// Deletes the 15-minute aggregates that cover any value in the given rows.
   public static void deleteCovering(
       Database database, StoredMeasurement measurement, List<Row> rows) throws SQLException {
     List<Integer> series = new ArrayList<>();
@@ -90,8 +92,9 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
         times.toString());
   }
 
-  /// Returns the rows without the values that an existing summary already covers. [#add] would skip
-  /// those values later, but until then, queries would count them in addition to their summaries.
+  /// Returns the rows without the values that an existing 15-minute aggregate already covers.
+  /// [#add] would skip those values when they expire, but until then, queries would count them
+  /// twice.
   ///
   /// @param onReduced called for each row that loses a value
   public static List<Row> uncovered(
@@ -104,8 +107,9 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
     if (rows.stream().noneMatch(Row::isLate)) {
       return rows;
     }
-    // Only rows up to the time of the newest summary can be covered by a summary. That time cannot
-    // be derived from the retention, which may have been extended since the summaries were created.
+    // Only rows up to the time of the newest 15-minute aggregate can be covered by an aggregate.
+    // That time cannot be derived from the retention, which may have been extended since the
+    // aggregates were created.
     long newestNanos =
         database.number(
             "SELECT epoch_ns(time) FROM %s ORDER BY time DESC LIMIT 1"
@@ -141,7 +145,8 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
     return uncovered;
   }
 
-  /// Returns the indexes of the points from which [#uncovered] would remove a value.
+  /// Returns the indexes of the points that have a value that an existing 15-minute aggregate
+  /// already covers. [#uncovered] would remove such values.
   public static BitSet findCovered(
       Database database, StoredMeasurement measurement, List<Point> points) throws SQLException {
     Map<Integer, Moment> moments = new HashMap<>();

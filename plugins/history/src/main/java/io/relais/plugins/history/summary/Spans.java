@@ -10,27 +10,29 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
-/// The time ranges (spans) of a measurement in which its [SummaryCache] is up to date.
+/// The time ranges (spans) in which a measurement's precomputed aggregates in the [SummaryCache]
+/// are up to date.
 ///
 /// Owner: the thread that loaded it.
 public final class Spans {
-  /// Describes the summaries of a span.
+  /// The time buckets for which aggregates were precomputed in one time range.
   ///
-  /// @param millis the bucket size, or 0 if the span has too few points for summaries
-  /// @param withHours whether the span has a second set of summaries with one-hour buckets, for
-  ///   queries with long steps
+  /// @param millis the bucket size, or 0 if the range has too few points to be worth aggregating
+  /// @param withHours whether the range also has one-hour aggregates, for queries that group by
+  ///   long intervals
   record Buckets(long millis, boolean withHours) {
     static final Buckets NONE = new Buckets(0, false);
 
-    /// Returns the largest bucket size. No summary crosses a multiple of this size.
+    /// Returns the largest bucket size. No precomputed aggregate extends across a multiple of this
+    /// size.
     private long largestMillis() {
       return withHours || millis == 0 ? TimeRange.HOUR : millis;
     }
   }
 
-  /// A range in which a query can read summaries.
+  /// A time range in which a query can read precomputed aggregates instead of raw points.
   ///
-  /// @param isOfHours whether to read the span's second set of summaries, with one-hour buckets
+  /// @param isOfHours whether to read the additional one-hour aggregates instead of the finer ones
   public record Part(TimeRange range, boolean isOfHours) {}
 
   private record Span(long from, long below, Buckets buckets) {}
@@ -65,7 +67,9 @@ public final class Spans {
     }
   }
 
-  /// @param range must lie within a [gap][#firstGap]
+  /// Marks the precomputed aggregates in a time range as up to date.
+  ///
+  /// @param range must not overlap a range that is already marked; see [#firstGap]
   void add(TimeRange range, Buckets buckets) {
     long from = range.from();
     long below = range.below();
@@ -83,17 +87,17 @@ public final class Spans {
     put(from, below, buckets);
   }
 
-  /// Adds a span for a time range that has no points. Any bucket size is valid there, so it takes
-  /// the size of the span that directly follows, and the two spans merge.
+  /// Marks a time range that has no points as up to date. Any bucket size is valid there, so it
+  /// takes the size of the marked range that directly follows, and the two ranges merge.
   void addEmpty(TimeRange gap) {
     Span after = byStart.get(gap.below());
     add(gap, after == null ? Buckets.NONE : after.buckets);
   }
 
-  /// Invalidates the bucket that contains the given time, or the whole hour if the span has no
-  /// summaries.
+  /// Marks the precomputed aggregates of the time bucket that contains the given time as outdated.
+  /// Where there are no aggregates, the whole hour is marked.
   ///
-  /// @return whether a span contained the time
+  /// @return whether that time was marked as up to date before
   boolean removeBucketAt(long millis) {
     Map.Entry<Long, Span> floor = byStart.floorEntry(millis);
     if (floor == null || floor.getValue().below <= millis) {
@@ -107,8 +111,8 @@ public final class Spans {
     return true;
   }
 
-  /// Invalidates the bucket whose summaries may contain values from both before and after the given
-  /// time.
+  /// Marks a time bucket as outdated if its precomputed aggregates may contain values from both
+  /// before and after the given time.
   ///
   /// @return whether there was such a bucket
   boolean removeBucketAcross(long millis) {
@@ -119,8 +123,8 @@ public final class Spans {
         && removeBucketAt(millis);
   }
 
-  /// Returns the first range at or after the given time that no span covers. The last gap is
-  /// unbounded.
+  /// Returns the first range at or after the given time whose precomputed aggregates are missing or
+  /// outdated. The last such range is unbounded.
   TimeRange firstGap(long millis) {
     long from = millis;
     for (Span span : from(millis)) {
@@ -132,9 +136,10 @@ public final class Spans {
     return new TimeRange(from, TimeRange.ALL.below());
   }
 
-  /// Returns the parts of a range that are covered by complete summaries, in order.
+  /// Returns the parts of a range that are covered by complete, up-to-date precomputed aggregates,
+  /// in order.
   ///
-  /// @param fits tests whether summaries with the given bucket size are usable
+  /// @param fits tests whether the query can use aggregates with the given bucket size
   public List<Part> summarized(TimeRange range, LongPredicate fits) {
     List<Part> parts = new ArrayList<>();
     for (Span span : from(range.from())) {

@@ -4,9 +4,9 @@ import io.relais.plugins.history.table.StoredMeasurement;
 import java.sql.SQLException;
 import org.duckdb.DuckDBAppender;
 
-/// Appends the rows of the [SummaryCache] for one bucket size. It computes the same values as
-/// `Summaries.of` in a quarter of the time, and several builders can share one pass over the
-/// points.
+/// Aggregates points into time buckets of one size, and appends the resulting rows to the
+/// [SummaryCache]. It computes the same values as the SQL of `Summaries.of` in a quarter of the
+/// time, and several builders can share one pass over the points.
 ///
 /// Owner: the history's writer, for one pass.
 final class SummaryBuilder {
@@ -15,7 +15,7 @@ final class SummaryBuilder {
   private final long bucketNanos;
   private final boolean isOfHours;
 
-  // The summary that is being built.
+  // The aggregate row that is being built, for one field, series and time bucket.
   private int slot;
   private int series;
   private int count;
@@ -31,8 +31,8 @@ final class SummaryBuilder {
   private double secondNewest;
   private double thirdNewest;
   private double area;
-  // excludes the change to the newest value, which is ignored if the next value shows that it was a
-  // single low reading
+  // The counter's increase so far, without the change to the newest value. Only the next value
+  // shows whether the newest value is a brief dip, which must be ignored.
   private double increase;
 
   SummaryBuilder(
@@ -43,8 +43,8 @@ final class SummaryBuilder {
     this.isOfHours = isOfHours;
   }
 
-  /// Adds a value to the current summary, or starts the next summary. The values must be sorted by
-  /// field (`valueSlot`), series, time and value.
+  /// Adds a value to the current aggregate row, or starts the next row. The values must be sorted
+  /// by field number (`valueSlot`), series, time and value.
   void add(int valueSlot, int valueSeries, long nanos, double value) throws SQLException {
     if (count > 0 && (valueSlot != slot || valueSeries != series || nanos >= endNanos)) {
       finish();

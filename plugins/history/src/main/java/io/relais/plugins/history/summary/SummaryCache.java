@@ -17,14 +17,14 @@ import java.util.List;
 import org.duckdb.DuckDBAppender;
 import org.jspecify.annotations.Nullable;
 
-/// Summarizes the points of a measurement, so that queries over long ranges are fast. The summaries
-/// are only a cache: [Spans] records where they are valid, and queries read the points everywhere
-/// else.
+/// Precomputes aggregates (summaries) of a measurement's points, so that queries over long ranges
+/// are fast. The summaries are only a cache: [Spans] records the time ranges in which they are
+/// valid, and queries read the points everywhere else.
 ///
-/// Each span uses the shortest buckets in which a summary covers at least [#VALUES_PER_SUMMARY]
-/// values. The summaries are therefore always much smaller than the points, and slow sensors have
-/// none. If the buckets are shorter than an hour, a second set of hourly summaries serves queries
-/// with long steps.
+/// Each range uses the shortest time buckets in which a summary covers at least
+/// [#VALUES_PER_SUMMARY] values. The summaries are therefore always much smaller than the points,
+/// and slow sensors have none. If the buckets are shorter than an hour, a second set of hourly
+/// summaries serves queries that group by long intervals.
 ///
 /// Owner: the history's writer.
 public final class SummaryCache {
@@ -34,14 +34,15 @@ public final class SummaryCache {
   /// quickly, so summarizing them does not justify a transaction.
   private static final int POINTS_MIN = 5_000;
 
-  /// A late point that invalidates a bucket's summaries counts as this many new points toward
-  /// [#POINTS_MIN], so that the summaries are rebuilt sooner.
+  /// A late point that invalidates the cached aggregates of a time bucket counts as this many new
+  /// points toward [#POINTS_MIN], so that the aggregates are rebuilt sooner.
   private static final int POINTS_PER_INVALIDATED_BUCKET = 500;
 
-  /// Below this rate, queries with short steps are fast enough without one-minute buckets.
+  /// Below this rate of points, no one-minute aggregates are cached, because queries that group by
+  /// short intervals are fast enough without them.
   private static final int BUSY_POINTS_PER_MINUTE = 700;
 
-  /// Points can arrive this late without invalidating a summary.
+  /// Points can arrive this late without invalidating a cached aggregate.
   private static final long SETTLING_MILLIS = 2 * TimeRange.MINUTE;
 
   private static final long PAUSE_BETWEEN_PASSES_MILLIS = 10_000;
@@ -76,8 +77,8 @@ public final class SummaryCache {
     }
   }
 
-  /// Deletes or invalidates the summaries of deleted values. Must be called in the transaction that
-  /// deletes the values.
+  /// Deletes or invalidates the cached aggregates that include deleted values. Must be called in
+  /// the transaction that deletes the values.
   ///
   /// @param condition an SQL condition that selects the deleted series and fields
   public void onDeleted(TimeRange range, String condition) throws SQLException {
@@ -89,7 +90,7 @@ public final class SummaryCache {
     }
   }
 
-  /// Summarizes a slice of the points that have no summaries.
+  /// Computes missing cached aggregates, for as many points as fit into one short transaction.
   ///
   /// @return false if there was nothing to do
   public boolean step(long nowMillis) throws SQLException {
@@ -126,9 +127,9 @@ public final class SummaryCache {
     return true;
   }
 
-  /// Returns the next slice of the newest time range without summaries, or null if there is too
-  /// little to summarize. The current hour is not summarized until it is over, unless it has more
-  /// points than fit in one slice.
+  /// Returns the next part (slice) of the newest time range that has no cached aggregates, or null
+  /// if it has too few points. The current hour is not aggregated until it is over, unless it has
+  /// more points than fit in one slice.
   private @Nullable Slice sliceOfNewest(TimeRange settled) throws SQLException {
     Slice slice = Slice.first(database, measurement, settled, Slice.VALUES);
     if (slice == null || slice.range().below() < settled.below()) {
@@ -139,8 +140,8 @@ public final class SummaryCache {
     return points < POINTS_MIN ? null : new Slice(hours, slice.firstMillis(), points);
   }
 
-  /// @param gap a time range that has no valid summaries
-  /// @param slice the part of `gap` to summarize, or null if `gap` has no points
+  /// @param gap a time range that has no valid cached aggregates
+  /// @param slice the part of `gap` to aggregate, or null if `gap` has no points
   private void summarize(TimeRange gap, @Nullable Slice slice) throws SQLException {
     TimeRange range = slice == null ? gap : slice.range();
     Spans.Buckets buckets = slice == null ? Spans.Buckets.NONE : buckets(slice);

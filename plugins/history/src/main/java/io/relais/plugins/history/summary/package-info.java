@@ -1,4 +1,5 @@
-/// Maintains the summaries that speed up queries and outlive the points. Start with `SummaryCache`.
+/// Maintains summaries: aggregates per time bucket, which speed up queries and can outlive the raw
+/// points. Start with `SummaryCache`.
 ///
 /// This package is internal.
 @NullMarked

@@ -5,10 +5,10 @@ import io.relais.telemetry.history.Column;
 import java.sql.SQLException;
 import java.util.List;
 
-/// The summary format of version 1.1.0, with one summary per minute. The summaries are created each
-/// time a chunk (a fixed number of rows in the points table) is full. This format is used instead
-/// of the `SummaryCache` until the upgrade of a cluster is finalized, so that a node can still be
-/// rolled back to version 1.1.0.
+/// The precomputed aggregates in the format of version 1.1.0, with one row per minute. They are
+/// created each time a chunk (a fixed number of rows in the points table) is full. This format is
+/// used instead of the `SummaryCache` until the upgrade of a cluster is finalized, so that a node
+/// can still be rolled back to version 1.1.0.
 public final class MinuteSummaries {
   static final String COLUMNS =
       "slot INTEGER, series INTEGER, time TIMESTAMP_NS, n INTEGER, newest DOUBLE, total DOUBLE, low DOUBLE, high DOUBLE";
@@ -38,13 +38,15 @@ WHERE v IS NOT NULL GROUP BY series, epoch_ns(time) // 60000000000 ORDER BY 2, 3
     }
   }
 
-  /// Returns a statement that selects the summaries that meet a condition. See `Readings.totals`.
+  /// Returns a statement that selects the one-minute aggregates that meet a condition.
+  /// `Readings.totals` combines them with raw points.
   public static String select(StoredMeasurement measurement, String condition) {
     return "SELECT series, time, n, newest, coalesce(total, newest) AS total, coalesce(low, newest) AS low, coalesce(high, newest) AS high FROM %s WHERE %s"
         .formatted(measurement.cache(), condition);
   }
 
-  /// Returns an SQL condition for the points that have no summaries yet.
+  /// Returns an SQL condition for the most recently written points, which have no one-minute
+  /// aggregates yet.
   public static String inNewestChunk(Database database, StoredMeasurement measurement)
       throws SQLException {
     return "chunk = "

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param firstMillis the time of its first point
 public record Slice(TimeRange range, long firstMillis, long points) {
-  /// Summarizing this many values takes a fraction of a second.
+  /// The usual limit on the number of values that one transaction processes. Aggregating this many
+  /// values takes a fraction of a second.
   public static final long VALUES = 500_000;
 
   private static final long SHORTEST_MILLIS = 1_000;

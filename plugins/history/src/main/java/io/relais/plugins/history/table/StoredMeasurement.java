@@ -110,7 +110,8 @@ public final class StoredMeasurement implements Measurement {
         .collect(Collectors.toMap(Column::name, column -> column));
   }
 
-  /// Returns how many columns count toward the [CardinalityBudget].
+  /// Returns how many of this measurement's columns count toward the column limit that all
+  /// measurements share ([CardinalityBudget]).
   int budgetedColumns() {
     if (tables.isShared) {
       return 0;
@@ -160,9 +161,9 @@ public final class StoredMeasurement implements Measurement {
                 " FROM %s WHERE %s)".formatted(tables.points(), isOwn())));
   }
 
-  /// Returns table expressions with the columns `slot`, `series`, `time` and `v`, which together
-  /// contain all numbers in a range. If the measurement uses [FieldMaps], the last table contains
-  /// the mapped fields.
+  /// Returns table expressions with the columns `slot` (the field's number), `series`, `time` and
+  /// `v`, which together contain all numeric values in a range. If some fields are stored in map
+  /// columns ([FieldMaps]), the last table contains those fields.
   public List<String> numbers(TimeRange range) {
     List<String> found = new ArrayList<>();
     for (Column field : columns(Column.Kind.NUMBER)) {
@@ -187,7 +188,8 @@ public final class StoredMeasurement implements Measurement {
         0);
   }
 
-  /// Estimates how many values the points in a range have, for sizing a [Slice].
+  /// Estimates how many field values the points in a range have, so that the caller can limit the
+  /// size of a transaction.
   long countValues(Database database, TimeRange range, long points) throws SQLException {
     if (!tables.hasMaps()) {
       return points * Math.max(1, fields().size());
@@ -207,7 +209,7 @@ public final class StoredMeasurement implements Measurement {
     return own(tables.quarters());
   }
 
-  /// Whether the measurement may have 15-minute summaries of expired points (`Quarters`). Few
+  /// Whether the measurement may have 15-minute aggregates of expired points (`Quarters`). Few
   /// measurements have any, and the answer is cached, so most queries need no statement to look for
   /// them.
   public boolean mayHaveQuarters(Database database) throws SQLException {
@@ -228,8 +230,9 @@ public final class StoredMeasurement implements Measurement {
     return tables.isShared ? "(SELECT * FROM %s WHERE owner = %s)".formatted(table, id) : table;
   }
 
-  /// Returns the SQL to append to the select list of a new summary: the `owner` column if the
-  /// tables are shared, and otherwise nothing.
+  /// Returns the SQL to append to the select list when aggregate rows are inserted. If several
+  /// measurements share the tables, this is the measurement's ID as the `owner` column. Otherwise
+  /// it is empty.
   String andOwner() {
     return tables.isShared ? ", " + id + " AS owner" : "";
   }

@@ -21,7 +21,8 @@ public final class StoredSeries implements Series {
   public final int id;
   private final String key;
   private long newestNanos; // used only by the writer
-  private volatile @Nullable Value[] latest = new Value[0]; // indexed by slot
+  // indexed by column number (`Column.slot`)
+  private volatile @Nullable Value[] latest = new Value[0];
 
   public StoredSeries(int id, String key) {
     this.id = id;

@@ -2,8 +2,8 @@ package io.relais.plugins.history.table;
 
 import java.util.List;
 
-/// Builds SQL for summaries, each of which represents consecutive values of one numeric field and
-/// series.
+/// Builds SQL for summaries. A summary is one row that aggregates consecutive values of one numeric
+/// field and series.
 ///
 /// Besides the count, sum, minimum and maximum, a summary stores its first two and last two values.
 /// These let a query combine a summary with its neighbors as if all the points were available.
@@ -42,9 +42,9 @@ public final class Summaries {
         .formatted(isDip(secondBefore, before, value), secondBefore, before);
   }
 
-  /// Returns a statement with one summary per field, series and time bucket, sorted so that a query
-  /// for one series can skip most summaries. Its columns have the same names as in the summary
-  /// tables.
+  /// Returns a statement that aggregates values into one row per field, series and time bucket. The
+  /// rows are sorted so that a query for one series can skip most of them. The columns have the
+  /// same names as in the tables that store these rows.
   ///
   /// @param values a table with the columns `slot` (the field's number), `series`, `time` and `v`
   public static String of(StoredMeasurement measurement, String values, long bucketMillis) {

@@ -48,7 +48,8 @@ public final class Tables {
   public final boolean hasOldFormat;
 
   private final String suffix;
-  private final List<Slot> slots = new ArrayList<>(); // in the column order of a shared table
+  // the field columns of a table that several measurements share, in table order
+  private final List<Slot> slots = new ArrayList<>();
   // the numbers of the fields that have their own column; unused if the tables are shared
   private final Set<Integer> slotsWithColumn = ConcurrentHashMap.newKeySet();
   private volatile boolean hasMaps;
@@ -69,7 +70,8 @@ public final class Tables {
     return "relais.points_" + suffix;
   }
 
-  /// Returns the table name of the `SummaryCache`, or in the old format, of the [MinuteSummaries].
+  /// Returns the name of the table that caches precomputed aggregates: the table of the
+  /// `SummaryCache`, or in the old format, of the [MinuteSummaries].
   public String cache() {
     return (hasOldFormat ? "relais.minutes_" : "relais.summaries_") + suffix;
   }
@@ -228,7 +230,8 @@ public final class Tables {
     return database.appender("summaries_" + suffix);
   }
 
-  /// Appends the columns that follow `chunk` in a row of a shared table.
+  /// Appends the measurement's ID (`owner`) and the field values to the current row of a table that
+  /// several measurements share. The caller has already appended `time`, `series` and `chunk`.
   public void appendShared(DuckDBAppender to, int owner, Point.@Nullable Field[] bySlot)
       throws SQLException {
     to.append(owner);
@@ -279,7 +282,8 @@ public final class Tables {
     }
   }
 
-  /// @param values the SQL expressions for the columns `slot` and `v`
+  /// @param values the SQL expressions for the columns `slot` (the field's number) and `v` (its
+  ///   value)
   private void readLatest(
       Database database, String values, boolean isText, Database.RowReader reader)
       throws SQLException {

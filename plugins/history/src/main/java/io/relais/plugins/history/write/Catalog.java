@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/// All measurements of the history, and the connection that writes them. No table has a key or an
-/// index, because those make DuckDB use a lot of memory during crash recovery.
+/// All measurements of the time series database, and the connection that writes them. No table has
+/// a key or an index, because those make DuckDB use a lot of memory during crash recovery.
 ///
 /// Owner: the history's writer. Any thread may call [#measurements], [#writers] and [#find].
 /// Limits: the configured number of series, an eighth of the heap for their latest values, and one
@@ -53,8 +53,8 @@ public final class Catalog implements AutoCloseable {
      CREATE TABLE IF NOT EXISTS relais.clock (trusted_millis BIGINT, doubted_jump_millis BIGINT, doubted_since_millis BIGINT)
      """;
 
-  /// Creates the table whose presence marks a history as having the current format. [Tables] are
-  /// migrated when they are opened.
+  /// Creates the `relais.spans` table, whose presence shows that a database has the current format.
+  /// The tables of each measurement ([Tables]) are migrated when they are opened.
   private static final String SPANS =
       "CREATE TABLE IF NOT EXISTS relais.spans (measurement INTEGER, from_millis BIGINT, below_millis BIGINT, bucket_millis BIGINT, with_hours BOOLEAN)";
 
@@ -154,7 +154,8 @@ public final class Catalog implements AutoCloseable {
     }
   }
 
-  /// Stores points and offsets in one transaction.
+  /// Stores the points in one transaction, together with the offsets that record which messages
+  /// have been processed.
   public void store(List<MeasurementWriter.Admitted> all) throws SQLException {
     if (!all.isEmpty()) {
       database.inTransaction(() -> MeasurementWriter.store(database, all));

@@ -22,11 +22,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the points that an InfluxDB client writes against the limits of [MeasurementWriter] and
-/// [Columns], before they enter the data rule's stream. It reads the catalog without a lock, so the
+/// [Columns], before they are queued for writing. It reads the catalog without a lock, so the
 /// writer can still reject a point that passes this check.
 ///
 /// Owner: the request's thread. Limits: it remembers new series and fields only as far as they fit
-/// in the history's share of the heap.
+/// in the database's share of the heap.
 public final class DatabaseWriteCheck implements WriteCheck {
   private record Name(Column.Kind kind, String name) {}
 
@@ -35,9 +35,10 @@ public final class DatabaseWriteCheck implements WriteCheck {
   private final boolean allowsMixedTypes;
   private @Nullable Growth growth;
 
-  /// @param stored the stored data of the rule that the client writes to, or null if it has no
-  ///   points yet
-  /// @param budget supplies the budget, and is called only if a point adds a series or a field
+  /// @param stored the stored data of the data rule that the InfluxDB client writes to, or null if
+  ///   it has no points yet
+  /// @param budget supplies the remaining capacity for series and heap, and is called only if a
+  ///   point adds a series or a field
   public DatabaseWriteCheck(
       @Nullable StoredMeasurement stored,
       Supplier<CardinalityBudget> budget,

@@ -14,8 +14,8 @@ import io.relais.telemetry.history.TagFilter;
 import java.sql.SQLException;
 import java.util.List;
 
-/// Deletes series and time ranges of one measurement on request. The stream offset is kept, so that
-/// deleted points are not written again.
+/// Deletes series and time ranges of one measurement on request. The offset of the last processed
+/// message is kept, so that the deleted points are not written again from their messages.
 ///
 /// Owner: the history's writer. Any thread may call [#preview].
 public final class Deleter {
@@ -76,8 +76,8 @@ public final class Deleter {
     }
   }
 
-  /// Deletes values slice by slice, because DuckDB keeps the old values of an update in memory
-  /// until it commits.
+  /// Deletes values in several short transactions, because DuckDB keeps the old values of an update
+  /// in memory until it commits.
   public void delete(Deletion deletion) throws SQLException {
     if (deletion.isOfWholeSeries()) {
       var unused = deleteSeries(deletion.tags());
@@ -102,8 +102,8 @@ public final class Deleter {
           });
       left = new TimeRange(range.below(), left.below());
     }
-    // A 15-minute summary that overlaps the range is deleted as a whole, so values up to 15 minutes
-    // after the range can be lost too.
+    // Expired points remain only as 15-minute aggregates. An aggregate that overlaps the range is
+    // deleted as a whole, so values up to 15 minutes after the range can be lost too.
     var reached =
         new TimeRange(
             deletion.fromMillis(),

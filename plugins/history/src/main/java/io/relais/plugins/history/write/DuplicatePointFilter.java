@@ -32,8 +32,9 @@ final class DuplicatePointFilter {
   private final Map<Moment, Map<String, Object>> stored = new HashMap<>();
 
   /// @param byValue whether to compare individual values instead of whole points. This is needed if
-  ///   a message contains an array of readings. The values outside the array are added only to the
-  ///   message's newest reading, so the same reading can arrive again with different fields
+  ///   each element of an array in a message becomes its own point. The values outside the array
+  ///   are added only to the message's newest point, so the same element can arrive again with
+  ///   different fields
   DuplicatePointFilter(Columns columns, boolean byValue) {
     this.columns = columns;
     this.byValue = byValue;

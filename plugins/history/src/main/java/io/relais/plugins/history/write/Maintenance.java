@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs expiry and summarization for each measurement in turn, in steps that are short enough not
-/// to delay new points.
+/// Deletes expired data and precomputes aggregates for each measurement in turn, in steps that are
+/// short enough not to delay new points.
 ///
 /// Owner: the history's writer.
 public final class Maintenance {

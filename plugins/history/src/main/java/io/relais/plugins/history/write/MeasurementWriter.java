@@ -152,9 +152,9 @@ public final class MeasurementWriter {
     return new Admitted(this, batch, added, admitted, null);
   }
 
-  /// Removes the values that the history already has, either as points or in summaries. For a data
-  /// rule that InfluxDB clients write to, a point with the same series and time as a stored point
-  /// is merged with it instead.
+  /// Removes the values that the database already has, either as points or within the 15-minute
+  /// aggregates of expired points. For a data rule that InfluxDB clients write to, a point with the
+  /// same series and time as a stored point is merged with it instead.
   public Admitted withoutRepeats(Admitted all, Sink.Rejections rejections) throws SQLException {
     if (retention.configured().isDatabase()) {
       return merged(all, rejections);
@@ -185,7 +185,8 @@ public final class MeasurementWriter {
     return all.with(merge);
   }
 
-  /// Stores points and offsets. Must be called in a transaction.
+  /// Stores the points, together with the offsets that record which messages have been processed.
+  /// Must be called in a transaction.
   static void store(Database database, List<Admitted> all) throws SQLException {
     for (Admitted admitted : all) {
       if (admitted.replaced != null) {

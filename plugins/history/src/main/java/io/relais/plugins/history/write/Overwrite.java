@@ -29,8 +29,8 @@ public final class Overwrite {
     moments = admitted.rows().stream().map(Moment::of).collect(Collectors.toSet());
   }
 
-  /// @return false if too many stored points have the same timestamps. In that case, only the
-  ///   offset is stored
+  /// @return false if too many stored points have the same timestamps. In that case, no points are
+  ///   stored, but the batch is still recorded as processed
   public boolean run() throws SQLException {
     if (moments.isEmpty()) {
       database.inTransaction(() -> MeasurementWriter.store(database, List.of(admitted)));
@@ -50,7 +50,7 @@ public final class Overwrite {
   }
 
   /// Reloads the affected latest values. A latest value may have been a string that a number has
-  /// now replaced, or the last value of a deleted summary.
+  /// now replaced, or the last value of a 15-minute aggregate that was deleted.
   private void repairLatestValues() throws SQLException {
     LongSummaryStatistics times =
         moments.stream().mapToLong(moment -> moment.nanos() / 1_000_000).summaryStatistics();

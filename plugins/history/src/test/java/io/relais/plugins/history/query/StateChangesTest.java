@@ -20,7 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests what the history returns for the timeline of a state.
+/// Tests queries for the times at which a field's value changes, for example from `open` to
+/// `closed`.
 class StateChangesTest {
   private static final long FROM = START - 30 * DAY;
 

@@ -21,8 +21,8 @@ final class Collector {
   private final Shelf shelf;
   private final boolean mayDrop;
 
-  /// The topics on which nothing has arrived yet: neither the original retained message nor one
-  /// that replaced it.
+  /// The topics whose retained message this client still expects. A topic is removed when that
+  /// message arrives, or a message that replaced it.
   private final Set<String> owed = new TreeSet<>();
 
   private boolean isSubscribed;

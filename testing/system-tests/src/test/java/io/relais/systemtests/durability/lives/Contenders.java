@@ -138,8 +138,9 @@ final class Contenders {
     } else {
       holders.remove(contender);
     }
-    // A holder whose session ends with its connection may have disconnected without the broker
-    // noticing yet, so the subscription can still become free.
+    // A client that holds the exclusive subscription may have disconnected without the broker
+    // noticing yet. If its session ends with its connection, the subscription can still become
+    // free.
     mayBeFree =
         holders.stream()
             .anyMatch(holder -> holder.session != Lasting.STAYS && !holder.line.isOpen());

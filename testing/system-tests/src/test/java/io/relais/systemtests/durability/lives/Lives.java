@@ -88,8 +88,8 @@ final class Lives implements AutoCloseable {
     return node;
   }
 
-  /// Runs one life of the broker: starts its process, performs many random client actions, and ends
-  /// the process.
+  /// Runs the broker once: starts its process, performs many random client actions, and ends the
+  /// process.
   void live() {
     lives++;
     Death[] deaths = Death.values();

@@ -36,13 +36,15 @@ final class Message {
   /// duplicates.
   int copies;
 
-  /// The earliest time at which the message can be in any queue.
+  /// The earliest time at which the message can be in any subscriber's queue.
   long earliestNanos;
 
-  /// The time from which the message should be in all queues, provided that a broker was running.
+  /// The time from which the message should be in the queues of all its subscribers, provided that
+  /// a broker was running.
   long dueNanos = NOT_YET;
 
-  /// The time by which the message is known to be in all queues that it will ever reach.
+  /// The time by which the broker is known to have queued the message for every subscriber that
+  /// will ever get it.
   long queuedNanos = NOT_YET;
 
   /// The message expiry in seconds, or 0 if the message never expires.

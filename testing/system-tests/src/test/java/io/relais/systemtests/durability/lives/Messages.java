@@ -34,7 +34,8 @@ final class Messages {
     return known.size();
   }
 
-  /// Returns the time by which all required messages should be in the queues.
+  /// Returns the time by which the broker should have queued, for their subscribers, all messages
+  /// that must be delivered.
   long lastDueNanos() {
     return open.stream()
         .filter(message -> message.fate == Fate.MUST)
@@ -43,8 +44,8 @@ final class Messages {
         .orElse(0);
   }
 
-  /// Stops checking all messages except retained ones. Called once every required message has
-  /// arrived.
+  /// Stops checking all messages except retained ones. Called once every message that must be
+  /// delivered has arrived.
   void close() {
     open.removeIf(message -> !message.topic.startsWith(Shelf.PREFIX));
   }

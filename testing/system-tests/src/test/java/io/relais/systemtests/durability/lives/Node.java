@@ -139,8 +139,9 @@ final class Node {
     return deaths;
   }
 
-  /// Whether the broker may refuse the message with 0x97 (quota exceeded): the disk has been nearly
-  /// full, or the message is retained or delayed and so counts toward a small limit.
+  /// Whether the broker may refuse the message with 0x97 (quota exceeded). It may if the disk has
+  /// been nearly full, or if the message is retained or delayed, because the test sets small limits
+  /// on such messages.
   boolean mayRefuse(Message message) {
     return wasFull || message.topic.startsWith(Shelf.PREFIX) || message.delaySeconds > 0;
   }

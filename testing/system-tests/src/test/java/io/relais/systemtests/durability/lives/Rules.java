@@ -19,8 +19,8 @@ final class Rules {
   enum State {
     OPEN,
     CLOSED,
-    /// Publishing may be allowed or denied, because a request to change the rules got no response,
-    /// or because the rules changed after the version that was passed to `since`.
+    /// Publishing may be allowed or denied. Either a request to change the access rules got no
+    /// response, or the rules have changed since the version that the caller asked about.
     UNSURE
   }
 
@@ -51,8 +51,8 @@ final class Rules {
     return version;
   }
 
-  /// Returns the state that has applied continuously since the given version, or `UNSURE` if the
-  /// rules have changed.
+  /// Returns whether publishing has been allowed or denied ever since the given version of the
+  /// access rules, or `UNSURE` if the rules have changed.
   State since(int oldVersion) {
     return oldVersion == version ? state : State.UNSURE;
   }

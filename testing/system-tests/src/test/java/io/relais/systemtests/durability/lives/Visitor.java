@@ -106,7 +106,8 @@ final class Visitor {
   private int identities;
   private int lastNumber;
 
-  /// @param clients creates the [Line] for each of the visitor's successive client ids
+  /// @param clients creates the connection helper ([Line]) for each client id that this visitor
+  ///   uses, given the id's sequence number
   Visitor(IntFunction<Line> clients, Messages messages) {
     this.clients = clients;
     this.messages = messages;
