@@ -13,7 +13,7 @@ import java.util.function.Function;
 /// A client records a request before sending it, and a response after receiving it. So if a
 /// response precedes a request in the history, it also did so in reality.
 ///
-/// Owner: this object's monitor, which also guards the checker.
+/// Owner: guarded by this object's lock, which also guards the checker.
 final class History implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private final Checker checker = new Checker();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A Relais process on a simulated machine with its own network, disk and clock.
 ///
-/// Owner: this object's monitor.
+/// Owner: guarded by this object's lock.
 final class Node {
   /// The maximum time until a node notices that its clock has been set.
   static final Duration CLOCK_DELAY = Duration.ofSeconds(1);

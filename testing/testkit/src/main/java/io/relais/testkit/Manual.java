@@ -7,7 +7,7 @@ import java.nio.file.Files;
 public final class Manual {
   private Manual() {}
 
-  /// Returns the first code block below a heading in `docs/NAME.md`.
+  /// Returns the first code block below a heading in the page of the manual with this name.
   public static String documented(String name, String heading) throws IOException {
     String page = Files.readString(Commands.inRepository("docs/" + name + ".md"));
     return page.substring(page.indexOf("# " + heading + "\n")).split("```[a-z]*\n", 3)[1];

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// more, so that a very large packet still fits. The budget is exceeded by at most half.
 public final class HeldMemory {
   static final long TIMEOUT_NANOS = 2_000_000_000;
-  // A connection's timeout restarts only if, since the timeout last started, the connection has
-  // received more than 1/`CHECKS_MAX` of the bytes of memory that it holds.
+  // Sets how much progress restarts a connection's timeout. A connection that holds N bytes of
+  // memory must receive more than N / `CHECKS_MAX` new bytes.
   private static final int CHECKS_MAX = 128;
 
   /// A user of memory, such as a connection with an unfinished handshake, login or packet.

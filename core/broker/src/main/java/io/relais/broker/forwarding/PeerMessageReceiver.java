@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Receives messages from the links to other nodes and passes them to the loops.
+/// Receives messages from other nodes and passes them to this node's event loops.
 ///
-/// Owner: the links; each link handles the messages of its own node. Limits: links are not read
-/// while the [LoopBackpressure] is full.
+/// Owner: the threads that read the connections to other nodes. Calls for the same remote node are
+/// sequential. Limits: these threads block and stop reading while the [LoopBackpressure] is full.
 final class PeerMessageReceiver {
   private final List<Distributor> distributors;
   private final List<DirectForwarder> forwarders; // indexed by loop

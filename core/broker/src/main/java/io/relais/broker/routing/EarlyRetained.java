@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Keeps subscribers from ending up with an outdated retained value on a single node.
+/// Ensures that subscribers end up with the newest retained value of a topic. Only a node without a
+/// cluster needs this.
 ///
-/// A client's QoS 0 or 1 message is *early*: subscribers get it before the store applies it. Wills,
-/// QoS 2 messages and other messages are *late*: subscribers get them after the store has applied
-/// them. A late message can therefore reach a subscriber after an early message that replaces it in
-/// the store. In that case, the early message is sent again.
+/// A client's QoS 0 or 1 message is *early*: subscribers get it before the store applies it. All
+/// other messages, such as wills and QoS 2 messages, are *late*: subscribers get them after the
+/// store has applied them. The store may therefore apply late message A and then early message B,
+/// while a subscriber receives B first and the outdated A last. In that case, B is sent again.
 ///
 /// Owner: any thread. Limits: one entry for each retained message that is in flight to the store.
 public final class EarlyRetained {

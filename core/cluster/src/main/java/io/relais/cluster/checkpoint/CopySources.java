@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Chooses the node from which this node copies a checkpoint. The leader is preferred, because it
 /// retains its log during the copy. A node whose copy was unusable is excluded for a while.
 ///
-/// Owner: its monitor.
+/// Owner: guarded by this object's lock.
 final class CopySources {
   static final Duration EXCLUSION_PERIOD = Duration.ofSeconds(15);
 

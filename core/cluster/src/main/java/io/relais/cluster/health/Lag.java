@@ -5,7 +5,7 @@ import java.time.Duration;
 /// Detects whether this node applies the log too slowly. It takes the cluster's newest index as a
 /// target, and measures how long this node needs to reach it.
 ///
-/// Owner: its monitor. [#isBehind] must be called about once per second.
+/// Owner: guarded by this object's lock. [#isBehind] must be called about once per second.
 public final class Lag {
   static final Duration MAX = Duration.ofSeconds(5);
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// it sent that record. The silence of other nodes is measured only up to that moment. So a node
 /// that is behind, or cannot reach the server, never mistakes another node for dead.
 ///
-/// Owner: its monitor.
+/// Owner: guarded by this object's lock.
 final class Leadership {
   /// If a node has read none of its own records back from the server for this long, it has lost
   /// contact with the server, and reports that there is no leader.

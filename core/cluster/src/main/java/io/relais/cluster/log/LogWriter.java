@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /// Writes the entries and heartbeats of a node to one connection of a [LogServer], one at a time.
 /// The writer stops at the first failure.
 ///
-/// Owner: its monitor. The writer has its own thread. Limits: at most one entry is pending.
+/// Owner: guarded by this object's lock. The writer has its own thread. Limits: at most one entry
+/// is pending.
 final class LogWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
   private static final Duration HEARTBEAT = Duration.ofMillis(500);

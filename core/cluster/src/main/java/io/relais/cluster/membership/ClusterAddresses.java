@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// address of a node that has moved, until that node has reached a majority and stored its new
 /// address. In the meantime, this class uses the address at which the node responds.
 ///
-/// Owner: its monitor. Any thread may call [#all].
+/// Owner: guarded by this object's lock. Any thread may call [#all].
 public final class ClusterAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAddresses.class);
 

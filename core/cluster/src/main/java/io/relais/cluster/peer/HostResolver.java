@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /// still reach each other. A name with a cached address resolves immediately to that address, and
 /// is looked up again in the background. A lookup that fails or hangs leaves the cache unchanged.
 ///
-/// Owner: its monitor. Limits: one lookup at a time per name, and [#HOSTS_MAX] names.
+/// Owner: guarded by this object's lock. Limits: one lookup at a time per name, and [#HOSTS_MAX]
+/// names.
 public final class HostResolver {
   private static final Logger LOG = LoggerFactory.getLogger(HostResolver.class);
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

@@ -270,8 +270,8 @@ public final class DataInspection {
     long checkpoint = checkpoints.newest().index();
     long resumesAfter = tablesEnd == null ? checkpoint : tablesEnd.index();
     lastEntry = Math.max(lastEntry, log.committed());
-    // A node that has joined has applied at least one entry of its own, so its log must reach at
-    // least index 1.
+    // To join the cluster, a node appends a `NodeUp` entry to the log and applies it. The log of a
+    // node that has joined must therefore reach at least index 1.
     long applied = hasJoined ? Math.max(lastEntry, 1) : lastEntry;
     log.check(new Consensus.Expected(checkpoint, resumesAfter, applied), hasJoined);
     if (tablesEnd == null && isOlderThanTables(log, checkpoint)) {

@@ -33,8 +33,8 @@ public final class EntryApplier implements AutoCloseable {
   private volatile Position last;
 
   /// @param last the last log entry that has been applied to the node's database
-  /// @param mark the file that records each applied entry, which [#close] closes. Null if no later
-  ///   start resumes from this database
+  /// @param mark the file that records which entry was applied last, so that the node can resume
+  ///   from this database after a restart. Null if that is not needed. [#close] closes the file
   /// @param unfinished the index of the entry that was being applied when the last run ended, or -1
   ///   if there was none
   public EntryApplier(

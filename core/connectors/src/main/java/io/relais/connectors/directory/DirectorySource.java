@@ -317,8 +317,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       return verdict != PasswordAttemptLimiter.Verdict.TOO_MANY;
     }
 
-    /// Normalizes a user name. A server may treat all spellings of a name as the same user, so they
-    /// share one limit.
+    /// Normalizes a user name, so that all its spellings count toward the same limit on wrong
+    /// passwords. The directory server may treat these spellings as one user.
     private static String normalizeName(String name) {
       String lower = Normalizer.normalize(name, Normalizer.Form.NFKD).toLowerCase(Locale.ROOT);
       return IGNORED.matcher(lower).replaceAll("");

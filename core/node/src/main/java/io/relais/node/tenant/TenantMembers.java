@@ -335,8 +335,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
 
   // ---- former members
 
-  /// Returns the former members, keyed by ID: users, groups and listeners that are recorded as
-  /// belonging to a tenant, but have none in this configuration.
+  /// Returns the former members, keyed by ID. These are the users, groups and listeners that are
+  /// recorded as belonging to a tenant, but have no tenant in the `current` configuration.
   public NavigableMap<String, FormerMember> former(Configuration current) {
     Map<TenantMember, String> members = membersIn(current);
     Set<String> lost = new HashSet<>(entries.ids());

@@ -65,9 +65,11 @@ public record Loaded(
     return withStored(stored, RecordedTenants.NONE);
   }
 
-  /// Combines the same configuration sources with different values from the API. On a test node
-  /// that was restored from a backup with `--isolated`, the tenant assignments in `recorded` decide
-  /// whether the listeners refuse clients without a tenant by default.
+  /// Like `withStored(stored)`, but also keeps tenants apart on a test node that was restored from
+  /// a backup with `--isolated`. If that node may lack listeners of the original node, its
+  /// listeners default to `tenants-only: true`, so they refuse clients without a tenant.
+  ///
+  /// @param recorded the tenant assignments that are recorded in the backup
   public Loaded withStored(Stored stored, RecordedTenants recorded) {
     return ConfigurationLoader.load(sources, files, stored, recorded, true, unused -> schema);
   }

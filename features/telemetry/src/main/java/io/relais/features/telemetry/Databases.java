@@ -22,10 +22,11 @@ public interface Databases {
   /// How long a database keeps points.
   Duration retention(String name);
 
-  /// Creates a database unless it already exists. A database is stored as a data rule, but an
-  /// existing rule with this name is never changed.
+  /// Creates a database, which is stored as a data rule. Does nothing if a database with exactly
+  /// this name exists. Never changes an existing rule.
   ///
-  /// @throws QueryException if the name is invalid or already in use
+  /// @throws QueryException if the name is invalid, or if it is used (ignoring case) by another
+  ///   database, a data rule, or the remaining points of a deleted data rule
   void create(Call call, String name, Duration retention) throws InterruptedException;
 
   /// Writes lines of line protocol, and returns when the accepted lines are stored durably.

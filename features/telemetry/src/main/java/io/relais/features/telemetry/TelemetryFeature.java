@@ -141,7 +141,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   }
 
   /// Writes the waiting messages of the selected measurements to the time series database, and
-  /// returns that storage.
+  /// returns that database.
   public History flushedHistory(Predicate<String> measurements) {
     telemetry.flushHistory(measurements, true);
     return telemetry.history();

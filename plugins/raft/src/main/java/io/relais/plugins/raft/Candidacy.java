@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// timeouts. The election begins with a pre-vote, which passes only if a majority suspects that the
 /// leader is down. So a single node with a false suspicion causes no disruption.
 ///
-/// Owner: its monitor, which is never held while calling Ratis to start an election.
+/// Owner: guarded by this object's lock, which is never held while calling Ratis to start an
+/// election.
 final class Candidacy {
   private static final long DOUBT_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long BETWEEN_DOUBTS_NANOS = Duration.ofSeconds(10).toNanos();

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 /// The requests that a [Sender] has written to one connection and that the follower has not yet
 /// responded to.
 ///
-/// Owner: guarded by its monitor. Nothing blocks while holding the monitor.
+/// Owner: guarded by this object's lock. Nothing blocks while holding the monitor.
 final class InFlightRequests {
   /// The value of `firstEntry` for a request without entries.
   static final long NO_ENTRY = -1;

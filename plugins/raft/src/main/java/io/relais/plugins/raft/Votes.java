@@ -19,7 +19,7 @@ import org.apache.ratis.util.ProtoUtils;
 /// this class replaces such a candidate's name with the name of another voter. Ratis still compares
 /// the terms and the logs.
 ///
-/// Owner: guarded by its monitor.
+/// Owner: guarded by this object's lock.
 final class Votes {
   private final RaftServer server;
   private final Candidacy candidacy;

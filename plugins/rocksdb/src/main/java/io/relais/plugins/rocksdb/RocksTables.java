@@ -411,7 +411,8 @@ public final class RocksTables implements Tables {
   @Override
   public void verifyCheckpoint(Path checkpoint) {
     try {
-      // A write may have been in progress, so the end of the WAL can be incomplete.
+      // Use `check` rather than `checkComplete`, to accept an incomplete end of the WAL: a write
+      // may have been in progress when the checkpoint was created.
       TableEngine.requireNone(LogCheck.check(checkpoint));
       try (Tables copy = openToRead(checkpoint, 1 << 20)) {
         copy.verify();

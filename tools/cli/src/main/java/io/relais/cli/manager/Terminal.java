@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Prints the manager's steps, one per line. On a terminal, the last line also shows the steps that
 /// are currently running.
 ///
-/// Owner: guarded by its monitor.
+/// Owner: guarded by this object's lock.
 final class Terminal implements Dialog {
   private static final String CLEAR_LINE = "\r\033[K";
   private static final int WIDTH = 78;

@@ -146,9 +146,9 @@ final class FilterProposal {
                             at -> (at == root && !rootIsDevice) || (endsInKind && at == last))
                         && chosen.isLike(sample))
             .toList();
-    // More devices may be added later, so each level that may be a name becomes a tag, even if it
-    // is the same in all samples. The exception is when the wider filter would also match samples
-    // with a different kind of payload.
+    // More devices may be added later. So a topic level that could name a device or a place becomes
+    // a tag, such as `{room}`, even if it is the same in all samples. A tag matches any value, so
+    // do this only if the filter would not then match samples with a different kind of payload.
     boolean isUniform =
         all.stream()
             .allMatch(

@@ -81,7 +81,10 @@ final class KeyedObject {
     }
   }
 
-  /// @return whether there is a time in the tree
+  /// Searches a parsed payload value for timestamps and measured numbers, down to [#DEPTH_MAX].
+  ///
+  /// @param quantities receives the keys of the measured numbers
+  /// @return whether any key or value inside `tree` is a timestamp
   private static boolean survey(
       Sample sample, String key, @Nullable Object tree, int depth, Set<String> quantities) {
     if (tree == null || depth > DEPTH_MAX) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The limits on series and fields are checked against the time series database, which does not
 /// have the queued lines yet. So a request that adds a series or a field holds a lock until that
-/// storage has caught up, or concurrent requests could exceed the limits together. All other
+/// database has caught up, or concurrent requests could exceed the limits together. All other
 /// requests run in parallel.
 ///
 /// Owner: the request thread.

@@ -13,8 +13,8 @@ public final class TelemetryHealth {
   static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
 
   /// Raised while the time series database holds expired data that it is about to delete. The alarm
-  /// clears only after three good checks, because the storage reports no pending deletions after it
-  /// is reopened, until it has counted them again.
+  /// clears only after three good checks, because the database reports no pending deletions after
+  /// it is reopened, until it has counted them again.
   static final AlarmKind DELETION_PENDING =
       AlarmKind.warning("history-deletion-pending").after(1, 3);
 

@@ -220,12 +220,12 @@ public final class DuckQueries implements Queries {
     return filled(export -> write(executor, rows, options, export.file()));
   }
 
-  /// Returns the names of the tag columns and numeric field columns. In other columns, a CSV export
-  /// quotes strings that look like numbers, but in these it does not. Numeric fields are included
-  /// because an export of a single field puts its numbers and strings into one column.
+  /// Returns the names of the columns in which a CSV export need not quote strings that look like
+  /// numbers. These are the tags and the numeric fields. A numeric field's column can contain
+  /// strings, because an export of a single field puts its numbers and strings into one column.
   ///
-  /// @param measurement the exported measurement, or null to return only the tags, but of all
-  ///   measurements
+  /// @param measurement the exported measurement. If null, the result contains the tags of all
+  ///   measurements and no fields
   private static Set<String> untyped(Catalog catalog, @Nullable String measurement) {
     return catalog.measurements().stream()
         .filter(candidate -> measurement == null || candidate.name().equalsIgnoreCase(measurement))

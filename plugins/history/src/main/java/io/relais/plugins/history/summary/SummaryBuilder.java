@@ -31,8 +31,9 @@ final class SummaryBuilder {
   private double secondNewest;
   private double thirdNewest;
   private double area;
-  // The counter's increase so far, without the change to the newest value. Only the next value
-  // shows whether the newest value is a brief dip, which must be ignored.
+  // The counter's increase so far, excluding the last step (from `secondNewest` to `newest`). That
+  // step is added later, because only the next value shows whether `newest` is a brief dip, which
+  // must be ignored.
   private double increase;
 
   SummaryBuilder(
