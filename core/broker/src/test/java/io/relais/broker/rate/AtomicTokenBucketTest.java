@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class RateTest {
+class AtomicTokenBucketTest {
   private static final long NOW = 1_000_000;
 
   @Test
