@@ -98,6 +98,10 @@ final class AtomicTokenBucket {
     }
   }
 
+  boolean hasToken(long nowMillis) {
+    return zeroBalanceNanos + refillNanos(1) <= nowMillis * MILLI_NANOS;
+  }
+
   /// Consumes one token if one is available, and returns whether it did.
   boolean tryConsume(long nowMillis) {
     long nowNanos = nowMillis * MILLI_NANOS;

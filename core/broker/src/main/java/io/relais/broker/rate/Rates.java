@@ -81,22 +81,20 @@ public final class Rates {
   }
 
   /// Counts a connection attempt after the login. These limits are checked only once the client's
-  /// identity is known, so that nobody can use up the limits of another client.
+  /// identity is known, so that nobody can use up the limits of another client. The tenant is
+  /// checked last, so that a refused client cannot use up the limit of its tenant.
   ///
   /// @return the scope of the exceeded limit (`tenant`, `client` or `user`), or null if no limit is
   ///   exceeded
   public @Nullable String exceededAfterLogin(Client admitted, long nowMillis) {
-    Allowances tenant = ofTenant(admitted);
-    if (tenant != null && !tenant.mayConnect(TENANT, nowMillis)) {
-      return TENANT;
-    }
-    if (!on) {
-      return null;
-    }
     if (!clients.mayConnect(admitted.clientId(), nowMillis)) {
       return "client";
     }
-    return users.mayConnect(admitted.username(), nowMillis) ? null : "user";
+    if (!users.mayConnect(admitted.username(), nowMillis)) {
+      return "user";
+    }
+    Allowances tenant = ofTenant(admitted);
+    return tenant == null || tenant.mayConnect(TENANT, nowMillis) ? null : TENANT;
   }
 
   /// Creates the throttle for a connection. The caller must release it when the connection closes.

@@ -84,9 +84,14 @@ public final class Throttle {
     return Math.clamp(nanos / MILLI_NANOS + 1, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
   }
 
-  /// Takes a token from each bucket for one filter of a SUBSCRIBE. Returns false as soon as a
-  /// bucket has no token.
+  /// Takes a token from each bucket for one filter of a SUBSCRIBE. If a bucket is empty, returns
+  /// false without taking any, so that a refused client cannot use up the limits that it shares.
   public boolean maySubscribe(long nowMillis) {
+    for (AtomicTokenBucket rate : subscribes) {
+      if (!rate.hasToken(nowMillis)) {
+        return false;
+      }
+    }
     for (AtomicTokenBucket rate : subscribes) {
       if (!rate.tryConsume(nowMillis)) {
         return false;
