@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the store's apply thread.
 final class SharedQueues {
-  private static final long LEFT_READ_BYTES = 64 << 20;
+  /// How many bytes one [Command.EndShared] removes from a queue that continues to exist. All nodes
+  /// of a cluster must use the same value.
+  private static final long REMOVED_BYTES_MAX = 64 << 20;
+
+  private static final long PAGE_BYTES = 1 << 20;
 
   private final Batch batch;
   private final Progress progress;
@@ -373,20 +377,35 @@ final class SharedQueues {
     // Let the read below see entries that were added in the current batch.
     batch.makeChangesVisible();
     boolean all = group.queue.next() <= c.below();
-    for (QueueEntry entry : queues.read(group.queue, 0, Integer.MAX_VALUE, LEFT_READ_BYTES)) {
-      if (entry.sequence() >= c.below()) {
-        break;
-      }
-      effects.dropped(group.filter.text(), entry.message(), DropReason.NO_MEMBER);
-      if (!all) {
-        queues.remove(group.queue, entry.sequence());
-      }
-    }
+    dropEntries(group, c.below(), !all);
     if (all) {
       end(group);
     } else {
       effects.sharedQueueOrphaned(group.filter, group.queue.next());
     }
     return new Outcome.Found(true);
+  }
+
+  /// Reports the entries before the sequence number `below` as dropped, reading a page at a time.
+  ///
+  /// @param removes whether to remove each entry, which is unnecessary if the queue will be deleted
+  private void dropEntries(SharedQueue group, long below, boolean removes) {
+    long next = 0;
+    long bytes = 0;
+    List<QueueEntry> page;
+    do {
+      page = queues.read(group.queue, next, Integer.MAX_VALUE, PAGE_BYTES);
+      for (QueueEntry entry : page) {
+        if (entry.sequence() >= below || (removes && bytes >= REMOVED_BYTES_MAX)) {
+          return;
+        }
+        effects.dropped(group.filter.text(), entry.message(), DropReason.NO_MEMBER);
+        if (removes) {
+          queues.remove(group.queue, entry.sequence());
+        }
+        bytes += entry.bytes();
+        next = entry.sequence() + 1;
+      }
+    } while (!page.isEmpty());
   }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -251,6 +252,24 @@ class StateTest {
         .containsExactly("$share/g/t t=0 no-member", "$share/g/t t=1 no-member");
     assertThat(effects.sharedQueues)
         .containsExactly("+$share/g/t", "?$share/g/t", "?$share/g/t", "-$share/g/t");
+  }
+
+  @Test
+  @Tag("modules")
+  void ending_a_group_counts_every_message_of_a_large_queue() throws Exception {
+    var group = SubscriptionFilter.parse("$share/g/t");
+    long epoch = claim("c", false, 60, null).epoch();
+    subscribe("c", epoch, group.text(), 1);
+    String payload = "x".repeat(1 << 20);
+    for (int i = 0; i < 66; i++) {
+      append("t", payload, 1, false);
+    }
+    apply(new Command.Unsubscribe("c", epoch, List.of(group)));
+
+    apply(new Command.EndShared(group, queueOf(group), Long.MAX_VALUE));
+
+    assertThat(effects.dropped.stream().filter(drop -> drop.endsWith("no-member")).count())
+        .isEqualTo(66);
   }
 
   private long queueOf(SubscriptionFilter group) {
