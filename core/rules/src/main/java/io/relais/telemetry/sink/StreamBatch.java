@@ -49,7 +49,9 @@ public record StreamBatch(
   /// A message that was stored for a data rule, with the data points that were read from it.
   ///
   /// @param filter the data rule's topic filter, which gives names to the levels of the topic
-  public record Recorded(StreamBlock.Entry stored, NamedFilter filter, List<Point> points)
+  /// @param arrivalLogMillis the arrival time on the store's clock, which governs expiry
+  public record Recorded(
+      StreamBlock.Entry stored, NamedFilter filter, List<Point> points, long arrivalLogMillis)
       implements Batch.Entry {
     @Override
     public long offset() {
@@ -68,7 +70,7 @@ public record StreamBatch(
 
     @Override
     public Message message() {
-      return PublishedMessages.toSpi(stored.message(), stored.arrivalMillis());
+      return PublishedMessages.toSpi(stored.message(), arrivalLogMillis);
     }
 
     @Override

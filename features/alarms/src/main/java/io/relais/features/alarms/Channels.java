@@ -101,7 +101,7 @@ final class Channels {
     check.require(
         name.matches("[\\p{L}\\p{N}][\\p{L}\\p{N} _'-]{0,63}"),
         "name",
-        "must have up to 64 letters, digits, spaces, _ and -");
+        "must begin with a letter or digit, and have up to 64 letters, digits, spaces, ', _ and -");
     check
         .require(
             given.type() != null, "type", "is missing; write ntfy, telegram, email, slack or mqtt")

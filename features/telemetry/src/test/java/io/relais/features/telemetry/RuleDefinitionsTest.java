@@ -67,6 +67,21 @@ class RuleDefinitionsTest {
     assertThat(shown(definition)).isEqualTo(Json.MAPPER.readTree(expected));
   }
 
+  @Test
+  void a_fraction_of_a_second_is_rounded_up_so_that_a_throttle_is_not_shown_as_off() {
+    JsonNode setting =
+        Json.MAPPER.readTree(
+            """
+        {"filter": "a", "republish": {"topic": "b", "throttle": "500ms"}}
+        """);
+
+    RuleDefinition shown = RuleDefinitions.of(ConfigurationLoader.rule("air", setting).rule("air"));
+
+    assertThat(shown.republish())
+        .extracting(RuleDefinition.Republish::throttleSeconds)
+        .isEqualTo(1L);
+  }
+
   private static JsonNode shown(String definition) {
     JsonNode setting =
         RuleDefinitions.setting(Json.MAPPER.readValue(definition, RuleDefinition.class));

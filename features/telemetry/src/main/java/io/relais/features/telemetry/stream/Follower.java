@@ -482,6 +482,7 @@ final class Follower implements Worker.Task {
     int count = 0;
     List<Batch.Entry> messages = new ArrayList<>();
     boolean corrects = place.reader.isCorrection(first);
+    long logTimeOffset = store.logTimeMillis() - clock.millis();
     while (!entries.isEmpty()
         && entries.getFirst().offset() < send.below()
         && count < task.batchPoints
@@ -495,7 +496,9 @@ final class Follower implements Worker.Task {
         if (read == null) {
           continue;
         }
-        messages.add(new StreamBatch.Recorded(last, place.filter, read));
+        messages.add(
+            new StreamBatch.Recorded(
+                last, place.filter, read, last.arrivalMillis() + logTimeOffset));
         count += sink.needsPoints() ? read.size() : 1;
         for (Point point : read) {
           points.add(point);

@@ -23,9 +23,11 @@ import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -46,6 +48,7 @@ class FollowerTest {
           });
   private final Lane lane = store.lane(Runnable::run);
   private final List<Integer> accepted = new ArrayList<>();
+  private final List<Duration> expiries = new ArrayList<>();
   private final Follower follower;
   private IntPredicate refuses = n -> n < 0;
   private IntPredicate failsAt = _ -> false;
@@ -66,6 +69,7 @@ class FollowerTest {
           rejections.refuse(entry, "bad");
         } else {
           accepted.add(number(entry));
+          Optional.ofNullable(entry.message().expiry()).ifPresent(expiries::add);
         }
       }
     }
@@ -174,6 +178,24 @@ class FollowerTest {
   private void batchSyncs() throws InterruptedException {
     store.setSyncInterval(Duration.ofMinutes(10));
     follower.step();
+  }
+
+  @Test
+  void a_sink_gets_the_expiry_interval_even_if_the_system_clock_differs_from_log_time()
+      throws Exception {
+    clock.set(Instant.ofEpochMilli(store.logTimeMillis()).plus(Duration.ofDays(30)));
+    Message message =
+        Message.of("0", "1".getBytes(UTF_8), 0, false)
+            .withExpiry(store.logTimeMillis() + Duration.ofHours(1).toMillis());
+    lane.submit(new Command.RecordMessage(message, clock.millis()), _ -> {});
+    awaitStore();
+
+    runTwoMinutes();
+
+    assertThat(expiries)
+        .singleElement()
+        .satisfies(
+            expiry -> assertThat(expiry).isBetween(Duration.ofMinutes(55), Duration.ofMinutes(65)));
   }
 
   @Test
