@@ -120,6 +120,7 @@ public final class Relais implements Broker, AutoCloseable {
       throw new UncheckedIOException(e.getMessage(), e);
     }
     listeners = node.serving().stream().map(Relais::uriOf).toList();
+    listeners.forEach(listener -> LOG.info("Listening on {}", listener));
     AdminListener admin = node.admin();
     dashboard =
         admin == null

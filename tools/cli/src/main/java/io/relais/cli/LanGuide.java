@@ -4,12 +4,15 @@ import io.relais.node.listener.OwnAddresses;
 import io.relais.server.Relais;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;
+import io.relais.server.config.Loaded;
+import io.relais.server.config.Origin;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// The guide that `relais start --lan` prints: how other devices reach the node, and the next
 /// steps. The guide is based on the running node, because a configuration file or the API can
@@ -40,6 +43,25 @@ final class LanGuide {
     }
     out.println(
         "Without TLS, passwords are not encrypted. Do not open these ports to the internet.");
+  }
+
+  /// For a node that was started without `--lan`, says how to let other devices connect. Returns
+  /// nothing if a listener already accepts them.
+  ///
+  /// @param listeners the running listeners, which the API may have changed from those in `loaded`
+  static Optional<String> hint(Loaded loaded, List<ListenerConfiguration> listeners) {
+    if (!listeners.stream().allMatch(ListenerConfiguration::isLocal)) {
+      return Optional.empty();
+    }
+    boolean hasDefaultAddresses =
+        listeners.equals(loaded.configuration().listeners())
+            && loaded.settings().stream()
+                .filter(setting -> setting.key().matches("listeners\\.\\d+\\.bind"))
+                .allMatch(setting -> setting.origin() instanceof Origin.Standard);
+    return Optional.of(
+        hasDefaultAddresses
+            ? "To let other devices connect, start with --lan."
+            : "To let other devices connect, bind a listener to 0.0.0.0. --lan does that only for the default listeners.");
   }
 
   private static List<InetAddress> ownAddresses(PrintWriter out) {

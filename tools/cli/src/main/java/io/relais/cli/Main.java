@@ -9,6 +9,8 @@ import io.relais.cli.manager.ClusterCommand;
 import io.relais.cli.manager.DoctorCommand;
 import io.relais.cli.manager.ManagerCommand;
 import io.relais.cli.manager.TryCommand;
+import io.relais.cli.text.CommandGroups;
+import io.relais.cli.text.CommandGroups.Group;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -25,27 +27,25 @@ import picocli.CommandLine.Spec;
     versionProvider = Version.class,
     synopsisSubcommandLabel = "COMMAND",
     description = "An MQTT broker with its tools in one program.",
-    footer = {"", "Run 'relais help COMMAND' for more about a command."})
+    footer = {
+      "",
+      "To try Relais, run each of these in its own terminal:",
+      "  relais start                     # add --lan to let other devices connect",
+      "  relais sub -t 'home/#' -v",
+      "  relais pub -t home/kitchen/temperature -m 21.5",
+      "",
+      "Run 'relais help COMMAND' for more about a command."
+    })
 public final class Main implements Callable<Integer> {
 
-  /// The subcommands, in the order in which the help lists them.
-  private static final List<String> COMMANDS =
+  /// The subcommands, as the help lists them.
+  private static final List<Group> GROUPS =
       List.of(
-          "start",
-          "config",
-          "passwd",
-          "certs",
-          "store",
-          "ctl",
-          "pub",
-          "sub",
-          "rr",
-          "bench",
-          "cluster",
-          "manager",
-          "doctor",
-          "completion",
-          "help");
+          new Group("Run a broker", List.of("start", "ctl", "config", "doctor")),
+          new Group("Send and receive messages", List.of("pub", "sub", "rr", "bench")),
+          new Group("Manage files and data", List.of("passwd", "certs", "store")),
+          new Group("Run several nodes", List.of("cluster", "manager")),
+          new Group("Get help", List.of("completion", "help")));
 
   @Spec CommandSpec spec = CommandSpec.create();
 
@@ -64,11 +64,13 @@ public final class Main implements Callable<Integer> {
   /// options of all subcommands takes longer than running most commands.
   static CommandLine commandLine(String... arguments) {
     CommandLine root = new CommandLine(new Main());
-    if (arguments.length > 0 && COMMANDS.contains(arguments[0]) && !needsAll(arguments[0])) {
+    CommandGroups.apply(root, GROUPS);
+    List<String> names = GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
+    if (arguments.length > 0 && names.contains(arguments[0]) && !needsAll(arguments[0])) {
       root.addSubcommand(
           arguments[0], command(arguments[0], arguments.length > 1 ? arguments[1] : ""));
     } else if (arguments.length != 1 || !List.of("--version", "-V").contains(arguments[0])) {
-      COMMANDS.forEach(name -> root.addSubcommand(name, command(name, "")));
+      names.forEach(name -> root.addSubcommand(name, command(name, "")));
     }
     root.setExecutionStrategy(new PathArguments());
     root.setExecutionExceptionHandler(new Failures());

@@ -70,6 +70,7 @@ final class NodeProcess {
       if (node.firstSignIn() != null) {
         out.println(node.firstSignIn());
       }
+      LanGuide.hint(loaded, node.configuration().listeners()).ifPresent(out::println);
     }
     out.flush();
     Systemd.notifyReady();
@@ -111,7 +112,6 @@ final class NodeProcess {
   }
 
   private static String dashboard(Relais node) {
-
     return scheme(node.isApiSecure()) + LanGuide.local(node.api()) + "/";
   }
 

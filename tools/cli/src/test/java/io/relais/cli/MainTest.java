@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class MainTest {
   @TempDir Path folder;
@@ -48,6 +50,25 @@ class MainTest {
 
     assertThat(result.code()).isZero();
     assertThat(result.out()).startsWith("Usage: relais " + command);
+  }
+
+  @Test
+  @Tag("modules")
+  void the_help_lists_every_command_in_a_group_and_has_an_example() {
+    CommandLine root = Main.commandLine();
+    CommandLine ctl = root.getSubcommands().get("ctl");
+
+    for (CommandLine command : List.of(root, ctl)) {
+      assertThat(command.getSubcommands().values())
+          .allSatisfy(
+              subcommand ->
+                  assertThat(command.getUsageMessage())
+                      .containsPattern("\n  " + subcommand.getCommandName() + "[ ,]"));
+    }
+    assertThat(root.getUsageMessage())
+        .containsSubsequence("Run a broker:", "  start ", "Send and receive messages:", "  pub ")
+        .contains("relais sub -t 'home/#' -v");
+    assertThat(ctl.getUsageMessage()).containsSubsequence("Access control:", "  users ");
   }
 
   @Test

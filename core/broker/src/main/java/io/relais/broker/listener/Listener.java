@@ -188,9 +188,7 @@ public final class Listener implements AutoCloseable {
     if (tls != null) {
       tls.watch();
     }
-    if (!settings.name().equals(ListenerSettings.OF_BRIDGES)) {
-      LOG.info("listener {}: {} on {}", settings.name(), settings.transport(), address);
-    }
+    LOG.debug("listener {}: {} on {}", settings.name(), settings.transport(), address);
   }
 
   private ServerBootstrap bootstrap(

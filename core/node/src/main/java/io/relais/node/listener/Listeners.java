@@ -66,6 +66,7 @@ public final class Listeners {
   private final @Nullable SSLContext tls;
   private volatile List<Open> open = List.of();
   private volatile @Nullable ClientAddress clientAddress;
+  private volatile boolean hasStarted;
 
   public Listeners(Broker broker, Clock clock, @Nullable SSLContext tls) {
     this.tls = tls;
@@ -209,6 +210,16 @@ public final class Listeners {
       }
     }
     open = List.copyOf(now);
+    // At startup, the program that runs the node announces the addresses.
+    if (hasStarted) {
+      created.forEach(
+          listener ->
+              LOG.info(
+                  "Opened listener {} on {}",
+                  listener.as.listener.name(),
+                  listener.handle.address()));
+    }
+    hasStarted = true;
     readiness.wake();
   }
 

@@ -465,10 +465,13 @@ class RelaisCtlTest {
   }
 
   @Test
-  void without_a_password_no_request_is_sent() throws Exception {
-    CommandResult nobody = ctl(Map.of("RELAIS_URL", "http://127.0.0.1:1"), "nodes");
+  void a_missing_password_is_reported_only_if_the_node_can_be_reached() throws Exception {
+    CommandResult noNode = ctl(Map.of("RELAIS_URL", "http://127.0.0.1:1"), "nodes");
+    CommandResult nobody = ctl(Map.of(), "nodes");
     CommandResult user = ctl(Map.of("RELAIS_PASSWORD", "public"), "users", "add", "ann");
 
+    assertThat(noNode.code()).isEqualTo(1);
+    assertThat(noNode.err()).contains("is the node running").doesNotContain("password");
     assertThat(nobody.code()).isEqualTo(1);
     assertThat(nobody.err()).contains("No password. Set RELAIS_PASSWORD or RELAIS_KEY");
     assertThat(user.code()).isEqualTo(1);

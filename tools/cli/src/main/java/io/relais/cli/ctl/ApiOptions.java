@@ -1,6 +1,7 @@
 package io.relais.cli.ctl;
 
 import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
 import io.relais.api.Json;
 import io.relais.api.Session;
 import io.relais.cli.text.FileArguments;
@@ -94,12 +95,14 @@ final class ApiOptions {
   /// @param mayStopNode whether the work can stop the node, in which case a failure to sign out is
   ///   tolerated
   int run(Work work, boolean mayStopNode) throws IOException {
-
     String key = secret("RELAIS_KEY");
     try (var api = client()) {
       if (key != null && user == null) {
         run(work, api.withToken(key));
         return 0;
+      }
+      if (password == null && secret("RELAIS_PASSWORD") == null) {
+        requireNode(api);
       }
       Session session = api.signIn(user == null ? "admin" : user, password());
       try {
@@ -124,6 +127,17 @@ final class ApiOptions {
         printText("Could not sign out at " + url + ". The session will expire automatically.");
       }
       return 0;
+    }
+  }
+
+  /// Fails if the node cannot be reached, so that the user is not asked for a password in vain.
+  private static void requireNode(ApiClient api) throws IOException {
+    try {
+      api.call("GET", "/api/v1/session", null);
+    } catch (ApiFailure e) {
+      if (e.problem() == null || e.problem().status() != 401) {
+        throw e;
+      }
     }
   }
 

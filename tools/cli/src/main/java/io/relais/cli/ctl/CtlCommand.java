@@ -1,5 +1,7 @@
 package io.relais.cli.ctl;
 
+import io.relais.cli.text.CommandGroups;
+import io.relais.cli.text.CommandGroups.Group;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -22,7 +24,6 @@ import picocli.CommandLine.Spec;
       "Run 'relais ctl help COMMAND' for more about a command."
     })
 public final class CtlCommand implements Callable<Integer> {
-  /// The subcommands, in the order in which the help lists them.
   private static final List<Class<?>> COMMANDS =
       List.of(
           NodeCommands.Nodes.class,
@@ -69,6 +70,55 @@ public final class CtlCommand implements Callable<Integer> {
           InsightCommands.Delayed.class,
           HelpCommand.class);
 
+  /// The subcommands, as the help lists them.
+  private static final List<Group> GROUPS =
+      List.of(
+          new Group(
+              "Clients and messages",
+              List.of(
+                  "devices",
+                  "clients",
+                  "sessions",
+                  "subscriptions",
+                  "topics",
+                  "publish",
+                  "subscribe",
+                  "retained",
+                  "delayed",
+                  "queues",
+                  "streams")),
+          new Group(
+              "Access control",
+              List.of(
+                  "users",
+                  "authentication",
+                  "access-rules",
+                  "bans",
+                  "tenants",
+                  "accounts",
+                  "keys",
+                  "password")),
+          new Group(
+              "Telemetry and integrations",
+              List.of(
+                  "data-rules", "history", "influxdb", "sinks", "sources", "bridges", "webhooks")),
+          new Group(
+              "Monitoring and troubleshooting",
+              List.of(
+                  "alarms",
+                  "metrics",
+                  "topic-metrics",
+                  "slow-subscribers",
+                  "drops",
+                  "explain",
+                  "traces",
+                  "audit")),
+          new Group(
+              "Nodes and configuration",
+              List.of(
+                  "nodes", "cluster", "listeners", "acme", "config", "rewrite", "apply", "export")),
+          new Group("Get help", List.of("help")));
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   private CtlCommand() {}
@@ -87,6 +137,7 @@ public final class CtlCommand implements Callable<Integer> {
             .orElse(COMMANDS);
     var ctl = new CommandLine(new CtlCommand());
     needed.forEach(ctl::addSubcommand);
+    CommandGroups.apply(ctl, GROUPS);
     ctl.getCommandSpec()
         .preprocessor(
             (words, _, _, _) -> {
