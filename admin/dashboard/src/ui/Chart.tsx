@@ -37,6 +37,7 @@ export function Chart({
   min = 0,
   range,
   unit,
+  aggregate,
   thresholds = [],
   onZoom,
 }: {
@@ -52,6 +53,8 @@ export function Chart({
   /** The seconds that it shows, also where there are no values. */
   range?: Zoom | undefined;
   unit?: string | null | undefined;
+  /** What the values in the legend are, such as "mean", if they are not single readings. */
+  aggregate?: string | undefined;
   /** Values that get a dashed line. */
   thresholds?: readonly number[];
   /** Somebody has dragged over these seconds. Charts that zoom share their crosshair. */
@@ -137,6 +140,7 @@ export function Chart({
             {line.earlier && <span style={{ width: `${widths[index]![1]}ch` }}>({valueAt(line.earlier)})</span>}
           </span>
         ))}
+        {aggregate && <span class="chart-aggregate">{aggregate}</span>}
       </div>
       <Plot
         data={plotted}

@@ -11,7 +11,8 @@ import { Button, Card, CheckField, cut, Dialog, FormActions, Problem, Select, Te
 import { save } from "../save";
 import { fieldsOf, measurementOptions, nameOf } from "./candidates";
 import { CompareDialog } from "./compare";
-import { aggregateName, Curve, fittingRange, mostTelling } from "./curve";
+import { Curve, fittingRange, mostTelling } from "./curve";
+import { aggregateName } from "./panel";
 import { DeleteRange } from "./deletions";
 import { SeriesDialog } from "./series";
 import { DownloadMenu } from "./shared";
@@ -55,7 +56,7 @@ export function Charts({ measurements, devices }: { measurements: readonly Measu
         const asked = route.peek();
         const given = charts.length > 0 ? charts : [{ measurement: measurements[0]!.name, field: "", tags: [] }];
         const all = await Promise.all(given.map((chart) => (chart.field ? chart : completed(chart, devices, signal))));
-        const next = { ...view, charts: all, range: range ?? (await fittingRange(all[0]!, LENGTHS.slice(1), signal)) };
+        const next = { ...view, charts: all, range: range ?? (await fittingRange([all[0]!], LENGTHS.slice(1), signal)) };
         if (route.peek() === asked) {
           go(addressOf(next), "replace");
         }

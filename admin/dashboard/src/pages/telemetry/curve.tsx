@@ -6,7 +6,7 @@ import { dateTime, duration, millis, time } from "../../text/format";
 import { cut, Loading, Notice, Problem } from "../../ui";
 import { byInterest } from "../telling";
 import { nameOf } from "./candidates";
-import { Panel } from "./panel";
+import { aggregateName, Panel } from "./panel";
 import { describe, labelledTraces, load, type Loaded } from "./stored-curves";
 import type { DeviceIndex } from "./subjects";
 import { panelsOf, type Trace } from "./traces";
@@ -17,13 +17,24 @@ const LAG_MILLIS = 10_000;
 const GAPS_TOLD = 3;
 const PANEL_HEIGHT_MAX = 200;
 
-/** A live range that the newest points fill well. */
-export async function fittingRange(choice: Choice, lengths: readonly number[], signal: AbortSignal): Promise<Range> {
-  for (const from of ["-1h", "-1d", "-30d", "-365d"]) {
-    const found = await call("GET /history/query", { query: { ...queryOf(choice), from, aggregate: "last" }, signal });
-    const starts = found.series.flatMap((one) => one.points.slice(0, 1).map(([at]) => Number(at)));
+/**
+ * A live range that the newest points fill well.
+ *
+ * @param windows how far back to look. The first window that has a point limits the range
+ */
+export async function fittingRange(
+  choices: readonly Choice[],
+  lengths: readonly number[],
+  signal: AbortSignal,
+  windows: readonly string[] = ["-1h", "-1d", "-30d", "-365d"],
+): Promise<Range> {
+  for (const from of windows) {
+    const found = await Promise.all(
+      choices.map((choice) => call("GET /history/query", { query: { ...queryOf(choice), from, aggregate: "last" }, signal })),
+    );
+    const starts = found.flatMap(({ series }) => series).flatMap((one) => one.points.slice(0, 1).map(([at]) => Number(at)));
     if (starts.length > 0) {
-      const age = Date.parse(found.to) - Math.min(...starts);
+      const age = Date.parse(found[0]!.to) - Math.min(...starts);
       const wanted = Math.min(age * 1.25, millisOf(from.slice(1))!);
       return { length: lengths.find((length) => length >= wanted)!, end: null };
     }
@@ -141,10 +152,6 @@ function Caption({ traces, isLive }: { traces: readonly Trace[]; isLive: boolean
     : [aggregateName(aggregate), now.stepMillis > 0 && words.step(step)];
   const comparison = earlier && (traces.some((trace) => trace.earlier?.points.length) ? words.dashed : words.noPrevious);
   return <p class="curve-caption">{[...parts, comparison, updated].filter(Boolean).join(" · ")}</p>;
-}
-
-export function aggregateName(aggregate: string): string {
-  return new Map(Object.entries(t().telemetry.aggregates)).get(aggregate) ?? cut(aggregate, 10);
 }
 
 /** The field to show first: if possible a number that is neither a switch nor a time. */

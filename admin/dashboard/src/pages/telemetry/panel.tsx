@@ -30,6 +30,10 @@ export function Panel(props: Props): JSX.Element {
   return <Kind {...props} />;
 }
 
+export function aggregateName(aggregate: string): string {
+  return new Map(Object.entries(t().telemetry.aggregates)).get(aggregate) ?? cut(aggregate, 10);
+}
+
 function rangeOf([first]: readonly Trace[]): Zoom {
   return [first!.now.from / 1_000, first!.now.to / 1_000];
 }
@@ -75,12 +79,15 @@ function Lines({ label, traces, band, height, onZoom }: Props): JSX.Element {
   const { aggregate, subject } = traces[0]!;
   const drawing = useMemo(() => drawingOf(traces, band), [traces, band]);
   const thresholds = new Set(traces.flatMap((trace) => trace.subject.thresholds));
+  const name = aggregateName(aggregate);
+  const needsName = !/^(none|last)$/.test(aggregate) && traces[0]!.label !== name;
   return (
     <Chart
       label={label}
       {...drawing}
       format={value}
       unit={aggregate === "count" ? null : subject.unit}
+      aggregate={needsName ? name.toLowerCase() : undefined}
       thresholds={/count|sum/.test(aggregate) ? [] : [...thresholds]}
       height={height}
       range={rangeOf(traces)}

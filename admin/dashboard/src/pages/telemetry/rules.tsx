@@ -66,14 +66,13 @@ export default function Rules() {
             {
               key: "filter",
               title: t().common.filter,
-              width: "13rem",
               wide: true,
               cell: ({ definition }) => (definition.database ? words.database : <Name of={definition.filter} mono />),
             },
             {
               key: "to",
               title: words.destinations,
-              width: "9rem",
+              width: "8rem",
               wide: true,
               cell: ({ definition }) => [...destinations(definition), definition.republish?.topic].filter(Boolean).join(", "),
             },
@@ -81,7 +80,7 @@ export default function Rules() {
             ...(["backlog", "failed", "lost"] as const).map((key) => ({
               key,
               title: words[key],
-              width: "6rem",
+              width: "5.5rem",
               end: true,
               wide: true,
               cell: (one: TelemetryRule) => num(one[key]),

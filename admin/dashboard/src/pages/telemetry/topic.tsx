@@ -182,7 +182,7 @@ function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; is
 }
 
 function Recent({ choice, devices }: { choice: Choice; devices: DeviceIndex }) {
-  const range = useAsked((signal) => fittingRange(choice, LENGTHS, signal), [JSON.stringify(choice)], 10_000);
+  const range = useAsked((signal) => fittingRange([choice], LENGTHS, signal), [JSON.stringify(choice)], 10_000);
   return range.data ? (
     <Curve choices={[choice]} devices={devices} range={range.data} aggregate="auto" height={180} />
   ) : (

@@ -122,6 +122,22 @@ class HistoryPagesTest {
     }
   }
 
+  @Test
+  void the_chart_of_a_new_device_has_a_short_range_and_labels_its_mean() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      record(api, "Kettle", "sensor", "'name': 'Power', 'unit_of_measurement': 'W'", "100");
+      awaitSeries(api, 1);
+      Page page = visitor.switchTo("/devices").page();
+
+      page.getByText("Kettle").click();
+
+      assertThat(page.locator(".device-ranges [aria-pressed=true]")).hasText("5 mins");
+      assertThat(page.locator(".device-chart .chart-legend")).hasText("Power100 Wmean");
+    }
+  }
+
   /// Announces a device with one value through Home Assistant discovery, turns on recording for
   /// that device, and publishes each of `readings` to its state topic.
   private static void record(
