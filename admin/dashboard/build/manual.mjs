@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { constants, gzipSync } from "node:zlib";
+import { build } from "vite";
 import { REPOSITORY } from "./manual-sources.mjs";
 import { renderManual } from "./render-manual.mjs";
 
@@ -15,8 +16,16 @@ if (!font) {
 const fontFace = `@font-face { font-family: "Inter Variable"; font-weight: 100 900; font-display: swap; src: url(../assets/${font}); }`;
 const styles = ["src/ui/tokens.css", "src/manual/manual.css"].map((file) => readFileSync(file, "utf8"));
 
+const [script] = await build({
+  configFile: false,
+  publicDir: false,
+  logLevel: "warn",
+  build: { write: false, target: "es2023", lib: { entry: "src/manual/page.ts", formats: ["es"] }, rolldownOptions: { output: { minify: true } } },
+});
+
 const files = renderManual(REPOSITORY)
   .set("manual.css", [fontFace, ...styles].join("\n"))
+  .set("page.js", script.output[0].code)
   .set("theme.js", readFileSync("src/manual/theme.js"));
 for (const [path, contents] of files) {
   const file = join(out, "manual", path);

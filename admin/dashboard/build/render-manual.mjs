@@ -4,6 +4,7 @@ import { join, posix } from "node:path";
 import Slugger from "github-slugger";
 import { Marked, Renderer } from "marked";
 import { manualSources } from "./manual-sources.mjs";
+import { MOVED } from "./moved-sections.mjs";
 
 const CONTENTS = "docs/README.md";
 const SETTINGS = "docs/configuration.md";
@@ -11,6 +12,8 @@ const SETTINGS = "docs/configuration.md";
 const UNINDEXED = /^(docs\/(decisions|internals)\/|docs\/(README|conformance|frozen-types)\.md|CHANGELOG\.md)/;
 /** The search indexes only the headings of these generated pages. */
 const HEADINGS_ONLY = new Set([SETTINGS, "docs/commands.md"]);
+/** A link to the lessons at the default address leads to the lessons of the node that serves the manual. */
+const LESSONS = /^http:\/\/127\.0\.0\.1:18083\/(?=learn\b)/;
 
 /** Returns the contents of every file of the manual, by its path below `manual/`. */
 export function renderManual(repository) {
@@ -26,7 +29,7 @@ export function renderManual(repository) {
     }
   }
   const groups = navigationGroups(pages.find((page) => page.source === CONTENTS), paths);
-  for (const page of pages) {
+  for (const page of withMovedSections(pages)) {
     files.set(page.path, layout(page, groups));
   }
   files.set("search.json", JSON.stringify(searchIndex(pages)));
@@ -71,6 +74,9 @@ function renderPage(repository, source, paths) {
       },
       link({ href, tokens }) {
         const text = this.parser.parseInline(tokens);
+        if (LESSONS.test(href)) {
+          return `<a href="${escapeHtml(href.replace(LESSONS, "../".repeat(path.split("/").length)))}">${text}</a>`;
+        }
         if (/^[a-z]+:/.test(href)) {
           return `<a href="${escapeHtml(href)}" rel="noreferrer">${text}</a>`;
         }
@@ -117,6 +123,20 @@ function splitIntoSections(tokens) {
     }
   }
   return sections;
+}
+
+/** Adds a link for each address that has moved, and a page for those links if needed. src/manual/page.ts follows them. */
+function withMovedSections(pages) {
+  const byPath = new Map(pages.map((page) => [page.path, { ...page }]));
+  for (const [from, to] of Object.entries(MOVED)) {
+    const [name, id] = from.split("#");
+    const path = `${name}.html`;
+    const href = relativeUrl(path, to.replace(/(#|$)/, ".html$1"));
+    const page = byPath.get(path) ?? { path, sections: [], title: "Moved", body: "<h1>This page has moved</h1>\n" };
+    page.body += id ? `<a data-moved id="${id}" href="${href}" hidden></a>\n` : `<p><a data-moved href="${href}">Continue</a></p>\n`;
+    byPath.set(path, page);
+  }
+  return byPath.values();
 }
 
 /** Reads the table of contents: a bold cell starts a group, and the links in the first column are its pages. */
@@ -171,10 +191,15 @@ function layout(page, groups) {
 <link rel="icon" href="${root}../icon.svg" type="image/svg+xml">
 <link rel="stylesheet" href="${root}manual.css">
 <script src="${root}theme.js"></script>
+<script src="${root}page.js" type="module"></script>
 </head>
 <body>
 <header>
-<a class="brand" href="${root}index.html"><img src="${root}../icon.svg" alt="" width="26" height="26">Relais manual</a>
+<a class="brand" href="${root}index.html" aria-label="Relais manual"><img src="${root}../icon.svg" alt="" width="26" height="26"><span>Relais manual</span></a>
+<div role="search">
+<input type="search" placeholder="Search" aria-label="Search the manual" autocomplete="off" spellcheck="false">
+<div class="results"><p role="status"></p><ul></ul></div>
+</div>
 <a class="to-contents" href="#manual-contents">Contents</a>
 <a href="${root}../">Dashboard</a>
 </header>
@@ -189,7 +214,7 @@ ${navigation(page, groups)}
 `;
 }
 
-/** The type `ManualIndex` in src/search/rank.ts describes the result. */
+/** The type `ManualIndex` in src/search/manual-search.ts describes the result. */
 function searchIndex(pages) {
   const sections = pages
     .filter((page) => !UNINDEXED.test(page.source))
@@ -198,7 +223,7 @@ function searchIndex(pages) {
         target: page.path.replace(/\.html$/, "") + (section.depth === 1 ? "" : `#${section.id}`),
         page: page.title,
         title: section.title,
-        words: HEADINGS_ONLY.has(page.source) ? "" : distinctWords(section.tokens),
+        text: HEADINGS_ONLY.has(page.source) ? "" : searchText(section.tokens),
       })),
     );
   const settings = pages
@@ -212,7 +237,17 @@ function searchIndex(pages) {
   return { sections, settings };
 }
 
-function distinctWords(tokens) {
-  const text = tokens.map((token) => token.raw).join(" ").replace(/\]\([^)]*\)/g, " ");
-  return [...new Set(text.toLowerCase().match(/[a-z0-9]{3,}/g))].sort().join(" ");
+/** Returns the text without markup, with one line for each paragraph, list item and table row. */
+function searchText(blocks) {
+  const lines = blocks.flatMap((block) => {
+    switch (block.type) {
+      case "table":
+        return block.rows.map((row) => row.map((cell) => plainText(cell.tokens)).filter(Boolean).join(" · "));
+      case "list":
+        return block.items.map((item) => searchText(item.tokens));
+      default:
+        return plainText([block]);
+    }
+  });
+  return lines.filter(Boolean).join("\n");
 }

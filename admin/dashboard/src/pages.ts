@@ -80,8 +80,8 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
     name: "monitoring",
     pages: [
       { path: "/nodes", name: "nodes", icon: Server, manual: "clustering", load: () => import("./pages/nodes") },
-      { path: "/clients", name: "clients", icon: Cable, manual: "devices", load: () => import("./pages/clients") },
-      { path: "/clients/:clientId", manual: "tracing#the-timeline-of-a-client", load: () => import("./pages/client") },
+      { path: "/clients", name: "clients", icon: Cable, manual: "troubleshooting#the-list-of-clients", load: () => import("./pages/clients") },
+      { path: "/clients/:clientId", manual: "troubleshooting#the-timeline-of-a-client", load: () => import("./pages/client") },
       { path: "/topics", name: "topics", icon: ListTree, role: "operator", manual: "dashboard#topics", load: () => import("./pages/topics") },
       { path: "/subscriptions", name: "subscriptions", beside: "/topics", icon: Filter, manual: "protocol#subscribing", load: () => import("./pages/subscriptions") },
       { path: "/topic-metrics", name: "topicMetrics", beside: "/topics", icon: CircleGauge, manual: "monitoring#counts-by-topic", load: () => import("./pages/topic-metrics") },
@@ -130,7 +130,7 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
     name: "diagnostics",
     pages: [
       { path: "/explain", name: "explain", icon: Waypoints, role: "operator", manual: "troubleshooting#a-message-does-not-arrive", load: () => import("./pages/explain") },
-      { path: "/traces", name: "traces", icon: Activity, role: "operator", manual: "tracing#traces", load: () => import("./pages/traces") },
+      { path: "/traces", name: "traces", icon: Activity, role: "operator", manual: "troubleshooting#traces", load: () => import("./pages/traces") },
       { path: "/slow-subscribers", name: "slow", entry: "delivery", icon: Snail, manual: "monitoring#slow-subscribers", load: () => import("./pages/slow-subscribers") },
       { path: "/drops", name: "drops", beside: "/slow-subscribers", icon: Trash2, manual: "guarantees#when-a-message-is-dropped", load: () => import("./pages/drops") },
     ],

@@ -1,6 +1,6 @@
 // The manual as the build renders it, and the links that lead into it.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -10,14 +10,15 @@ import { close, load } from "./load.mjs";
 
 after(close);
 const { PAGES } = await load("/src/pages.ts");
-const { SUBJECTS } = await load("/src/search/rank.ts");
+const { SUBJECTS } = await load("/src/search/subjects.ts");
 const { manualUrl } = await load("/src/manual/links.ts");
 const { descriptionParts } = await load("/src/manual/description-parts.ts");
+const { en } = await load("/src/text/en/index.ts");
 
 const files = renderManual(REPOSITORY);
 const pages = [...files].filter(([path]) => path.endsWith(".html"));
 /** The dashboard and other steps of the build provide these addresses. */
-const OTHER_PATHS = new Set(["/", "/icon.svg", "/manual/manual.css", "/manual/theme.js"]);
+const OTHER_PATHS = new Set(["/", "/learn", "/icon.svg", "/manual/manual.css", "/manual/page.js", "/manual/theme.js"]);
 
 function exists(address) {
   const { pathname, hash } = new URL(address, "http://node");
@@ -67,6 +68,29 @@ test("every page of the dashboard and every search result leads to an existing s
   const dead = [...targets, ...[...sections, ...settings].map(({ target }) => target)].filter((target) => !exists(manualUrl(target)));
 
   assert.deepEqual(dead, []);
+});
+
+test("every address of a released manual still works", () => {
+  const folder = new URL("released-manuals/", import.meta.url);
+  const addresses = readdirSync(folder)
+    .flatMap((name) => readFileSync(new URL(name, folder), "utf8").trim().split("\n"))
+    .map((line) => line.split(" "))
+    .flatMap(([path, ...anchors]) => [path, ...anchors.map((anchor) => `${path}#${anchor}`)]);
+
+  assert.ok(addresses.length > 1_000);
+  assert.deepEqual(addresses.filter((address) => !exists(`/manual/${address}`)), [], "Add these to build/moved-sections.mjs");
+});
+
+test("decisions and internals are served, but neither the contents nor the search lead to them", () => {
+  assert.ok(files.has("decisions/index.html") && files.has("internals/cluster.html"));
+  assert.doesNotMatch(files.get("index.html"), /href="(decisions|internals)\//);
+  assert.doesNotMatch(files.get("search.json"), /"target":"(decisions|internals)\//);
+});
+
+test("the page of concepts links to every lesson on the same node", () => {
+  const links = [...files.get("concepts.html").matchAll(/href="\.\.\/learn(?:\?tab=(\w+))?"/g)];
+
+  assert.deepEqual(new Set(links.map(([, tab = "publish"]) => tab)), new Set(Object.keys(en.learn.lessons)));
 });
 
 test("anchors are the same as on GitHub", (context) => {

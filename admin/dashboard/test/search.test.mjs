@@ -7,12 +7,13 @@ import { close, load } from "./load.mjs";
 
 after(close);
 const { rank, WEAK_SCORE } = await load("/src/search/rank.ts");
+const { ManualSearch } = await load("/src/search/manual-search.ts");
 const { PAGES } = await load("/src/pages.ts");
 const texts = {};
 for (const language of ["en", "fr", "es"]) {
   texts[language] = (await load(`/src/text/${language}/index.ts`))[language];
 }
-const manual = JSON.parse(renderManual(REPOSITORY).get("search.json"));
+const manual = new ManualSearch(JSON.parse(renderManual(REPOSITORY).get("search.json")));
 const ROLES = ["viewer", "operator", "administrator"];
 const SETTINGS = ["cluster", "admin.password", "admin.tls", "log.level", "log.levels.mqtt", "listeners.0.allow-anonymous", "limits.keep-alive"];
 
@@ -113,4 +114,38 @@ test("a viewer gets the manual instead of pages and settings that need another r
 
 test("topics, punctuation and unknown words find nothing", () => {
   assert.deepEqual(["home/sensors", "#", "([", "qzxqzx"].flatMap((query) => search(query)), []);
+});
+
+test("questions and unusual words lead to the right section, in the dialog and in the manual's search box", () => {
+  const expected = {
+    "what is qos": "concepts#qos",
+    "256 MB": "limits#maximum-message-size",
+    uninstall: "install#uninstall",
+    "default password": "dashboard#signing-in",
+    "what is a broker": "concepts#broker-and-clients",
+  };
+  const inManual = {
+    ...expected,
+    "What's a retained message?": "concepts#retained-messages",
+    "topic vs queue": "concepts#topics-and-queues",
+    LWT: "concepts#last-will",
+    keepalive: "concepts#keep-alive",
+    "256MB payload": "limits#maximum-message-size",
+    "how much RAM": "limits#memory",
+    "remove relais": "install#uninstall",
+    "can't connect": "troubleshooting#a-client-cannot-connect",
+    "client keeps disconnecting": "troubleshooting#a-client-keeps-disconnecting",
+    acl: "access-rules",
+    kubernets: "kubernetes",
+    allow_anonymous: "configuration#listeners",
+    "ctl users add": "commands#relais-ctl-users-add",
+  };
+
+  assertFirst(expected);
+  assert.deepEqual(Object.fromEntries(Object.keys(inManual).map((query) => [query, manual.search(query, 1)[0]?.target])), inManual);
+});
+
+test("a match in the manual has the sentence that contains the words", () => {
+  assert.match(manual.search("256 MB", 1)[0].excerpt, /^To accept larger messages, .* 256 MB/);
+  assert.deepEqual(["", " ", "([", "qzxqzx"].flatMap((query) => manual.search(query, 5)), []);
 });

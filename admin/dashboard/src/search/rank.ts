@@ -2,14 +2,10 @@ import { GROUPS, type PageOf } from "../pages";
 import type { Text } from "../text";
 import { frame as englishFrame } from "../text/en/frame";
 import { search as english } from "../text/en/search";
+import type { ManualSearch, Section } from "./manual-search";
+import { type Role, SUBJECTS } from "./subjects";
+import { asksForDefinition, splitWords } from "./words";
 
-/** The index that build/render-manual.mjs writes. A `target` is an argument for `manualUrl`. */
-export type ManualIndex = {
-  sections: { target: string; page: string; title: string; words: string }[];
-  settings: { name: string; target: string }[];
-};
-
-type Role = NonNullable<PageOf["role"]>;
 type Destination = { path: string } | { manual: string };
 
 export type SearchResult = Destination & {
@@ -25,44 +21,13 @@ export type SearchSources = {
   text: Text;
   may(role: Role): boolean;
   /** Undefined until it is loaded. */
-  manual?: ManualIndex | undefined;
+  manual?: ManualSearch | undefined;
   /** The settings that the Configuration page lists for this user. */
   settings?: readonly string[] | undefined;
 };
 
-/** Parts of a page, and subjects that only the manual covers. Their titles and keywords are in `search.subjects`. */
-export const SUBJECTS: Record<keyof Text["search"]["subjects"], { manual: string; path?: string; role?: Role }> = {
-  backup: { manual: "backup-and-upgrade#back-up", path: "/settings", role: "administrator" },
-  channels: { manual: "notifications#channels", path: "/alarms?tab=channels", role: "administrator" },
-  restore: { manual: "backup-and-upgrade#restore" },
-  upgrade: { manual: "backup-and-upgrade#upgrade-a-node" },
-  tls: { manual: "tls" },
-  acme: { manual: "acme" },
-  prometheus: { manual: "monitoring#prometheus" },
-  grafana: { manual: "grafana#connect-grafana", path: "/history?connect=grafana" },
-  logs: { manual: "operations#logs" },
-  singleSignOn: { manual: "single-sign-on" },
-  forgottenPassword: { manual: "security#a-forgotten-password" },
-  homeAssistant: { manual: "home" },
-  mosquitto: { manual: "mosquitto" },
-  emqx: { manual: "emqx" },
-  install: { manual: "install" },
-  proxies: { manual: "proxies" },
-  tenants: { manual: "tenants" },
-  troubleshooting: { manual: "troubleshooting" },
-  persistence: { manual: "guarantees#what-survives-a-crash" },
-  limits: { manual: "limits" },
-  rateLimits: { manual: "bans-and-rates#rate-limits" },
-  security: { manual: "security" },
-  systemTopics: { manual: "system-topics" },
-  openTelemetry: { manual: "monitoring#opentelemetry" },
-  kubernetes: { manual: "kubernetes" },
-  loadTests: { manual: "bench" },
-  commands: { manual: "commands" },
-  contents: { manual: "index" },
-};
-
 const SCORE = {
+  definition: 105,
   exactTitle: 100,
   exactKeyword: 90,
   title: 80,
@@ -82,9 +47,9 @@ export const STRONG_SCORE: number = 60;
 /** Results below this score only mention the words somewhere in their text. */
 export const WEAK_SCORE: number = SCORE.headingAndPage;
 
-const FILLER_WORDS = new Set(["a", "an", "do", "how", "i", "my", "the", "to"]);
-
 const RESULTS_PER_KIND_MAX = 6;
+/** The number of matches in the manual that are ranked. */
+const SECTIONS_MAX = 30;
 
 /** Finds pages, settings and sections of the manual, best first. An empty query lists all pages that the user may open. */
 export function rank(query: string, sources: SearchSources): SearchResult[] {
@@ -101,7 +66,7 @@ export function rank(query: string, sources: SearchSources): SearchResult[] {
   const results = [
     ...findEntries(terms, sources),
     ...findSettings(query, terms, sources),
-    ...findSections(terms, sources),
+    ...findSections(query, terms, sources),
   ];
   const seen = new Set<string>();
   const counts = { page: 0, setting: 0, manual: 0 };
@@ -113,14 +78,6 @@ export function rank(query: string, sources: SearchSources): SearchResult[] {
       seen.add(key);
       return isNew && ++counts[result.kind] <= RESULTS_PER_KIND_MAX;
     });
-}
-
-/** Lower-case words without accents and without a plural "s". Filler words are dropped, unless no other word is left. */
-function splitWords(text: string): string[] {
-  const plain = text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
-  const words: string[] = plain.match(/[\p{L}\p{N}]+/gu) ?? [];
-  const meaningful = words.filter((word) => !FILLER_WORDS.has(word));
-  return (meaningful.length > 0 ? meaningful : words).map((word) => (word.length > 3 ? word.replace(/s$/, "") : word));
 }
 
 function isExact(terms: readonly string[], text: string): boolean {
@@ -170,7 +127,7 @@ function findEntries(terms: readonly string[], sources: SearchSources): SearchRe
       const limit = found.score > SCORE.title ? SCORE.exactKeyword : SCORE.keyword;
       return [{ kind: "manual", title, manual, ...found, score: Math.min(found.score, limit) - 2 }];
     }
-    const section = sources.manual?.sections.find(({ target }) => target === manual);
+    const section = sources.manual?.index.sections.find(({ target }) => target === manual);
     const help: SearchResult = {
       kind: "manual",
       title,
@@ -208,7 +165,7 @@ function findSettings(query: string, terms: readonly string[], sources: SearchSo
   const listedNames = new Set(listed.map((name) => name.replace(/\.\d+(?=\.|$)/g, "[]")));
   const settings = [
     ...listed.map((name) => ({ title: name, path: `/configuration?q=${encodeURIComponent(name)}` })),
-    ...(sources.manual?.settings ?? [])
+    ...(sources.manual?.index.settings ?? [])
       .filter(({ name }) => !listedNames.has(name))
       .map(({ name, target }) => ({ title: name, manual: target })),
   ];
@@ -225,36 +182,29 @@ function findSettings(query: string, terms: readonly string[], sources: SearchSo
   });
 }
 
-function findSections(terms: readonly string[], sources: SearchSources): SearchResult[] {
-  return (sources.manual?.sections ?? []).flatMap((section): SearchResult[] => {
-    const score = sectionScore(terms, section);
-    const isPage = !section.target.includes("#");
-    return score === 0
-      ? []
-      : [{ kind: "manual", ...sectionTitle(section), manual: section.target, score: score + (isPage ? 1 : 0) }];
-  });
+function findSections(query: string, terms: readonly string[], sources: SearchSources): SearchResult[] {
+  const isDefinition = ({ target }: Section): boolean => target.startsWith("concepts") && asksForDefinition(query);
+  return (sources.manual?.search(query, SECTIONS_MAX) ?? [])
+    .filter(({ isSetting }) => !isSetting)
+    .map((section, index) => ({
+      kind: "manual",
+      ...sectionTitle(section),
+      manual: section.target,
+      score: (index === 0 && isDefinition(section) ? SCORE.definition : sectionScore(terms, section)) + 1 / (index + 1),
+    }));
 }
 
-function sectionScore(
-  terms: readonly string[],
-  { target, page, title, words }: ManualIndex["sections"][number],
-): number {
-  // The headings of the configuration reference are names of settings, which rank as settings.
-  if (isExact(terms, title) && !target.startsWith("configuration#")) {
+function sectionScore(terms: readonly string[], { target, page, title }: Section): number {
+  // A setting of the same name comes before these headings, because there the user can act.
+  if (isExact(terms, title) && !/^(configuration|concepts)#/.test(target)) {
     return SCORE.exactHeading;
   }
   if (containsAll(terms, title)) {
     return SCORE.heading;
   }
-  const headings = splitWords(`${page} ${title}`);
-  const others = terms.filter((term) => !headings.some((word) => word.startsWith(term)));
-  if (others.length === 0) {
-    return terms.length > 1 ? SCORE.headingAndPage : 0;
-  }
-  const text = ` ${words}`;
-  return others.every((term) => text.includes(` ${term}`)) ? SCORE.sectionText - others.length / terms.length : 0;
+  return terms.length > 1 && containsAll(terms, `${page} ${title}`) ? SCORE.headingAndPage : SCORE.sectionText;
 }
 
-function sectionTitle({ page, title }: ManualIndex["sections"][number]): { title: string; detail: string | undefined } {
+function sectionTitle({ page, title }: Section): { title: string; detail: string | undefined } {
   return { title, detail: page === title ? undefined : page };
 }

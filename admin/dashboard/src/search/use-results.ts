@@ -5,13 +5,14 @@ import { useAsked } from "../api/use";
 import { loadSettings } from "../pages/configuration-load";
 import { ROOT } from "../root";
 import { t } from "../text";
-import { type ManualIndex, rank, type SearchResult } from "./rank";
+import type { ManualIndex, ManualSearch } from "./manual-search";
+import { rank, type SearchResult } from "./rank";
 
 /** Ranks pages, settings and sections of the manual. The index and the settings are loaded once the user types. */
 export function useSearchResults(query: string): { results: SearchResult[]; isIncomplete: boolean } {
   const hasTyped = useRef(false);
   const isNeeded = (hasTyped.current ||= query !== "");
-  const manual = useAsked(async (signal) => (isNeeded ? loadManualIndex(signal) : undefined), [isNeeded]);
+  const manual = useAsked(async (signal) => (isNeeded ? loadManual(signal) : undefined), [isNeeded]);
   const settings = useAsked(
     async (signal) => (isNeeded && may("operator") ? (await loadSettings(signal)).map(({ key }) => key) : undefined),
     [isNeeded],
@@ -24,12 +25,13 @@ export function useSearchResults(query: string): { results: SearchResult[]; isIn
   return { results, isIncomplete: manual.failure !== null || settings.failure !== null };
 }
 
-async function loadManualIndex(signal: AbortSignal): Promise<ManualIndex> {
+async function loadManual(signal: AbortSignal): Promise<ManualSearch> {
   let response: Response;
   try {
     response = await fetch(`${ROOT}/manual/search.json`, { signal });
     if (response.ok) {
-      return (await response.json()) as ManualIndex;
+      const { ManualSearch } = await import("./manual-search");
+      return new ManualSearch((await response.json()) as ManualIndex);
     }
   } catch (error) {
     throw signal.aborted ? error : new Failure(0, null);

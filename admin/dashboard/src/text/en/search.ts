@@ -74,6 +74,7 @@ export const search = {
     logs: { title: "Logs", keywords: "log, logging, log file, log level, journalctl, syslog" },
     singleSignOn: { title: "Single sign-on", keywords: "SSO, OIDC, OpenID Connect, OAuth, Keycloak, Authentik" },
     forgottenPassword: { title: "Reset a forgotten password", keywords: "forgot password, lost password, locked out" },
+    firstSignIn: { title: "Signing in", keywords: "default password, first password, admin password" },
     homeAssistant: { title: "Relais at home", keywords: "Home Assistant, HA, HASS, smart home, LAN" },
     mosquitto: { title: "Moving from Mosquitto", keywords: "Mosquitto, migrate, migration" },
     emqx: { title: "Moving from EMQX", keywords: "EMQX, migrate, migration" },
@@ -81,6 +82,7 @@ export const search = {
       title: "Install Relais",
       keywords: "install, installation, Docker, Compose, systemd, Debian, Raspberry Pi",
     },
+    uninstall: { title: "Uninstall Relais", keywords: "uninstall, remove Relais, purge" },
     proxies: {
       title: "Proxies and load balancers",
       keywords: "proxy, reverse proxy, load balancer, nginx, HAProxy, PROXY protocol",
@@ -93,7 +95,11 @@ export const search = {
     persistence: { title: "Persistence", keywords: "persistent sessions, durability, crash, autosave" },
     limits: {
       title: "Limits",
-      keywords: "quota, max_queued_messages, max_inflight_messages, message_size_limit, max_packet_size",
+      keywords: "quota, max_queued_messages, max_inflight_messages",
+    },
+    messageSize: {
+      title: "Maximum message size",
+      keywords: "256 MB, payload size, message too large, packet too large, message_size_limit, max_packet_size",
     },
     rateLimits: { title: "Rate limits", keywords: "throttle, limiter" },
     security: { title: "Security", keywords: "hardening, checklist" },

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record ClusterConfiguration(
     @Key(
             value =
-                "Address on which this node listens for other nodes. If any member runs version 1.0,"
-                    + " this port plus 100 is also used. Default: the address at which other nodes reach this node.",
+                "Address on which this node listens for other nodes."
+                    + " Default: the address at which other nodes reach this node.",
             setBy = SetBy.FILE)
         @Nullable HostPort bind,
     @Key(

@@ -8,7 +8,7 @@ import io.relais.spi.Violations;
 public record HashConfiguration(
     @Key(
             value =
-                "Format of `password_hash`. `auto` reads hashes that name their algorithm, like bcrypt and Argon2id. See [directories.md](directories.md#password-hashes).",
+                "Format of `password_hash`. `auto` reads hashes that name their algorithm, like bcrypt and Argon2id. See [authentication.md](authentication.md#password-hashes).",
             defaultValue = "auto")
         HashFormat.Algorithm algorithm,
     @Key(

@@ -195,8 +195,8 @@ public record LimitsConfiguration(
     @Key(
             "With `queue-full: drop-oldest`, when a [tenant](tenants.md#limits) reaches its"
                 + " `stored-bytes` limit, Relais drops the oldest messages of the tenant's largest offline"
-                + " session to make room for new messages. Default: `true`, but `false` in installations"
-                + " created by 1.1.0 or earlier.")
+                + " session to make room for new messages. Default: `true`, but `false` in some"
+                + " [upgraded installations](backup-and-upgrade.md#changed-defaults).")
         @Applies(Effect.NOW)
         @NewKey(5)
         @Nullable Boolean tenantEviction)

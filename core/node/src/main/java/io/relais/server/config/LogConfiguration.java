@@ -18,7 +18,7 @@ public record LogConfiguration(
             value =
                 "Logs a warning with the reason when a client cannot connect, is disconnected, or misses a message that is too large for it."
                     + " At most 20 warnings of each kind per minute. The default is `false` in embedded"
-                    + " brokers, and in installations created by 1.2.0 or earlier unless they use `--lan`.",
+                    + " brokers, and in some [upgraded installations](backup-and-upgrade.md#changed-defaults) unless they use `--lan`.",
             defaultValue = "true")
         boolean refusals) {
   /// Kept for compatibility with release 5b12257.

@@ -70,7 +70,7 @@ public record MqttConfiguration(
         @NewKey(4)
         SubscriptionIdentifiers subscriptionIdentifiers,
     @Key(
-            "Which clients get a reason code when a node drains, rebalances, stops or is not ready: `never`, `mqtt-5` or `always`. Otherwise Relais closes the connection without a packet, so that client libraries reconnect. Default: `never`, but `mqtt-5` in installations created by 1.1.0 or earlier.")
+            "Which clients get a reason code when a node drains, rebalances, stops or is not ready: `never`, `mqtt-5` or `always`. Otherwise Relais closes the connection without a packet, so that client libraries reconnect. Default: `never`, but `mqtt-5` in some [upgraded installations](backup-and-upgrade.md#changed-defaults).")
         @Applies(Effect.CONNECT)
         @NewKey(5)
         @Nullable MaintenanceReasonCodes maintenanceReasonCodes,
@@ -78,7 +78,7 @@ public record MqttConfiguration(
             "How often a single node syncs QoS 0 messages to disk, if they are retained or recorded by a"
                 + " data rule. A longer interval reduces SD card wear, but a power cut loses the messages of"
                 + " the last interval, and sinks and value alarms receive messages later. 5ms to 10m. Default:"
-                + " `10s`, but `5ms` in installations created by 1.1.0 or earlier.")
+                + " `10s`, but `5ms` in some [upgraded installations](backup-and-upgrade.md#changed-defaults).")
         @Applies(Effect.NOW)
         @NewKey(5)
         @Nullable Duration syncInterval)

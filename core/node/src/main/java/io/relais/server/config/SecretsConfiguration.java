@@ -27,8 +27,8 @@ public record SecretsConfiguration(
         @Nullable Path keyFile,
     @Key(
             "Whether the encryption key is kept in the store, and therefore included in backups and"
-                + " exports. If unset, the previous choice stays in effect. The initial value is `false`, or `true` for data created"
-                + " before 1.1.0.")
+                + " exports. If unset, the previous choice stays in effect. The initial value is `false`, or `true` in some"
+                + " [upgraded installations](backup-and-upgrade.md#remove-the-encryption-key-from-backups).")
         @Applies(Effect.NOW)
         @NewKey(4)
         @Nullable Boolean keyInBackups) {

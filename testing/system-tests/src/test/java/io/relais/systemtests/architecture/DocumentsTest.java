@@ -181,18 +181,19 @@ class DocumentsTest {
 
   @Test
   void the_indexes_have_every_page_and_every_decision() throws IOException {
-    String table = read(Path.of("docs/README.md"));
-    String index = read(Path.of("docs/decisions/README.md"));
-
-    List<Path> missing =
-        documents().stream()
-            .filter(page -> !page.toString().matches("(docs/)?README.md"))
-            .filter(
-                page ->
-                    isDecision(page)
-                        ? !index.contains("](" + page.getFileName() + ")")
-                        : !table.contains("](" + Path.of("docs").relativize(page) + ")"))
+    List<Path> indexes =
+        Stream.of("docs", "docs/internals", "docs/decisions")
+            .map(folder -> Path.of(folder, "README.md"))
             .toList();
+    List<Path> missing = new ArrayList<>(documents());
+    missing.remove(Path.of("README.md"));
+    missing.removeAll(indexes);
+
+    for (Path index : indexes) {
+      LINK.matcher(read(index))
+          .results()
+          .forEach(link -> missing.remove(index.resolveSibling(link.group(1)).normalize()));
+    }
 
     assertThat(missing).isEmpty();
   }

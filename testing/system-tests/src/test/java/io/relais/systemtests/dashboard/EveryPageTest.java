@@ -97,6 +97,11 @@ class EveryPageTest {
           "admin.trusted-proxies=127.0.0.1",
           "bridges.garage.url=mqtt://127.0.0.1:1",
           "bridges.garage.topics.0.filter=plant/#",
+          "webhooks.0.name=shop",
+          "webhooks.0.events=client.connected",
+          "webhooks.0.url=http://127.0.0.1:1/",
+          "telemetry.sinks.archive.type=http",
+          "telemetry.sinks.archive.url=http://127.0.0.1:1/",
           "queues.jobs.filter=jobs/#",
           "streams.plant.filter=plant/#");
   private final Clients clients = new Clients(relais);
@@ -122,6 +127,7 @@ class EveryPageTest {
         .is(201);
     api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}")).is(201);
     api.post("/api/v1/topic-metrics", Api.json("{'filter': 'plant/#'}")).is(201);
+    api.post("/api/v1/traces", Api.json("{'name': 'monday', 'clientId': 'press-7'}")).is(201);
     HistoryPagesTest.awaitSeries(api, 1);
     HistoryPagesTest.publish(api, "homie/tank/$homie", "4.0");
     HistoryPagesTest.publish(api, "homie/tank/$name", "<img src=x>");
@@ -145,16 +151,30 @@ class EveryPageTest {
   }
 
   @Test
-  void every_page_loads_in_english_without_accessibility_violations() throws IOException {
-    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+  void every_page_loads_in_english_and_fits_a_laptop_without_accessibility_violations()
+      throws IOException {
+    try (Visitor visitor =
+        Visitor.of(relais.api(), "en-GB", ColorScheme.LIGHT, 1_366, 768).signedIn()) {
       List<String> problems = new ArrayList<>();
       for (String path : PAGES) {
         problems.addAll(visit(visitor, path, "en-GB"));
         problems.addAll(violations(visitor.page()));
+        problems.addAll(tablesThatScrollSideways(visitor.page()));
       }
 
       assertThat(problems).isEmpty();
     }
+  }
+
+  private static List<String> tablesThatScrollSideways(Page page) {
+    Object found =
+        page.evaluate(
+            """
+            [...document.querySelectorAll('.table-wrap')]
+              .filter(table => table.scrollWidth > table.clientWidth)
+              .map(table => `${table.ariaLabel} needs ${table.scrollWidth} of ${table.clientWidth} px`)
+            """);
+    return ((List<?>) found).stream().map(text -> page.url() + " " + text).toList();
   }
 
   /// Returns the page's accessibility violations in both the light and the dark theme.
@@ -259,7 +279,18 @@ class EveryPageTest {
           .isEqualTo(true);
       assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(360);
       page.evaluate(Files.readString(AXE));
+      page.getByLabel("Search the manual").fill("what is qos");
+      assertThat(page.locator(".results a").first()).containsText("MQTT concepts");
       assertThat(axeViolations(page, "wcag2a wcag2aa wcag21a wcag21aa best-practice")).isEmpty();
+      page.keyboard().press("Enter");
+      assertThat(page).hasURL(manual + "concepts.html#qos");
+      page.locator("main a[href$='tab=qos']").click();
+      assertThat(page.locator("[role=tab][aria-selected=true]")).hasText("3. QoS 0, 1 and 2");
+
+      page.navigate(manual + "tracing.html#in-a-cluster");
+      assertThat(page).hasURL(manual + "troubleshooting.html#tracing-in-a-cluster");
+      page.navigate(manual + "devices.html");
+      assertThat(page).hasURL(manual + "troubleshooting.html#the-list-of-clients");
     }
   }
 

@@ -138,6 +138,9 @@ class InstallTest {
           .containsExactlyInAnyOrder("SubState=start", "TimeoutStartUSec=infinity");
       assertThat(host.run("systemctl stop relais; systemctl show -P SubState relais"))
           .isEqualTo("dead");
+
+      host.run(documented("install", "Uninstall"));
+      assertThat(host.run("find /etc/systemd /opt /usr -name '*relais*'")).isEmpty();
     }
   }
 
