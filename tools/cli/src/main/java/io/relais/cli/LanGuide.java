@@ -61,7 +61,8 @@ final class LanGuide {
     return Optional.of(
         hasDefaultAddresses
             ? "To let other devices connect, start with --lan."
-            : "To let other devices connect, bind a listener to 0.0.0.0. --lan does that only for the default listeners.");
+            : "To let other devices connect, add a user, and bind a listener to 0.0.0.0 in your configuration or with --listen."
+                + " --lan changes only the default listeners.");
   }
 
   private static List<InetAddress> ownAddresses(PrintWriter out) {

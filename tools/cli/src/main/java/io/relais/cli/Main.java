@@ -45,7 +45,7 @@ public final class Main implements Callable<Integer> {
           new Group("Send and receive messages", List.of("pub", "sub", "rr", "bench")),
           new Group("Manage files and data", List.of("passwd", "certs", "store")),
           new Group("Run several nodes", List.of("cluster", "manager")),
-          new Group("Get help", List.of("completion", "help")));
+          new Group("Other", List.of("completion", "help")));
 
   @Spec CommandSpec spec = CommandSpec.create();
 

@@ -117,7 +117,7 @@ public final class CtlCommand implements Callable<Integer> {
               "Nodes and configuration",
               List.of(
                   "nodes", "cluster", "listeners", "acme", "config", "rewrite", "apply", "export")),
-          new Group("Get help", List.of("help")));
+          new Group("Other", List.of("help")));
 
   @Spec CommandSpec spec = CommandSpec.create();
 

@@ -1,10 +1,12 @@
 package io.relais.cli.text;
 
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Column;
+import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// Makes the help of a command list its subcommands under several headings.
@@ -20,18 +22,29 @@ public final class CommandGroups {
     sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> render(help, groups));
   }
 
+  /// All groups have the same column widths. Aliases are left to the help of each subcommand.
   private static String render(Help help, List<Group> groups) {
+    Map<String, String> descriptions = new HashMap<>();
+    for (Help subcommand : help.subcommands().values()) {
+      UsageMessageSpec usage = subcommand.commandSpec().usageMessage();
+      descriptions.put(
+          subcommand.commandSpec().name(),
+          usage.header().length > 0 ? usage.header()[0] : usage.description()[0]);
+    }
+    int nameWidth = descriptions.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;
+    int textWidth = help.commandSpec().usageMessage().width() - nameWidth;
     var text = new StringBuilder();
     for (Group group : groups) {
-      Map<String, Help> members = new LinkedHashMap<>();
-      for (String name : group.commands()) {
-        help.subcommands().values().stream()
-            .filter(subcommand -> subcommand.commandSpec().name().equals(name))
-            .forEach(subcommand -> members.put(name, subcommand));
-      }
-      if (!members.isEmpty()) {
-        text.append("%n%s:%n".formatted(group.heading())).append(help.commandList(members));
-      }
+      TextTable table =
+          TextTable.forColumns(
+              help.colorScheme(),
+              new Column(nameWidth, 2, Column.Overflow.SPAN),
+              new Column(textWidth, 2, Column.Overflow.WRAP));
+      table.indentWrappedLines = 0;
+      group.commands().stream()
+          .filter(descriptions::containsKey)
+          .forEach(name -> table.addRowValues(name, descriptions.get(name)));
+      text.append("%n%s:%n".formatted(group.heading())).append(table);
     }
     return text.toString();
   }
