@@ -11,6 +11,7 @@ import { close, load } from "./load.mjs";
 after(close);
 const { PAGES } = await load("/src/pages.ts");
 const { SUBJECTS } = await load("/src/search/subjects.ts");
+const { MANUAL_KEYWORDS } = await load("/src/search/manual-keywords.ts");
 const { manualUrl } = await load("/src/manual/links.ts");
 const { descriptionParts } = await load("/src/manual/description-parts.ts");
 const { en } = await load("/src/text/en/index.ts");
@@ -63,7 +64,7 @@ test("no page needs inline scripts, inline styles or files from the web", () => 
 
 test("every page of the dashboard and every search result leads to an existing section", () => {
   const { sections, settings } = JSON.parse(files.get("search.json"));
-  const targets = [...PAGES, ...Object.values(SUBJECTS)].map(({ manual }) => manual);
+  const targets = [...PAGES, ...Object.values(SUBJECTS)].map(({ manual }) => manual).concat(Object.keys(MANUAL_KEYWORDS));
 
   const dead = [...targets, ...[...sections, ...settings].map(({ target }) => target)].filter((target) => !exists(manualUrl(target)));
 

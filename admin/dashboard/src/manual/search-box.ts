@@ -44,6 +44,8 @@ export function addSearchBox(box: HTMLElement, base: URL): void {
       input.value = "";
       input.focus();
       close();
+    } else if (event.key.length === 1 || event.key === "Backspace") {
+      input.focus(); // typing continues after the arrow keys have moved the focus
     }
   });
   for (const type of ["pointerdown", "focusin"]) {

@@ -1,5 +1,6 @@
 import MiniSearch, { type SearchOptions, type SearchResult } from "minisearch";
 import { search as english } from "../text/en/search";
+import { MANUAL_KEYWORDS } from "./manual-keywords";
 import { SUBJECTS } from "./subjects";
 import { asksForDefinition, splitWords } from "./words";
 
@@ -39,7 +40,7 @@ const SYNONYMS = new Map(
 
 const NAMES_SETTING = /\w[._-]\w/;
 const GENERATED_PAGE = /^(configuration|commands|metrics)(#|$)/;
-const SPECIALIZED_PAGE = /^(cloud|embedding|external-log|kubernetes|manager|performance|tenants)#/;
+const SPECIALIZED_PAGE = /^(cloud|embedding|external-log|kubernetes|manager|performance|store|tenants)#/;
 
 const QUERY_CHARACTERS_MAX = 200;
 const EXCERPT_CHARACTERS = 150;
@@ -105,6 +106,7 @@ function keywordsOf({ target }: Section): string {
   return (Object.keys(SUBJECTS) as (keyof typeof SUBJECTS)[])
     .filter((name) => SUBJECTS[name].manual === target)
     .map((name) => english.subjects[name].keywords)
+    .concat(MANUAL_KEYWORDS[target] ?? [])
     .join(", ");
 }
 
@@ -114,7 +116,10 @@ function weight({ target, title, keywords, isSetting }: Document, query: string)
   const isExact = (text: string): boolean => termsOf(text).join() === terms;
   if (isSetting) {
     const isNamed = isExact(title) || isExact(title.slice(title.lastIndexOf(".") + 1));
-    return NAMES_SETTING.test(query) ? (isNamed ? 3 : 1) : 0.2;
+    return NAMES_SETTING.test(query) && isNamed ? 4 : NAMES_SETTING.test(query) ? 0.6 : 0.2;
+  }
+  if (MANUAL_KEYWORDS[target]?.split(", ").some(isExact)) {
+    return 3;
   }
   if (GENERATED_PAGE.test(target)) {
     return /^\s*(relais|ctl) /.test(query) && [title, title.replace("relais ", "")].some(isExact) ? 3 : 0.25;

@@ -53,7 +53,7 @@ export function Chart({
   /** The seconds that it shows, also where there are no values. */
   range?: Zoom | undefined;
   unit?: string | null | undefined;
-  /** What the values in the legend are, such as "mean", if they are not single readings. */
+  /** What the values in the legend are, such as "mean over 2 min", if they are not single readings. */
   aggregate?: string | undefined;
   /** Values that get a dashed line. */
   thresholds?: readonly number[];

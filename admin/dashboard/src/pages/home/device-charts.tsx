@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import { ChartLine } from "lucide";
 import type { DiscoveredDevice } from "../../api/types";
 import { useAsked } from "../../api/use";
@@ -9,11 +9,10 @@ import { duration, period } from "../../text/format";
 import { Button, Card, cut, Empty, Loading } from "../../ui";
 import { Curve, fittingRange } from "../telemetry/curve";
 import { DeviceIndex } from "../telemetry/subjects";
-import { addressOf, bounds, type Choice, LENGTHS, millisOf, type Range, viewOf } from "../telemetry/view";
+import { addressOf, bounds, type Choice, LAST_HOUR, LENGTHS, millisOf, type Range, viewOf } from "../telemetry/view";
 import { entityName } from "./readings";
 
-const HOUR_MILLIS = 3_600_000;
-const DAY: Range = { length: 24 * HOUR_MILLIS, end: null };
+const DAY: Range = { length: 86_400_000, end: null };
 const BUTTON_LENGTHS = ["1h", "1d", "7d", "30d", "365d"].map((text) => millisOf(text)!);
 const REFIT_MILLIS = 15_000;
 /** Further charts load on request, because each one is a query. */
@@ -34,9 +33,10 @@ export function DeviceCharts({ device }: { device: DiscoveredDevice }): JSX.Elem
   const chosenRange = viewOf(route.value.query).range;
   const fitted = useFittedRange(chosenRange ? [] : shownAtFirst.map(({ choice }) => choice));
   const range = chosenRange ?? fitted;
-  const buttonLengths = [...new Set([...BUTTON_LENGTHS, ...(range?.end === null ? [range.length] : [])])].sort(
-    (first, second) => first - second,
-  );
+  // The button for the fitted range stays after the user has chosen another range.
+  const fittedLength = useRef(DAY.length);
+  fittedLength.current = chosenRange ? fittedLength.current : (fitted?.length ?? DAY.length);
+  const buttonLengths = [...new Set([...BUTTON_LENGTHS, fittedLength.current])].sort((first, second) => first - second);
   const setRange = (next: Range): void => go(`${route.value.path}?${new URLSearchParams(bounds(next))}`, "step");
   const lengths = (
     <div class="device-ranges" role="group" aria-label={words.range}>
@@ -97,8 +97,11 @@ function useFittedRange(choices: readonly Choice[]): Range | undefined {
     async (signal) => {
       const lengths = LENGTHS.slice(1);
       const range = await fittingRange(choices, lengths, signal, ["-1d", "-30d", "-365d"]);
+      if (range && range.length > LAST_HOUR.length) {
+        return range;
+      }
       // The steps of a whole day are too coarse for the age of a new device.
-      return range.length > HOUR_MILLIS ? range : fittingRange(choices, lengths, signal, ["-1h"]);
+      return (await fittingRange(choices, lengths, signal, ["-1h"])) ?? { length: lengths[0]!, end: null };
     },
     [JSON.stringify(choices)],
     REFIT_MILLIS,

@@ -28,6 +28,7 @@ import {
   type Choice,
   choicesOf,
   keyOf,
+  LAST_HOUR,
   LENGTHS,
   LINES_MAX,
   localZone,
@@ -56,7 +57,7 @@ export function Charts({ measurements, devices }: { measurements: readonly Measu
         const asked = route.peek();
         const given = charts.length > 0 ? charts : [{ measurement: measurements[0]!.name, field: "", tags: [] }];
         const all = await Promise.all(given.map((chart) => (chart.field ? chart : completed(chart, devices, signal))));
-        const next = { ...view, charts: all, range: range ?? (await fittingRange([all[0]!], LENGTHS.slice(1), signal)) };
+        const next = { ...view, charts: all, range: range ?? (await fittingRange([all[0]!], LENGTHS.slice(1), signal)) ?? LAST_HOUR };
         if (route.peek() === asked) {
           go(addressOf(next), "replace");
         }

@@ -2,11 +2,11 @@ import { useMemo, useRef } from "preact/hooks";
 import { call } from "../../api/call";
 import { useAsked } from "../../api/use";
 import { t } from "../../text";
-import { dateTime, duration, millis, time } from "../../text/format";
+import { dateTime, time } from "../../text/format";
 import { cut, Loading, Notice, Problem } from "../../ui";
 import { byInterest } from "../telling";
 import { nameOf } from "./candidates";
-import { aggregateName, Panel } from "./panel";
+import { aggregateName, Panel, stepText } from "./panel";
 import { describe, labelledTraces, load, type Loaded } from "./stored-curves";
 import type { DeviceIndex } from "./subjects";
 import { panelsOf, type Trace } from "./traces";
@@ -18,7 +18,7 @@ const GAPS_TOLD = 3;
 const PANEL_HEIGHT_MAX = 200;
 
 /**
- * A live range that the newest points fill well.
+ * A live range that the newest points fill well, or null if there are no points.
  *
  * @param windows how far back to look. The first window that has a point limits the range
  */
@@ -27,7 +27,7 @@ export async function fittingRange(
   lengths: readonly number[],
   signal: AbortSignal,
   windows: readonly string[] = ["-1h", "-1d", "-30d", "-365d"],
-): Promise<Range> {
+): Promise<Range | null> {
   for (const from of windows) {
     const found = await Promise.all(
       choices.map((choice) => call("GET /history/query", { query: { ...queryOf(choice), from, aggregate: "last" }, signal })),
@@ -39,7 +39,7 @@ export async function fittingRange(
       return { length: lengths.find((length) => length >= wanted)!, end: null };
     }
   }
-  return { length: 3_600_000, end: null };
+  return null;
 }
 
 /** The stored values of some fields, and what is missing from them. Each unit gets its own panel. */
@@ -146,10 +146,9 @@ function Caption({ traces, isLive }: { traces: readonly Trace[]; isLive: boolean
   if (aggregate === "changes") {
     return updated ? <p class="curve-caption">{updated}</p> : null;
   }
-  const step = now.stepMillis < 1_000 ? millis(now.stepMillis) : duration(now.stepMillis / 1_000);
   const parts = aggregate === "increase"
     ? [words.consumption[barUnit(now.to - now.from)], words.paleBars]
-    : [aggregateName(aggregate), now.stepMillis > 0 && words.step(step)];
+    : [aggregateName(aggregate), now.stepMillis > 0 && words.step(stepText(now.stepMillis))];
   const comparison = earlier && (traces.some((trace) => trace.earlier?.points.length) ? words.dashed : words.noPrevious);
   return <p class="curve-caption">{[...parts, comparison, updated].filter(Boolean).join(" · ")}</p>;
 }

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { t } from "../../text";
-import { value } from "../../text/format";
+import { duration, millis, value } from "../../text/format";
 import { cut } from "../../ui";
 import { Bars } from "../../ui/Bars";
 import { Chart, type Zoom } from "../../ui/Chart";
@@ -32,6 +32,10 @@ export function Panel(props: Props): JSX.Element {
 
 export function aggregateName(aggregate: string): string {
   return new Map(Object.entries(t().telemetry.aggregates)).get(aggregate) ?? cut(aggregate, 10);
+}
+
+export function stepText(stepMillis: number): string {
+  return stepMillis < 1_000 ? millis(stepMillis) : duration(stepMillis / 1_000);
 }
 
 function rangeOf([first]: readonly Trace[]): Zoom {
@@ -76,18 +80,18 @@ function Consumption({ label, traces, height, onZoom }: Props): JSX.Element {
 }
 
 function Lines({ label, traces, band, height, onZoom }: Props): JSX.Element {
-  const { aggregate, subject } = traces[0]!;
+  const { aggregate, subject, now } = traces[0]!;
   const drawing = useMemo(() => drawingOf(traces, band), [traces, band]);
   const thresholds = new Set(traces.flatMap((trace) => trace.subject.thresholds));
   const name = aggregateName(aggregate);
-  const needsName = !/^(none|last)$/.test(aggregate) && traces[0]!.label !== name;
+  const needsName = now.stepMillis > 0 && !/^(none|last)$/.test(aggregate) && traces[0]!.label !== name;
   return (
     <Chart
       label={label}
       {...drawing}
       format={value}
       unit={aggregate === "count" ? null : subject.unit}
-      aggregate={needsName ? name.toLowerCase() : undefined}
+      aggregate={needsName ? t().telemetry.perStep(name.toLowerCase(), stepText(now.stepMillis)) : undefined}
       thresholds={/count|sum/.test(aggregate) ? [] : [...thresholds]}
       height={height}
       range={rangeOf(traces)}

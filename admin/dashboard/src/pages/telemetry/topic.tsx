@@ -16,7 +16,7 @@ import type { Sample } from "./preview";
 import { type Answers, Questions } from "./questions";
 import { allRules, destinations, HISTORY, REFRESH_MILLIS } from "./shared";
 import type { DeviceIndex } from "./subjects";
-import { addressOf, type Choice, LENGTHS, localZone } from "./view";
+import { addressOf, type Choice, LAST_HOUR, LENGTHS, localZone } from "./view";
 
 /** What a request for a proposal can carry. */
 const SAMPLES_MAX = 500;
@@ -182,7 +182,7 @@ function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; is
 }
 
 function Recent({ choice, devices }: { choice: Choice; devices: DeviceIndex }) {
-  const range = useAsked((signal) => fittingRange([choice], LENGTHS, signal), [JSON.stringify(choice)], 10_000);
+  const range = useAsked(async (signal) => (await fittingRange([choice], LENGTHS, signal)) ?? LAST_HOUR, [JSON.stringify(choice)], 10_000);
   return range.data ? (
     <Curve choices={[choice]} devices={devices} range={range.data} aggregate="auto" height={180} />
   ) : (

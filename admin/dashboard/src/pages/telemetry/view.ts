@@ -13,6 +13,8 @@ export type Range = { length: number; end: number | null };
 /** All that the page History shows. Without charts or a range, the page chooses them. */
 export type View = { charts: readonly ChartChoice[]; range: Range | null; aggregate: string; compare: boolean };
 
+export const LAST_HOUR: Range = { length: 3_600_000, end: null };
+
 export const CHARTS_MAX = 6;
 /** As many as there are colours. */
 export const LINES_MAX = 10;

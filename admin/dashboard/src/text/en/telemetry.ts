@@ -79,6 +79,7 @@ export const telemetry = {
     none: "Raw points",
   },
   step: (time: string) => `steps of ${time}`,
+  perStep: (aggregate: string, time: string) => `${aggregate} over ${time}`,
   compare: "Compare with the previous period",
   dashed: "the previous period is dashed, with its values in brackets",
   noPrevious: "the previous period has no points",

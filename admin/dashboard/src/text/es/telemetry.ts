@@ -81,6 +81,7 @@ export const telemetry: Text["telemetry"] = {
     none: "Puntos sin agregar",
   },
   step: (time) => `intervalos de ${time}`,
+  perStep: (aggregate, time) => `${aggregate} en ${time}`,
   compare: "Comparar con el periodo anterior",
   dashed: "periodo anterior en línea discontinua, con sus valores entre paréntesis",
   noPrevious: "el periodo anterior no tiene puntos",

@@ -81,6 +81,7 @@ export const telemetry: Text["telemetry"] = {
     none: "Points bruts",
   },
   step: (time) => `intervalles de ${time}`,
+  perStep: (aggregate, time) => `${aggregate} sur ${time}`,
   compare: "Comparer à la période précédente",
   dashed: "période précédente en pointillé, valeurs entre parenthèses",
   noPrevious: "aucun point dans la période précédente",

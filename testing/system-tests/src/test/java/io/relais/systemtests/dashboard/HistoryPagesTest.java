@@ -134,7 +134,14 @@ class HistoryPagesTest {
       page.getByText("Kettle").click();
 
       assertThat(page.locator(".device-ranges [aria-pressed=true]")).hasText("5 mins");
-      assertThat(page.locator(".device-chart .chart-legend")).hasText("Power100 Wmean");
+      Locator legend = page.locator(".device-chart .chart-legend");
+      assertThat(legend).hasText("Power100 Wmean over 500 ms");
+
+      visitor.button("1 day").click();
+      assertThat(legend).hasText("Power100 Wmean over 2 mins");
+      assertThat(visitor.button("5 mins")).isVisible();
+      page.setViewportSize(360, 740);
+      page.waitForFunction("document.documentElement.scrollWidth === 360");
     }
   }
 
