@@ -78,7 +78,7 @@ final class RuleDefinitions {
   private static @Nullable Object toApi(Type targetType, @Nullable Object value) {
     return switch (value) {
       // Rounded up, because 0 would turn a setting off.
-      case Duration duration -> duration.toSeconds() + (duration.getNano() > 0 ? 1 : 0);
+      case Duration duration -> duration.plusSeconds(1).minusNanos(1).toSeconds();
       case ZoneId zone -> zone.getId();
       case TimeUnit unit -> UNITS.get(unit);
       case Enum<?> choice when choice.name().equals("AUTO") -> null;
