@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,7 @@ class MainTest {
   @Tag("modules")
   void the_help_lists_every_command_in_a_group_and_has_an_example() {
     CommandLine root = Main.commandLine();
-    CommandLine ctl = root.getSubcommands().get("ctl");
+    CommandLine ctl = Objects.requireNonNull(root.getSubcommands().get("ctl"));
 
     for (CommandLine command : List.of(root, ctl)) {
       assertThat(command.getSubcommands().values())
