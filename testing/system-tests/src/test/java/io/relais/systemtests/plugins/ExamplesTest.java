@@ -108,7 +108,7 @@ class ExamplesTest {
 
     assertThat(output.lines())
         .satisfiesExactly(
-            line -> assertThat(line).startsWith("[plain] INFO listener"),
+            line -> assertThat(line).startsWith("[plain] INFO Listening on tcp://127.0.0.1:"),
             line -> assertThat(line).startsWith("Clients can connect to tcp://127.0.0.1:"),
             line -> assertThat(line).isEqualTo("home/kitchen/temperature is 21.5"));
     try (Stream<Path> files = Files.list(plain.resolve("target/dependency"))) {
