@@ -479,6 +479,30 @@ class RelaisCtlTest {
   }
 
   @Test
+  void password_files_are_read_once_so_that_they_can_be_pipes() throws Exception {
+    Api.ready(relais);
+    var pipes =
+        Map.of(
+            "RELAIS_PASSWORD_FILE", pipeWith("password", Api.PASSWORD),
+            "RELAIS_NEW_PASSWORD_FILE", pipeWith("new-password", "secret-of-ann"));
+
+    ctl(pipes, "users", "add", "ann").assertSuccess();
+
+    assertThat(ctl(Map.of("RELAIS_PASSWORD", Api.PASSWORD), "users").assertSuccess().out())
+        .contains("ann");
+  }
+
+  /// Returns the path of a named pipe from which `text` can be read once.
+  private String pipeWith(String name, String text) throws Exception {
+    String pipe = folder.resolve(name).toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    Process writer =
+        new ProcessBuilder("sh", "-c", "printf %s \"$0\" > \"$1\"", text, pipe).start();
+    relais.closing((AutoCloseable) writer::destroy);
+    return pipe;
+  }
+
+  @Test
   void a_user_applies_a_proposed_rule_copies_a_history_and_decodes_a_payload() throws Exception {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);

@@ -101,7 +101,7 @@ final class ApiOptions {
         run(work, api.withToken(key));
         return 0;
       }
-      if (password == null && secret("RELAIS_PASSWORD") == null) {
+      if (password == null && !hasSecret("RELAIS_PASSWORD")) {
         requireNode(api);
       }
       Session session = api.signIn(user == null ? "admin" : user, password());
@@ -289,7 +289,7 @@ final class ApiOptions {
     if (given.isEmpty()) {
       throw new IOException("No new password. Set RELAIS_NEW_PASSWORD");
     }
-    boolean wasTyped = secret("RELAIS_NEW_PASSWORD") == null && terminal().isPresent();
+    boolean wasTyped = !hasSecret("RELAIS_NEW_PASSWORD") && terminal().isPresent();
     if (wasTyped && !given.equals(promptForPassword("Again: "))) {
       throw new IOException("The passwords differ, so nothing was changed");
     }
@@ -426,5 +426,10 @@ final class ApiOptions {
     return file == null || System.getenv(variable) != null
         ? System.getenv(variable)
         : SavedText.secretIn(Path.of(file));
+  }
+
+  /// Whether [#secret] has a value. Does not read the file, because a pipe can be read only once.
+  private static boolean hasSecret(String variable) {
+    return System.getenv(variable) != null || System.getenv(variable + "_FILE") != null;
   }
 }
