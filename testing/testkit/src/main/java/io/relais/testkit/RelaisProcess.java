@@ -150,12 +150,10 @@ public final class RelaisProcess implements BrokerUnderTest {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
-                // Speed up Argon2id and the creation of TLS contexts. testing/jvm.options explains
-                // these options.
+                // Speed up Argon2id. testing/jvm.options explains these options.
                 "-XX:CompileCommand=quiet",
                 "-XX:CompileCommand=inline,com.password4j.Argon2Function::fBlaMka",
                 "-XX:CompileCommand=inline,com.password4j.Argon2Function::rotr64",
-                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 // Skipping bytecode verification saves a quarter of the startup time when the JVM
                 // has no startup cache. The tests of the packages keep verification on.
                 "-XX:+UnlockDiagnosticVMOptions",

@@ -5,6 +5,7 @@ import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.OpenSslServerSessionContext;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.OpenSslSessionTicketKey;
+import io.netty.handler.ssl.OpenSslX509KeyManagerFactory;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -105,7 +106,9 @@ final class BoringSsl {
   }
 
   private SslContext context(List<String> suites, List<String> versions) throws IOException {
-    return SslContextBuilder.forServer(identity.key(), identity.chain())
+    // This factory converts the key for BoringSSL once, instead of in each handshake.
+    return SslContextBuilder.forServer(
+            identity.initialize(new OpenSslX509KeyManagerFactory(), "key"))
         .sslProvider(SslProvider.OPENSSL)
         // trust no CAs; by default, Netty would load all of the system's CAs
         .trustManager(Trust.factory(List.of()))

@@ -1,9 +1,6 @@
 package io.relais.broker.listener;
 
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import io.relais.formats.tls.CipherSuites;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -13,16 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// An `SSLContext` that the embedding program provides. Its own trust managers verify clients.
 record ProvidedTlsContext(SslContext context) implements TlsContexts {
   static ProvidedTlsContext of(SSLContext given, TlsSettings settings) {
-    return new ProvidedTlsContext(
-        new JdkSslContext(
-            given,
-            false,
-            CipherSuites.chosen(settings.ciphers()),
-            SupportedCipherSuiteFilter.INSTANCE,
-            null,
-            TlsContexts.clientAuth(settings),
-            settings.versions().toArray(String[]::new),
-            false));
+    return new ProvidedTlsContext(TlsContexts.withSettings(given, settings));
   }
 
   @Override

@@ -1,10 +1,14 @@
 package io.relais.broker.listener;
 
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.relais.formats.tls.CipherSuites;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +40,21 @@ sealed interface TlsContexts extends AutoCloseable permits TlsIdentity, Provided
   @Override
   default void close() {}
 
-  static ClientAuth clientAuth(TlsSettings settings) {
+  /// Returns a server context that has the listener's TLS versions, cipher suites and demand for
+  /// client certificates.
+  static SslContext withSettings(SSLContext context, TlsSettings settings) {
+    return new JdkSslContext(
+        context,
+        false,
+        CipherSuites.chosen(settings.ciphers()),
+        SupportedCipherSuiteFilter.INSTANCE,
+        null,
+        clientAuth(settings),
+        settings.versions().toArray(String[]::new),
+        false);
+  }
+
+  private static ClientAuth clientAuth(TlsSettings settings) {
     return switch (settings.clientCertificate()) {
       case NONE -> ClientAuth.NONE;
       case OPTIONAL -> ClientAuth.OPTIONAL;

@@ -1,9 +1,6 @@
 package io.relais.broker.listener;
 
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import io.relais.formats.tls.CipherSuites;
 import io.relais.formats.tls.Identity;
 import io.relais.formats.tls.Pem;
 import io.relais.formats.tls.TlsFile;
@@ -11,6 +8,7 @@ import io.relais.formats.tls.Trust;
 import io.relais.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -19,10 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -357,22 +355,19 @@ final class TlsIdentity implements TlsContexts {
   }
 
   private void use(Material files, RevocationLists revoked, Instant now) throws IOException {
-    SslContextBuilder builder =
-        SslContextBuilder.forServer(files.identity.key(), files.identity.chain())
-            .ciphers(CipherSuites.chosen(settings.ciphers()))
-            .sslProvider(SslProvider.JDK)
-            .protocols(settings.versions())
-            .clientAuth(TlsContexts.clientAuth(settings));
-    TrustManagerFactory clients = null;
+    TrustManager[] clients = {}; // null would load all of the system's CAs
     if (!settings.crl().isEmpty()) {
-      clients = revoked.trust(files.authorities, now);
+      clients = revoked.trust(files.authorities, now).getTrustManagers();
     } else if (settings.clientCertificate() != ClientCertificate.NONE) {
-      clients = Trust.factory(files.authorities);
+      clients = Trust.factory(files.authorities).getTrustManagers();
     }
     try {
-      context = builder.trustManager(clients).build();
-      trust = clients == null ? null : (X509TrustManager) clients.getTrustManagers()[0];
-    } catch (SSLException e) {
+      // Netty's builder would first test itself with a built-in key, which delays the startup.
+      SSLContext jdk = SSLContext.getInstance("TLS");
+      jdk.init(files.identity.keyManagers("key").getKeyManagers(), clients, null);
+      context = TlsContexts.withSettings(jdk, settings);
+      trust = clients.length == 0 ? null : (X509TrustManager) clients[0];
+    } catch (GeneralSecurityException e) {
       throw new IOException(settings.certificate() + ": " + e.getMessage(), e);
     }
   }

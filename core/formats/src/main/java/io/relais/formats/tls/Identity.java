@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -18,6 +19,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -178,16 +181,37 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   /// @param alias the alias of this identity in the key managers
   public KeyManagerFactory keyManagers(String alias) throws IOException {
     try {
+      return initialize(
+          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm()), alias);
+    } catch (NoSuchAlgorithmException e) {
+      throw unusable(e);
+    }
+  }
+
+  /// Initializes a factory of key managers with this identity, and returns the factory.
+  public KeyManagerFactory initialize(KeyManagerFactory factory, String alias) throws IOException {
+    // A factory accepts keys only from a key store, which insists on encrypting them. This store
+    // stays in memory and has no password, so the default of 10,000 hash iterations would protect
+    // nothing, and they would delay the startup.
+    var oneIteration = new PBEParameterSpec(new byte[16], 1, new IvParameterSpec(new byte[16]));
+    try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
-      store.setKeyEntry(alias, key, new char[0], chain.toArray(X509Certificate[]::new));
-      var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, new char[0]);
-      return keys;
-    } catch (GeneralSecurityException e) {
-      throw new IOException(
-          "Cannot use the certificate of %s: %s".formatted(this, e.getMessage()), e);
+      store.setEntry(
+          alias,
+          new KeyStore.PrivateKeyEntry(key, chain.toArray(X509Certificate[]::new)),
+          new KeyStore.PasswordProtection(
+              new char[0], "PBEWithHmacSHA256AndAES_256", oneIteration));
+      factory.init(store, new char[0]);
+      return factory;
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw unusable(e);
     }
+  }
+
+  private IOException unusable(Exception cause) {
+    return new IOException(
+        "Cannot use the certificate of %s: %s".formatted(this, cause.getMessage()), cause);
   }
 
   /// Returns the certificate's subject, and never reveals the key.
