@@ -3,6 +3,7 @@ package io.relais.cli;
 import io.relais.server.config.Spelling;
 import java.io.PrintWriter;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -34,11 +35,17 @@ final class WrongUsage implements IParameterExceptionHandler {
   }
 
   private static String unexpected(String word, CommandSpec command) {
+    if (Set.of("list", "ls").contains(word)
+        && String.join(" ", command.usageMessage().description()).startsWith("Lists")) {
+      return "'%s' is not a command; to list them, run '%s'"
+          .formatted(word, command.qualifiedName());
+    }
     if (!command.subcommands().isEmpty()) {
+      boolean asksForNodes = word.equals("status") && command.subcommands().containsKey("nodes");
       return "'%s' is not a command%s"
           .formatted(
               word,
-              Spelling.nearest(word, command.subcommands().keySet())
+              Spelling.nearest(asksForNodes ? "nodes" : word, command.subcommands().keySet())
                   .map(meant -> "; did you mean '" + meant + "'?")
                   .orElse(""));
     }

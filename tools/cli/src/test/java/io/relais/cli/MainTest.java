@@ -176,6 +176,9 @@ class MainTest {
       textBlock =
           """
           strat                                          | did you mean 'start'?
+          ctl status                                     | did you mean 'nodes'?
+          ctl clients list                               | to list them, run 'relais ctl clients'
+          ctl users ls                                   | to list them, run 'relais ctl users'
           config check ~/bytes                           | name a configuration file with -c
           config check --config=                         | --config: the file name is empty
           config import ~/bytes                          | ~/bytes is not UTF-8 text
