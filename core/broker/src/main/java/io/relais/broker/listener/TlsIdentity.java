@@ -1,6 +1,7 @@
 package io.relais.broker.listener;
 
 import io.netty.handler.ssl.SslContext;
+import io.relais.formats.tls.CipherSuites;
 import io.relais.formats.tls.Identity;
 import io.relais.formats.tls.Pem;
 import io.relais.formats.tls.TlsFile;
@@ -369,6 +370,14 @@ final class TlsIdentity implements TlsContexts {
       trust = clients.length == 0 ? null : (X509TrustManager) clients[0];
     } catch (GeneralSecurityException e) {
       throw new IOException(settings.certificate() + ": " + e.getMessage(), e);
+    }
+    if (settings.versions().contains("TLSv1.2")
+        && !CipherSuites.canServeTls12(context.cipherSuites(), files.identity.key())) {
+      LOG.warn(
+          "listener {}: TLS 1.2 clients cannot connect, because no suite in tls.ciphers fits the {}"
+              + " key; an RSA key needs ECDHE-RSA suites, and other keys need ECDHE-ECDSA suites",
+          listener,
+          files.identity.key().getAlgorithm());
     }
   }
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -353,6 +354,47 @@ class TlsListenerTest {
     } finally {
       logger.detachAppender(log);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "EC, ECDHE-RSA-AES256-GCM-SHA384, 1",
+    "RSA, ECDHE-ECDSA-AES256-GCM-SHA384, 1",
+    "EC, ECDHE-ECDSA-AES256-GCM-SHA384, 0",
+    "Ed25519, ECDHE-ECDSA-AES256-GCM-SHA384, 0",
+    "RSA, ECDHE-RSA-AES256-GCM-SHA384, 0",
+    "EC, TLS_AES_128_GCM_SHA256, 0"
+  })
+  void cipher_suites_that_do_not_fit_the_key_cause_a_warning(String kind, String suite, int count)
+      throws IOException {
+    ca.issue("localhost", kind).write(certificate(), key());
+    var settings =
+        new TlsSettings(
+            certificate(),
+            key(),
+            null,
+            ClientCertificate.NONE,
+            List.of(),
+            CertificateName.NONE,
+            List.of(),
+            null,
+            null,
+            List.of(suite),
+            null);
+    Logger logger = (Logger) LoggerFactory.getLogger(TlsIdentity.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+
+    try {
+      new TlsIdentity("mismatched", settings).close();
+    } finally {
+      logger.detachAppender(log);
+    }
+
+    assertThat(warnings(log))
+        .filteredOn(line -> line.startsWith("listener mismatched: TLS 1.2 clients cannot connect"))
+        .hasSize(count);
   }
 
   private static List<String> warnings(ListAppender<ILoggingEvent> log) {

@@ -1,6 +1,8 @@
 package io.relais.formats.tls;
 
 import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +44,12 @@ public final class CipherSuites {
       }
     }
     return chosen;
+  }
+
+  /// Whether a server with this key can use any of the TLS 1.2 suites among the given IANA names.
+  public static boolean canServeTls12(List<String> suites, PrivateKey key) {
+    String signature = key instanceof RSAKey ? "_RSA_" : "_ECDSA_";
+    return suites.stream().anyMatch(suite -> suite.contains(signature));
   }
 
   private static List<String> all() {

@@ -12,6 +12,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
 import java.security.interfaces.RSAKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
@@ -30,6 +31,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param chain the key's own certificate first, with each certificate followed by its issuer
 public record Identity(PrivateKey key, List<X509Certificate> chain) {
+  /// A key that may match its certificate, but that the JDK cannot use.
+  private static final class UnsupportedKey extends IOException {
+    private static final long serialVersionUID = 1;
+
+    UnsupportedKey(String message) {
+      super(message);
+    }
+  }
+
   public Identity {
     chain = List.copyOf(chain);
   }
@@ -44,6 +54,10 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     if (Der.PKCS_12.equals(Der.label(certificates.bytes()))) {
       return ofPkcs12(certificates, password);
     }
+    if (Der.PKCS_12.equals(Der.label(key.bytes()))) {
+      throw new IOException(
+          key + ": is a PKCS#12 file; name it as the certificate, and leave out the key");
+    }
     List<X509Certificate> all = Pem.certificates(certificates);
     Pem.Block block = Pem.key(key, password);
     IOException first = null;
@@ -52,10 +66,10 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
         return new Identity(keyOf(certificate, certificates, block, key), List.of(certificate))
             .extended(all);
       } catch (IOException other) {
-        first = first == null ? other : first;
+        first = first == null || other instanceof UnsupportedKey ? other : first;
       }
     }
-    throw all.size() == 1
+    throw all.size() == 1 || first instanceof UnsupportedKey
         ? Objects.requireNonNull(first)
         : new IOException(
             "%s: the key is damaged, or matches none of the %d certificates in %s"
@@ -86,7 +100,10 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
                   : ": the password is wrong, or this PKCS#12 file is damaged"),
           e);
     }
-    throw new IOException(file + ": contains no private key with its certificate");
+    throw new IOException(
+        file
+            + ": contains no private key with its certificate, or was made with `-keypbe NONE`,"
+            + " which is not supported");
   }
 
   private static PrivateKey keyOf(
@@ -106,10 +123,21 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     } catch (GeneralSecurityException | RuntimeException e) {
       // do not chain this exception, because its message may quote the key
       throw new IOException(
-          "%s: the private key is damaged, or does not match the certificate, which is for %s"
-              .formatted(file, algorithm));
+          "%s: the private key is damaged, or does not match the certificate, which is for %s%s"
+              .formatted(
+                  file,
+                  algorithm,
+                  algorithm.equals("RSA")
+                      ? ". Keys with more than two primes are not supported"
+                      : ""));
     }
     if (!isKeyPair(key, publicKey, certificateFile)) {
+      // The JDK parses keys on many curves, but signs only with these three.
+      if (key instanceof ECKey elliptic
+          && !elliptic.getParams().toString().matches("secp(256|384|521)r1 .*")) {
+        throw new UnsupportedKey(
+            file + ": the key's curve is not supported; use P-256, P-384 or P-521");
+      }
       throw new IOException(
           "%s: the key does not match the first certificate in %s, which is for %s"
               .formatted(file, certificateFile, certificate.getSubjectX500Principal()));

@@ -42,7 +42,12 @@ public final class Pem {
                   CertificateFactory.getInstance("X.509")
                       .generateCertificate(new ByteArrayInputStream(block.der)));
         } catch (CertificateException | RuntimeException e) { // the JDK throws both for bad input
-          throw new IOException(damaged, e);
+          throw new IOException(
+              String.valueOf(e.getMessage()).contains("Only named ECParameters")
+                  ? "%s: certificate %d has explicit curve parameters, which are not supported; use a named curve"
+                      .formatted(file, certificates.size() + 1)
+                  : damaged,
+              e);
         }
       }
     }

@@ -152,7 +152,7 @@ public record TlsConfiguration(
       violations.require(
           known.contains(name),
           "ciphers",
-          "contains '%s'; name suites with forward secrecy that this JDK allows, like ECDHE-RSA-AES128-GCM-SHA256 or TLS_AES_128_GCM_SHA256"
+          "contains '%s'; name suites with forward secrecy that this JDK allows, as a list like [ECDHE-ECDSA-AES128-GCM-SHA256, ECDHE-RSA-AES128-GCM-SHA256]"
               .formatted(name));
     }
     violations.require(

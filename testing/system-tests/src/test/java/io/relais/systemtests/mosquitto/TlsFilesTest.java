@@ -57,6 +57,12 @@ class TlsFilesTest {
         export12() { openssl pkcs12 -export -in fullchain.crt -inkey server.key -passout "$1" -out $2; }
         export12 "$secret" secret.p12
         export12 pass: open.p12
+        openssl pkcs12 -export -in fullchain.crt -inkey server.key -passout pass: \\
+          -keypbe NONE -certpbe NONE -nomac -out bare.p12
+        selfSigned() { name=$1; shift; openssl req -x509 -nodes -subj /CN=a -keyout $name.key -out $name.crt "$@"; }
+        selfSigned brainpool -newkey ec -pkeyopt ec_paramgen_curve:brainpoolP256r1
+        selfSigned explicit -newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:explicit
+        selfSigned primes -newkey rsa:2048 -pkeyopt rsa_keygen_primes:3
         """);
   }
 
@@ -102,6 +108,11 @@ class TlsFilesTest {
     "certificate=secret.p12, this PKCS#12 file needs a password",
     "certificate=fullchain.crt key=ann.key, matches none of the 2 certificates",
     "certificate=fullchain.crt, contains no private key",
+    "certificate=brainpool.crt key=brainpool.key, 'curve is not supported; use P-256, P-384 or'",
+    "certificate=explicit.crt key=explicit.key, has explicit curve parameters",
+    "certificate=primes.crt key=primes.key, more than two primes",
+    "certificate=bare.p12, -keypbe NONE",
+    "certificate=fullchain.crt key=open.p12, is a PKCS#12 file; name it as the certificate",
     "certificate=server.key key=server.key, contains no certificate",
     "certificate=both.pem ca=password, contains no certificate",
     "certificate=both.pem ca-directory=nowhere, nowhere: not found"
