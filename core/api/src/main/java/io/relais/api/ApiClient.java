@@ -298,9 +298,11 @@ public final class ApiClient implements AutoCloseable {
               .formatted(base, request.timeout().orElse(timeout).toSeconds()),
           e);
     } catch (SSLException e) {
+      String reason = String.valueOf(e.getMessage());
       throw new IOException(
           "Cannot trust the certificate of the node at %s (TLS): %s. Give the certificate of its CA, for example with --cafile"
-              .formatted(base, e.getMessage()),
+              .formatted(
+                  base, reason.contains("PKIX path building") ? "its CA is unknown" : reason),
           e);
     } catch (IOException e) {
       throw new IOException(

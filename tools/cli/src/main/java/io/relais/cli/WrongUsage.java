@@ -3,6 +3,7 @@ package io.relais.cli;
 import io.relais.server.config.Spelling;
 import java.io.PrintWriter;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -35,24 +36,40 @@ final class WrongUsage implements IParameterExceptionHandler {
   }
 
   private static String unexpected(String word, CommandSpec command) {
-    if (Set.of("list", "ls").contains(word)
-        && String.join(" ", command.usageMessage().description()).startsWith("Lists")) {
-      return "'%s' is not a command; to list them, run '%s'"
-          .formatted(word, command.qualifiedName());
-    }
-    if (!command.subcommands().isEmpty()) {
-      boolean asksForNodes = word.equals("status") && command.subcommands().containsKey("nodes");
+    Optional<String> advice = adviceFor(word, command);
+    if (advice.isPresent() || !command.subcommands().isEmpty()) {
       return "'%s' is not a command%s"
           .formatted(
               word,
-              Spelling.nearest(asksForNodes ? "nodes" : word, command.subcommands().keySet())
-                  .map(meant -> "; did you mean '" + meant + "'?")
+              advice
+                  .or(
+                      () ->
+                          Spelling.nearest(word, command.subcommands().keySet())
+                              .map(meant -> "did you mean '" + meant + "'?"))
+                  .map(hint -> "; " + hint)
                   .orElse(""));
     }
     return "did not expect '%s' here%s"
         .formatted(
             word,
             command.findOption("--config") == null ? "" : "; name a configuration file with -c");
+  }
+
+  /// Returns what to do instead of a command that other programs have, but that Relais lacks.
+  private static Optional<String> adviceFor(String word, CommandSpec command) {
+    String name = command.qualifiedName();
+    if (Set.of("list", "ls").contains(word)
+        && String.join(" ", command.usageMessage().description()).startsWith("Lists")) {
+      return Optional.of("to list them, run '" + name + "'");
+    }
+    return Optional.ofNullable(
+        switch (name + " " + word) {
+          case "relais stop" ->
+              "press Ctrl-C in the node's terminal, or run 'systemctl stop relais' for a service";
+          case "relais status", "relais ctl status" -> "run 'relais ctl nodes'";
+          case "relais ctl list" -> "name only what to list, for example 'relais ctl clients'";
+          default -> null;
+        });
   }
 
   /// Rewrites a picocli error message in plain words: `int` becomes "whole number", `double`

@@ -176,7 +176,10 @@ class MainTest {
       textBlock =
           """
           strat                                          | did you mean 'start'?
-          ctl status                                     | did you mean 'nodes'?
+          stop                                           | press Ctrl-C
+          status                                         | run 'relais ctl nodes'
+          ctl status                                     | run 'relais ctl nodes'
+          ctl list clients                               | for example 'relais ctl clients'
           ctl clients list                               | to list them, run 'relais ctl clients'
           ctl users ls                                   | to list them, run 'relais ctl users'
           config check ~/bytes                           | name a configuration file with -c

@@ -433,7 +433,9 @@ class RelaisCtlTest {
 
       assertThat(nodes.out()).contains("single");
       assertThat(unknown.code()).isEqualTo(1);
-      assertThat(unknown.err()).contains("Cannot trust the certificate");
+      assertThat(unknown.err())
+          .contains("Cannot trust the certificate", "its CA is unknown")
+          .doesNotContain("Exception");
       assertThat(wrong.code()).isEqualTo(1);
       assertThat(ctl(admin, "nodes", "--cafile", "/no/such/file").err())
           .contains("--cafile /no/such/file: not found");
