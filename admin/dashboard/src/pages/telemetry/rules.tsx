@@ -54,7 +54,7 @@ export default function Rules() {
             {
               key: "name",
               title: t().common.name,
-              width: "10rem",
+              width: "9rem",
               cell: (one) => (
                 <>
                   <A href={href(one)}>{one.name}</A>
@@ -80,7 +80,7 @@ export default function Rules() {
             ...(["backlog", "failed", "lost"] as const).map((key) => ({
               key,
               title: words[key],
-              width: "5.5rem",
+              width: key === "lost" ? "5.5rem" : "6.25rem",
               end: true,
               wide: true,
               cell: (one: TelemetryRule) => num(one[key]),
@@ -88,9 +88,16 @@ export default function Rules() {
             {
               key: "error",
               title: t().system.lastError,
-              width: "8.5rem",
+              width: "8rem",
               wide: true,
-              cell: (one) => <Ago of={one.lastErrorAt} />,
+              cell: (one) =>
+                one.lastErrorAt ? (
+                  <A href={href(one)}>
+                    <Ago of={one.lastErrorAt} />
+                  </A>
+                ) : (
+                  <Ago of={null} />
+                ),
             },
           ]}
           empty={<HowToBegin title={words.noRules} />}

@@ -160,6 +160,7 @@ class EveryPageTest {
         problems.addAll(visit(visitor, path, "en-GB"));
         problems.addAll(violations(visitor.page()));
         problems.addAll(tablesThatScrollSideways(visitor.page()));
+        problems.addAll(clippedColumnTitles(visitor.page()));
       }
 
       assertThat(problems).isEmpty();
@@ -173,6 +174,17 @@ class EveryPageTest {
             [...document.querySelectorAll('.table-wrap')]
               .filter(table => table.scrollWidth > table.clientWidth)
               .map(table => `${table.ariaLabel} needs ${table.scrollWidth} of ${table.clientWidth} px`)
+            """);
+    return ((List<?>) found).stream().map(text -> page.url() + " " + text).toList();
+  }
+
+  private static List<String> clippedColumnTitles(Page page) {
+    Object found =
+        page.evaluate(
+            """
+            [...document.querySelectorAll('.table-wrap th')]
+              .filter(title => title.scrollWidth > title.clientWidth)
+              .map(title => `${title.textContent} needs ${title.scrollWidth} of ${title.clientWidth} px`)
             """);
     return ((List<?>) found).stream().map(text -> page.url() + " " + text).toList();
   }
