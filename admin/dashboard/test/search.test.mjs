@@ -132,6 +132,7 @@ test("questions and unusual words lead to the right section, in the dialog and i
     keepalive: "concepts#keep-alive",
     "256MB payload": "limits#maximum-message-size",
     "how much RAM": "limits#memory",
+    "start on boot": "install#the-service",
     "remove relais": "install#uninstall",
     "can't connect": "troubleshooting#a-client-cannot-connect",
     "client keeps disconnecting": "troubleshooting#a-client-keeps-disconnecting",

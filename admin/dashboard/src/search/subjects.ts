@@ -21,6 +21,7 @@ export const SUBJECTS: Record<keyof Text["search"]["subjects"], { manual: string
   mosquitto: { manual: "mosquitto" },
   emqx: { manual: "emqx" },
   install: { manual: "install" },
+  service: { manual: "install#the-service" },
   uninstall: { manual: "install#uninstall" },
   proxies: { manual: "proxies" },
   tenants: { manual: "tenants" },

@@ -65,6 +65,7 @@ export const search: typeof English = {
     mosquitto: { title: "Migrar desde Mosquitto", keywords: "migrar, migración" },
     emqx: { title: "Migrar desde EMQX", keywords: "migrar, migración" },
     install: { title: "Instalar Relais", keywords: "instalar, instalación, contenedor" },
+    service: { title: "Ejecutar Relais como servicio", keywords: "inicio automático, systemctl" },
     uninstall: { title: "Desinstalar Relais", keywords: "desinstalar, desinstalación" },
     proxies: { title: "Proxies y balanceadores de carga", keywords: "proxy inverso, balanceo de carga" },
     tenants: { title: "Inquilinos", keywords: "punto de montaje, espacios de nombres" },

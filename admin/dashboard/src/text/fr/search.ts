@@ -65,6 +65,7 @@ export const search: typeof English = {
     mosquitto: { title: "Migrer depuis Mosquitto", keywords: "migrer" },
     emqx: { title: "Migrer depuis EMQX", keywords: "migrer" },
     install: { title: "Installer Relais", keywords: "installer, conteneur" },
+    service: { title: "Exécuter Relais comme service", keywords: "démarrage automatique, systemctl" },
     uninstall: { title: "Désinstaller Relais", keywords: "désinstaller, désinstallation" },
     proxies: { title: "Proxys et répartiteurs de charge", keywords: "proxy inverse, répartition de charge" },
     tenants: { title: "Locataires", keywords: "point de montage, espaces de noms" },
