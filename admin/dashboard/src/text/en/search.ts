@@ -82,7 +82,10 @@ export const search = {
       title: "Install Relais",
       keywords: "install, installation, Docker, Compose, systemd, Debian, Raspberry Pi",
     },
-    service: { title: "Run Relais as a service", keywords: "start on boot, start at boot, autostart, systemctl, daemon" },
+    service: {
+      title: "Run Relais as a service",
+      keywords: "start on boot, start at boot, autostart, systemctl, daemon",
+    },
     uninstall: { title: "Uninstall Relais", keywords: "uninstall, remove Relais, purge" },
     proxies: {
       title: "Proxies and load balancers",
