@@ -81,6 +81,11 @@ final class Backlog implements MessageMemory.Backlog {
     return qos0Queue.size() + qos1And2Queue.size();
   }
 
+  /// Whether the backlog has as many messages as the limit allows.
+  boolean isAtLimit() {
+    return size() >= settings.limits().queueMessages();
+  }
+
   /// Whether a message with this QoS can be sent without overtaking others.
   boolean isEmpty(int qos) {
     return of(qos).isEmpty();

@@ -401,8 +401,9 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
       retained.onOvertaking(delivery.message());
     }
     if (backlog.isEmpty(0)
+        && backlog.isEmpty(qos)
         && !out.isBlocked()
-        && (qos == 0 || backlog.isEmpty(1) && flow.hasRoom())
+        && (qos == 0 || flow.hasRoom())
         && hasMemoryFor(delivery)) {
       return qos == 0
           ? writer.send(delivery, 0, retain, false, 0, ids)
@@ -411,7 +412,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     long now = loop.nowMillis();
     // `InFlightPacer` may leave slots of the in-flight window unused. That alone must not cause
     // drops, so the backlog limit is raised by the number of these slots.
-    int extraSlots = persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
+    int extraSlots =
+        !backlog.isAtLimit() || persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
     if (!backlog.add(
         new Waiting(delivery.message(), qos, retain, ids, member, from, now), extraSlots)) {
       return DeliveryOutcome.DROPPED;
