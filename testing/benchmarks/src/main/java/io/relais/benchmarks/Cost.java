@@ -5,16 +5,16 @@ package io.relais.benchmarks;
 /// with the load generator. A test checks that each number appears in the file that it is quoted
 /// from.
 enum Cost {
-  LOG_RATE("73,146", " messages/s", "stored by a cluster", "cluster.txt"),
-  ACK_MICROS("18,743", " us", "until PUBACK at that rate", "cluster.txt"),
-  QUIET_ACK_MICROS("5,997", " us", "until PUBACK at 5,000 a second", "cluster.txt"),
-  MOVE_MILLIS("9,153", " ms", "for 10,000 clients to return", "cluster.txt"),
-  ELECTION_MILLIS("200", "", "ms without a leader, the longest", "cluster.txt"),
-  RESUME_RATE("7,065", "", "sessions/s resumed by a single node", "durability.txt"),
-  ACCEPT_RATE("11,007", "", "connections/s of a warm node", "run.txt"),
-  FILTER_BYTES("786", " bytes", "for a filter in the topic tree", "scale.txt"),
-  CONNECTION_KIB("6.2", " KiB", "for a connection with a subscription", "performance.md"),
-  LOGIN_RATE("25", " logins", "a second with Argon2id", "performance.md");
+  LOG_RATE("49,841", " messages/s", "stored by a cluster", "cluster.txt"),
+  ACK_MICROS("27,132", " us", "until PUBACK at that rate", "cluster.txt"),
+  QUIET_ACK_MICROS("7,176", " us", "until PUBACK at 5,000 a second", "cluster.txt"),
+  MOVE_MILLIS("11,717", " ms", "for 10,000 clients to return", "cluster.txt"),
+  ELECTION_MILLIS("157", "", "ms without a leader, the longest", "cluster.txt"),
+  RESUME_RATE("2,797", "", "sessions/s resumed by a single node", "durability.txt"),
+  ACCEPT_RATE("7,493", "", "connections/s of a warm node", "run.txt"),
+  FILTER_BYTES("970", " bytes", "for a filter in the topic tree", "scale.txt"),
+  CONNECTION_KIB("5.8", " KiB", "for a connection with a subscription", "performance.md"),
+  LOGIN_RATE("15", " logins", "a second with Argon2id", "performance.md");
 
   private final String figure;
   private final String unit;
