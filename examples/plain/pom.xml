@@ -13,7 +13,7 @@
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-embedded</artifactId>
-      <version>1.3.0</version>
+      <version>1.4.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
