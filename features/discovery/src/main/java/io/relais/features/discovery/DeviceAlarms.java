@@ -1,9 +1,9 @@
 package io.relais.features.discovery;
 
 import io.relais.broker.control.DocumentStore;
-import io.relais.features.telemetry.EndedAlarms;
-import io.relais.features.telemetry.stream.EndedSeries.Ending;
-import io.relais.features.telemetry.stream.EndedSeries.Selector;
+import io.relais.features.telemetry.alarm.EndedAlarms;
+import io.relais.features.telemetry.alarm.EndedSeries.Ending;
+import io.relais.features.telemetry.alarm.EndedSeries.Selector;
 import io.relais.runtime.Clock;
 import java.time.Duration;
 import java.util.HashMap;

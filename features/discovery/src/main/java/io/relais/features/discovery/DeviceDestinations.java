@@ -2,7 +2,7 @@ package io.relais.features.discovery;
 
 import io.relais.broker.control.DocumentStore;
 import io.relais.cluster.Store;
-import io.relais.features.telemetry.DeviceRuleEditor;
+import io.relais.features.telemetry.rule.DeviceRuleEditor;
 import io.relais.protocol.Topics;
 import io.relais.rest.Call;
 import io.relais.runtime.problem.ApiException;

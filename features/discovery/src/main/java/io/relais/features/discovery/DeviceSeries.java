@@ -2,7 +2,7 @@ package io.relais.features.discovery;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.features.telemetry.stream.EndedSeries.Selector;
+import io.relais.features.telemetry.alarm.EndedSeries.Selector;
 import io.relais.telemetry.rule.NamedFilter;
 import io.relais.telemetry.rule.Rule;
 import java.util.ArrayList;

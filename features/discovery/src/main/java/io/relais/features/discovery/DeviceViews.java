@@ -11,7 +11,7 @@ import io.relais.api.DiscoveredDevice.Availability;
 import io.relais.api.StoredField;
 import io.relais.api.ValueStatus;
 import io.relais.broker.control.DocumentStore;
-import io.relais.features.telemetry.TileDevices;
+import io.relais.features.telemetry.board.TileDevices;
 import io.relais.rest.Caller;
 import io.relais.telemetry.rule.Unreadable;
 import java.time.Instant;

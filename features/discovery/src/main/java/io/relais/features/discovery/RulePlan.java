@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.RuleDefinition.Field;
-import io.relais.features.telemetry.RuleChangeEndpoints;
+import io.relais.features.telemetry.rule.RuleChangeEndpoints;
 import io.relais.telemetry.rule.NamedFilter;
 import io.relais.telemetry.rule.Rule;
 import java.util.ArrayList;

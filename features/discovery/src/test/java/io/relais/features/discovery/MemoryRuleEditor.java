@@ -1,7 +1,7 @@
 package io.relais.features.discovery;
 
 import io.relais.broker.released.Conversion;
-import io.relais.features.telemetry.DeviceRuleEditor;
+import io.relais.features.telemetry.rule.DeviceRuleEditor;
 import io.relais.rest.Call;
 import io.relais.telemetry.rule.Rule;
 import java.util.HashMap;

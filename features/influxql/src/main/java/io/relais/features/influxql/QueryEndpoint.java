@@ -1,7 +1,7 @@
 package io.relais.features.influxql;
 
 import io.relais.api.Json;
-import io.relais.features.telemetry.Databases;
+import io.relais.features.telemetry.database.Databases;
 import io.relais.rest.Caller;
 import io.relais.runtime.problem.ApiException;
 import io.relais.spi.Units;

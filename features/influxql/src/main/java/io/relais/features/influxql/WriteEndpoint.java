@@ -1,6 +1,6 @@
 package io.relais.features.influxql;
 
-import io.relais.features.telemetry.Databases;
+import io.relais.features.telemetry.database.Databases;
 import io.relais.runtime.problem.ApiException;
 import io.relais.telemetry.history.QueryException;
 import java.io.IOException;

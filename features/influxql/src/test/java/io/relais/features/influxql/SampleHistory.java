@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.api.Json;
-import io.relais.features.telemetry.Databases;
-import io.relais.features.telemetry.stream.WriteResult;
+import io.relais.features.telemetry.database.Databases;
+import io.relais.features.telemetry.database.WriteResult;
 import io.relais.plugins.history.DuckHistory;
 import io.relais.plugins.history.HistorySettings;
 import io.relais.rest.Call;

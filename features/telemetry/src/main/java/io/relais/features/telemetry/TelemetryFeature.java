@@ -4,8 +4,25 @@ import io.relais.api.Board;
 import io.relais.api.Explanation;
 import io.relais.cluster.Store;
 import io.relais.features.alarms.AlarmsFeature;
-import io.relais.features.telemetry.stream.Telemetry;
-import io.relais.features.telemetry.stream.TelemetryHealth;
+import io.relais.features.telemetry.alarm.EndedAlarms;
+import io.relais.features.telemetry.alarm.RuleConditions;
+import io.relais.features.telemetry.alarm.TelemetryHealth;
+import io.relais.features.telemetry.board.BoardEndpoints;
+import io.relais.features.telemetry.board.TileDevices;
+import io.relais.features.telemetry.database.Databases;
+import io.relais.features.telemetry.historyapi.HistoryDeletionEndpoints;
+import io.relais.features.telemetry.historyapi.HistoryEndpoints;
+import io.relais.features.telemetry.historyapi.HistoryImportEndpoints;
+import io.relais.features.telemetry.rule.DeviceRuleStore;
+import io.relais.features.telemetry.rule.DeviceSinks;
+import io.relais.features.telemetry.rule.PayloadViewer;
+import io.relais.features.telemetry.rule.RuleChangeEndpoints;
+import io.relais.features.telemetry.rule.RuleDatabases;
+import io.relais.features.telemetry.rule.RuleSteps;
+import io.relais.features.telemetry.rule.RuleWarnings;
+import io.relais.features.telemetry.rule.TelemetryEndpoints;
+import io.relais.features.telemetry.service.Telemetry;
+import io.relais.features.telemetry.service.TelemetryMetrics;
 import io.relais.features.telemetry.stream.TelemetrySettings;
 import io.relais.node.FeatureFactory;
 import io.relais.node.context.FeatureContext;
@@ -114,7 +131,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     context.declares(boards.declarable());
     context.alarms(TelemetryHealth.ALARMS, this::troubles);
     context.metrics(
-        meters -> TelemetryHealth.measure(telemetry.rules(), telemetry.sinks(), meters));
+        meters -> TelemetryMetrics.measure(telemetry.rules(), telemetry.sinks(), meters));
   }
 
   private void addTo(Operations operations) {

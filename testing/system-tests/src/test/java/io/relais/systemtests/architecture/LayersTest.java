@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Checks the packages `cluster`, `node`, `plugins.history` and `manager`: their subpackages form
-/// layers, and each layer may use only lower layers. [BrokerLayersTest] has the stricter rules for
-/// the broker.
+/// Checks the packages `cluster`, `node`, `plugins.history`, `features.telemetry` and `manager`:
+/// their subpackages form layers, and each layer may use only lower layers. [BrokerLayersTest] has
+/// the stricter rules for the broker.
 @Tag("repository")
 class LayersTest {
   /// A package whose subpackages are layers.
@@ -74,6 +74,10 @@ class LayersTest {
               // `META-INF/services` file that users may list in their fat jar builds.
               "FeatureFactory"),
           new Stack("io.relais.plugins.history", "duckdb table summary retention write file query"),
+          new Stack(
+              "io.relais.features.telemetry",
+              "lines imports proposal republish alarm stream history database service rule"
+                  + " historyapi board"),
           new Stack(
               "io.relais.manager",
               "group host secrets release terraform installation deployment cloud"));

@@ -11,7 +11,7 @@ import java.util.Map;
 ///
 /// @param sinkTags extra tags that sinks receive with each point. The built-in time series database
 ///   and the alarms do not receive them
-record ActiveRule(
+public record ActiveRule(
     Rule rule,
     RuleErrors errors,
     Libraries libraries,

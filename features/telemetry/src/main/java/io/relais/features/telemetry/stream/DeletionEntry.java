@@ -13,12 +13,12 @@ import java.util.Set;
 /// Encodes a [Deletion] as a message that is stored among the MQTT messages that a data rule
 /// records. Such messages exist since cluster format 5. No rule's filter matches the topic, so a
 /// client cannot forge such a message by publishing. The encoding is part of the store's format.
-final class DeletionEntry {
+public final class DeletionEntry {
   private static final String TOPIC = "$delete";
 
   private DeletionEntry() {}
 
-  static Message of(Deletion deletion) {
+  public static Message of(Deletion deletion) {
     var to = new ByteWriter(64);
     to.u8(deletion.fromMillis()).u8(deletion.belowMillis());
     String field = deletion.field();

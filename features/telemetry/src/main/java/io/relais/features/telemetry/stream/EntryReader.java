@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.features.telemetry.alarm.ValueAlarms;
 import io.relais.features.telemetry.imports.ImportedPoints;
 import io.relais.features.telemetry.lines.WrittenLines;
 import io.relais.spi.Batch;

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: the follower's thread. Any thread may call the non-private methods, except those of
 /// `Worker.Task`. Limits: one page of [#PAGE_BYTES] and one batch of about [#BATCH_BYTES] in
 /// memory.
-final class Follower implements Worker.Task {
+public final class Follower implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
   private static final long PAGE_BYTES = 1 << 20;
   private static final long BATCH_BYTES = 6 << 20;
@@ -79,20 +79,21 @@ final class Follower implements Worker.Task {
   /// @param isOnDuty whether this node currently writes to the sink
   /// @param forcesSyncs whether new messages are read immediately, although that forces the store
   ///   to sync to disk before its sync interval has passed
-  record Task(
+  public record Task(
       String name,
       String key,
       int batchPoints,
       Duration batchTime,
       BooleanSupplier isOnDuty,
       boolean forcesSyncs) {
-    Task(String name, String key, int batchPoints, Duration batchTime, BooleanSupplier isOnDuty) {
+    public Task(
+        String name, String key, int batchPoints, Duration batchTime, BooleanSupplier isOnDuty) {
       this(name, key, batchPoints, batchTime, isOnDuty, false);
     }
   }
 
   /// A hook that may replace the contents of the sink between two batches.
-  interface Repair {
+  public interface Repair {
     /// @return whether the contents of the sink were replaced
     boolean poll() throws IOException, InterruptedException;
   }
@@ -152,9 +153,9 @@ final class Follower implements Worker.Task {
     }
   }
 
-  final Task task;
-  final Failures failures;
-  final ReadSchedule schedule;
+  public final Task task;
+  public final Failures failures;
+  public final ReadSchedule schedule;
   private final Clock clock;
   private final OutageLog outage;
   private final Sink sink;
@@ -173,11 +174,11 @@ final class Follower implements Worker.Task {
   private volatile boolean hasStarted;
 
   /// @param sink the sink, which is closed when the follower stops
-  Follower(Task task, Sink sink, Store store, Clock clock) {
+  public Follower(Task task, Sink sink, Store store, Clock clock) {
     this(task, sink, store, clock, () -> false);
   }
 
-  Follower(Task task, Sink sink, Store store, Clock clock, Repair repair) {
+  public Follower(Task task, Sink sink, Store store, Clock clock, Repair repair) {
     this.clock = clock;
     this.failures = new Failures(clock);
     this.upkeep = new Retry(clock, Backoff.DEFAULT);
@@ -195,7 +196,7 @@ final class Follower implements Worker.Task {
   }
 
   /// Sets the rules. The first call starts the thread.
-  void follow(List<ActiveRule> newRules) {
+  public void follow(List<ActiveRule> newRules) {
     setRules(newRules);
     if (!hasStarted) {
       hasStarted = true;
@@ -642,7 +643,7 @@ final class Follower implements Worker.Task {
 
   /// Wakes the sink's thread, so that it checks for new messages immediately if the sink has a
   /// short batch time.
-  void wake() {
+  public void wake() {
     if (!ignoresWakes()) {
       wokenNanos = clock.nanos();
       worker.wake();
@@ -655,7 +656,7 @@ final class Follower implements Worker.Task {
   /// @param isChosen selects data rules by name
   /// @param includesUnsynced whether to also make the store sync its newest messages
   /// @return a condition that becomes true when there is nothing more to wait for
-  BooleanSupplier flush(Predicate<String> isChosen, boolean includesUnsynced) {
+  public BooleanSupplier flush(Predicate<String> isChosen, boolean includesUnsynced) {
     Map<Long, Long> ends = new HashMap<>(); // by stream
     for (ActiveRule active : rules) {
       String name = active.rule().name();
@@ -682,7 +683,7 @@ final class Follower implements Worker.Task {
   /// waiting.
   ///
   /// @return a condition that becomes true when there is nothing more to wait for
-  BooleanSupplier request(StreamState stream) {
+  public BooleanSupplier request(StreamState stream) {
     BooleanSupplier isWritten =
         () -> {
           Place place = places.get(stream.name());
@@ -705,12 +706,12 @@ final class Follower implements Worker.Task {
     return position == null ? Long.MAX_VALUE : position.offset();
   }
 
-  List<ActiveRule> rules() {
+  public List<ActiveRule> rules() {
     return rules;
   }
 
   /// Returns why the sink is currently failing, or null if it is working.
-  @Nullable String problem() {
+  public @Nullable String problem() {
     return places.values().stream()
         .map(place -> place.delivery.outage())
         .filter(Objects::nonNull)
@@ -724,7 +725,7 @@ final class Follower implements Worker.Task {
 
   /// Returns why the sink last rejected a point, or null if it has rejected none in the last five
   /// minutes.
-  @Nullable String rejection() {
+  public @Nullable String rejection() {
     LastError last = lastRejection;
     return last != null && last.at().isAfter(clock.instant().minus(Duration.ofMinutes(5)))
         ? last.message()
@@ -733,16 +734,16 @@ final class Follower implements Worker.Task {
 
   /// Returns the time up to which the sink has all messages of a rule, by arrival time, or 0 if
   /// that time is not known yet.
-  long upToMillis(String rule) {
+  public long upToMillis(String rule) {
     Place place = places.get(rule);
     return place == null ? 0 : place.upToMillis;
   }
 
-  void stop() {
+  public void stop() {
     worker.close();
   }
 
-  void awaitEnd(Duration timeout) throws InterruptedException {
+  public void awaitEnd(Duration timeout) throws InterruptedException {
     if (!hasStarted) {
       sink.close();
     } else if (!worker.awaitEnd(timeout)) {

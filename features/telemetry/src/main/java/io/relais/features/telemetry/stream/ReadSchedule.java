@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /// waiting.
 ///
 /// Owner: the thread that writes to the sink. Any thread may call [#request] and [#isBacklogLarge].
-final class ReadSchedule {
+public final class ReadSchedule {
   private static final long LARGE_BACKLOG_BYTES = 1 << 20;
 
   private final Store store;
@@ -36,12 +36,12 @@ final class ReadSchedule {
   /// Sets the minimum interval between regular writes to the sink. Even messages that the store has
   /// already synced to disk wait for it. This saves syncs for a sink that syncs each of its own
   /// writes, such as the built-in time series database.
-  void setWriteInterval(Supplier<Duration> interval) {
+  public void setWriteInterval(Supplier<Duration> interval) {
     writeInterval = interval;
   }
 
   /// Requests that all messages before the given offset be written immediately.
-  void request(StreamState stream, long below) {
+  public void request(StreamState stream, long below) {
     requested.merge(stream.id(), below, Math::max);
   }
 
@@ -89,7 +89,7 @@ final class ReadSchedule {
   }
 
   /// Estimates the size of the messages from the given offset to the end of the stream.
-  static long waitingBytes(StreamState stream, long offset) {
+  public static long waitingBytes(StreamState stream, long offset) {
     return stream.bytes() / Math.max(1, stream.next() - stream.first()) * (stream.next() - offset);
   }
 }

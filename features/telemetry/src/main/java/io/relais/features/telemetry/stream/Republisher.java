@@ -30,12 +30,12 @@ import java.util.concurrent.CountDownLatch;
 ///
 /// Owner: the thread that writes to this sink. Limits: at most about [#PENDING_BYTES_MAX] bytes are
 /// in flight to the store.
-final class Republisher implements Sink {
-  static final String NAME = "republish";
+public final class Republisher implements Sink {
+  public static final String NAME = "republish";
 
   /// The name under which the store keeps the republisher's read offsets. No configured sink can
   /// have this name.
-  static final String KEY = "$republish";
+  public static final String KEY = "$republish";
 
   private static final int PENDING_BYTES_MAX = 1 << 20;
 
@@ -66,7 +66,7 @@ final class Republisher implements Sink {
   private long lastRun;
 
   /// @param rules a live view of the active rules, by name
-  Republisher(Store store, Map<String, ActiveRule> rules, Throttle throttle, Clock clock) {
+  public Republisher(Store store, Map<String, ActiveRule> rules, Throttle throttle, Clock clock) {
     this.throttle = throttle;
     this.clock = clock;
     this.store = store;

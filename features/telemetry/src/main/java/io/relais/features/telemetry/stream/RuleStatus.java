@@ -22,7 +22,7 @@ public record RuleStatus(
     long backlogBytes,
     long lost,
     long republished) {
-  static RuleStatus of(ActiveRule active, @Nullable StreamState stream) {
+  public static RuleStatus of(ActiveRule active, @Nullable StreamState stream) {
     if (stream == null) {
       return new RuleStatus(active.rule(), active.errors(), 0, 0, 0, 0, 0, 0);
     }

@@ -27,7 +27,7 @@ public record SinkStatus(
     long backlog,
     long lost,
     @Nullable LastError lastError) {
-  static SinkStatus of(Follower follower, String type, String address, Streams streams) {
+  public static SinkStatus of(Follower follower, String type, String address, Streams streams) {
     List<String> rules = follower.rules().stream().map(active -> active.rule().name()).toList();
     long received = 0;
     long written = 0;

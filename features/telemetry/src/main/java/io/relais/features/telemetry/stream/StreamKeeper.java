@@ -3,6 +3,8 @@ package io.relais.features.telemetry.stream;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.features.telemetry.alarm.TelemetryHealth;
+import io.relais.features.telemetry.alarm.ValueAlarms;
 import io.relais.node.feature.Trouble;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// the oldest messages when they exceed the size or age limit.
 ///
 /// Owner: the lock of [Telemetry].
-final class StreamKeeper {
+public final class StreamKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(StreamKeeper.class);
 
   /// Low disk space never reduces the size limit for messages that wait for sinks below this value.
@@ -52,7 +54,7 @@ final class StreamKeeper {
   private final IdentityHashMap<Rule, String> filters = new IdentityHashMap<>();
   private CountDownLatch lastResponse = new CountDownLatch(0);
 
-  StreamKeeper(Store store) {
+  public StreamKeeper(Store store) {
     this.store = store;
     this.lane = store.lane(Runnable::run);
     // The node name is left empty outside a cluster, because a single node can be renamed.
@@ -62,7 +64,7 @@ final class StreamKeeper {
 
   /// Returns the name under which the store keeps the read offsets of this node's time series
   /// database.
-  String ownHistory() {
+  public String ownHistory() {
     return historyOf(self);
   }
 
@@ -98,7 +100,7 @@ final class StreamKeeper {
 
   /// Asks the store to record the matching messages for each data rule in the settings. When this
   /// method returns, recording has begun, unless the cluster has no quorum.
-  void requestStreams(TelemetrySettings settings) throws InterruptedException {
+  public void requestStreams(TelemetrySettings settings) throws InterruptedException {
     if (settings.rules().isEmpty()
         && store.streams().all().isEmpty()
         && lastResponse.getCount() == 0) {
@@ -150,7 +152,7 @@ final class StreamKeeper {
   }
 
   /// Called several times per second. Submits a command only if there is something to do.
-  void poll(TelemetrySettings settings) {
+  public void poll(TelemetrySettings settings) {
     List<StreamState> streams = store.streams().all();
     if (lastResponse.getCount() > 0 || streams.isEmpty() && settings.rules().isEmpty()) {
       return;
@@ -207,7 +209,7 @@ final class StreamKeeper {
 
   /// Returns a problem for each data rule whose waiting messages have reached half of the size or
   /// age limit, or that has just lost messages to such a limit.
-  List<Trouble> troubles(TelemetrySettings settings) {
+  public List<Trouble> troubles(TelemetrySettings settings) {
     List<StreamState> streams =
         store.streams().all().stream().filter(stream -> !stream.wanted().isEmpty()).toList();
     losses.keySet().retainAll(streams.stream().map(StreamState::id).collect(Collectors.toSet()));

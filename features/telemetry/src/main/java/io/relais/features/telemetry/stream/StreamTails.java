@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
 /// Owner: its lock. The thread that holds the lock waits up to [#TIMEOUT_SECONDS] for the store.
 /// Limits: per rule, a call reads the newest [#MESSAGES_MAX] messages, and at most [#VALUES_MAX]
 /// values are kept.
-final class StreamTails {
+public final class StreamTails {
   private static final int MESSAGES_MAX = 5_000;
   private static final int VALUES_MAX = 10_000;
   private static final long PAGE_BYTES = 2 << 20;
@@ -59,7 +59,7 @@ final class StreamTails {
 
   /// @param historyKey the name under which the store keeps the read offsets of this node's time
   ///   series database
-  StreamTails(Store store, String historyKey) {
+  public StreamTails(Store store, String historyKey) {
     this.store = store;
     this.historyKey = historyKey;
     lane = store.lane(Runnable::run);
@@ -67,7 +67,7 @@ final class StreamTails {
 
   /// Returns the newest value of each series and field that is still waiting to be written to the
   /// time series database, by data rule name.
-  synchronized Map<String, List<Point>> read(List<ActiveRule> rules) throws IOException {
+  public synchronized Map<String, List<Point>> read(List<ActiveRule> rules) throws IOException {
     tails.entrySet().removeIf(tail -> historyOffset(tail.getKey()) >= tail.getValue().nextOffset);
     Map<Long, CompletableFuture<List<StreamBlock>>> pages = new HashMap<>();
     for (ActiveRule active : rules) {

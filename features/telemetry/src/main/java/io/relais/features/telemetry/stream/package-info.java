@@ -1,5 +1,5 @@
-/// Records the messages of data rules in the store, and delivers them to sinks, republishing and
-/// alarms.
+/// Records the messages of data rules in the store, and delivers them to sinks. Start with
+/// `StreamKeeper`, and then `Follower`.
 @NullMarked
 package io.relais.features.telemetry.stream;
 

@@ -1,0 +1,67 @@
+package io.relais.features.telemetry.alarm;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.spi.Point;
+import io.relais.telemetry.history.Aggregate;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.History;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.Scan;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.ValueBudget;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Supplies the threshold and silence alarms with the latest recorded values, after startup or a
+/// leader change.
+public record StoredPast(History history) implements ValueAlarms.Past {
+  @Override
+  public List<Measurement> measurements() throws IOException {
+    return history.queries().measurements();
+  }
+
+  @Override
+  public List<Point> hiddenByForecasts(Measurement database, long futureNanos) throws IOException {
+    Map<Column, List<List<Series>>> groups = new HashMap<>();
+    for (Series series : database.series().values()) {
+      for (Series.Value value : series.latest()) {
+        if (value.timeNanos() > futureNanos && value.text() == null) {
+          groups.computeIfAbsent(value.column(), unused -> new ArrayList<>()).add(List.of(series));
+        }
+      }
+    }
+    List<Point> points = new ArrayList<>();
+    for (Map.Entry<Column, List<List<Series>>> field : groups.entrySet()) {
+      // The scan needs no value limit, because the result has at most one row for each series.
+      var scan =
+          new Scan(
+              database, field.getValue(), 0, futureNanos, null, new ValueBudget(Integer.MAX_VALUE));
+      points.addAll(
+          history.read(snapshot -> last(snapshot, scan, field.getKey())).orElse(List.of()));
+    }
+    return points;
+  }
+
+  private static List<Point> last(Snapshot snapshot, Scan scan, Column field) {
+    List<Point> points = new ArrayList<>();
+    snapshot.select(
+        scan,
+        new long[] {0},
+        new Aggregate(Aggregate.Kind.LAST, 0),
+        List.of(field),
+        (group, series, time, values) ->
+            points.add(
+                new Point(
+                    time,
+                    series.tags(),
+                    List.of(
+                        Point.Field.of(
+                            field.name(), ((Number) requireNonNull(values[0])).doubleValue())))));
+    return points;
+  }
+}

@@ -1,0 +1,31 @@
+package io.relais.features.telemetry.alarm;
+
+import io.relais.features.alarms.ValueConditions;
+import io.relais.node.feature.AlarmKind;
+import java.util.List;
+
+/// The alarm kinds of rules and sinks.
+public final class TelemetryHealth {
+  public static final AlarmKind SINK_FAILING = AlarmKind.outage("sink-failing");
+  public static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
+  public static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
+  public static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
+
+  /// Raised while the time series database holds expired data that it is about to delete. The alarm
+  /// clears only after three good checks, because the database reports no pending deletions after
+  /// it is reopened, until it has counted them again.
+  public static final AlarmKind DELETION_PENDING =
+      AlarmKind.warning("history-deletion-pending").after(1, 3);
+
+  public static final List<AlarmKind> ALARMS =
+      List.of(
+          SINK_FAILING,
+          POINTS_REJECTED,
+          BACKLOG_HIGH,
+          HISTORY_DAMAGED,
+          DELETION_PENDING,
+          ValueConditions.OUT_OF_RANGE,
+          ValueConditions.MISSING);
+
+  private TelemetryHealth() {}
+}

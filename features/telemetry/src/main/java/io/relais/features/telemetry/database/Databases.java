@@ -1,0 +1,40 @@
+package io.relais.features.telemetry.database;
+
+import io.relais.rest.Call;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+
+/// The databases of a node, as the InfluxDB API uses them. A database is a data rule that gets its
+/// points from InfluxDB clients instead of from MQTT messages.
+///
+/// Owner: any thread that may block.
+public interface Databases {
+  /// Returns the names of the databases in alphabetical order.
+  List<String> names();
+
+  /// Whether the database exists. Unlike [#names], this also finds a database that another node of
+  /// the cluster has just created.
+  boolean exists(String name);
+
+  /// How long a database keeps points.
+  Duration retention(String name);
+
+  /// Creates a database, which is stored as a data rule. Does nothing if a database with exactly
+  /// this name exists. Never changes an existing rule.
+  ///
+  /// @throws QueryException if the name is invalid, or if it is used (ignoring case) by another
+  ///   database, a data rule, or the remaining points of a deleted data rule
+  void create(Call call, String name, Duration retention) throws InterruptedException;
+
+  /// Writes lines of line protocol, and returns when the accepted lines are stored durably.
+  ///
+  /// @param unitNanos the precision of the timestamps
+  /// @throws IOException if the database cannot accept points now. The request can be retried
+  WriteResult write(String name, InputStream lines, long unitNanos)
+      throws IOException, InterruptedException;
+
+  /// Waits until queries can read the points that were written so far.
+  void catchUp(String name) throws InterruptedException;
+}

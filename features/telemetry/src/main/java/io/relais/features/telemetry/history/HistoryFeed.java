@@ -1,0 +1,187 @@
+package io.relais.features.telemetry.history;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.cluster.Lane;
+import io.relais.cluster.Store;
+import io.relais.features.telemetry.imports.Import;
+import io.relais.features.telemetry.stream.Follower;
+import io.relais.features.telemetry.stream.ReadSchedule;
+import io.relais.runtime.Clock;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/// Appends imports, deletions and InfluxDB write requests to a data rule's stream (its replicated
+/// message log). The time series database of every node therefore applies them in the same order
+/// relative to the rule's messages, even if the node is currently down.
+///
+/// Owner: the thread that created it. Limits: at most about [#AHEAD_BYTES_MAX] appended bytes wait
+/// to be written on this node.
+public final class HistoryFeed implements Import.Destination {
+  private static final long AHEAD_BYTES_MAX = 16 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration OTHER_NODES_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration QUICK_POLL = Duration.ofMillis(2);
+
+  /// InfluxDB write requests must wait while more than this many bytes are queued for the time
+  /// series database. The limit is small because a query first waits until the queued data is
+  /// written.
+  private static final long WRITE_BACKLOG_BYTES_MAX = 4 << 20;
+
+  private static final int WRITE_ENTRY_BYTES_MAX = 512 << 10;
+
+  private final String rule;
+  private final boolean isDatabase;
+  private final Store store;
+  private final Lane lane;
+  private final Follower history;
+  private final Clock clock;
+  private long aheadBytes;
+
+  public HistoryFeed(String rule, boolean isDatabase, Store store, Follower history, Clock clock) {
+    this.rule = rule;
+    this.isDatabase = isDatabase;
+    this.store = store;
+    this.history = history;
+    this.clock = clock;
+    lane = store.lane(Runnable::run);
+  }
+
+  @Override
+  public void add(Message entry) throws IOException, InterruptedException {
+    if (isDatabase) {
+      // Use only half of the allowed backlog, so that InfluxDB write requests still have room
+      // during an import.
+      awaitBacklog(writeBacklogBytesMax() / 2, TIMEOUT);
+    }
+    submit(entry, TIMEOUT);
+    aheadBytes += entry.payload().length;
+    if (aheadBytes > Math.min(AHEAD_BYTES_MAX, store.streams().bytesMax() / 4)) {
+      awaitHistory();
+    }
+  }
+
+  /// Queues the lines of one InfluxDB write request for the time series database. First waits until
+  /// the data that is already queued is below its limit.
+  public void addWrite(Message entry, Duration backlogTimeout)
+      throws IOException, InterruptedException {
+    awaitBacklog(writeBacklogBytesMax(), backlogTimeout);
+    submit(entry, WRITE_TIMEOUT);
+  }
+
+  private long writeBacklogBytesMax() {
+    return Math.min(WRITE_BACKLOG_BYTES_MAX, store.streams().fairShareBytes() / 2);
+  }
+
+  private void awaitBacklog(long bytesMax, Duration timeout)
+      throws IOException, InterruptedException {
+    long deadline = clock.nanos() + timeout.toNanos();
+    while (ReadSchedule.waitingBytes(stream(), position().offset()) > bytesMax) {
+      requireWorkingHistory();
+      if (clock.nanos() - deadline > 0) {
+        throw new IOException("the backlog of the history is too high");
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  /// Returns the maximum size of one queued message. The oldest messages are dropped when the size
+  /// limit for waiting messages is reached, so this is only a fraction of the data rule's share of
+  /// that limit.
+  public int entryBytesMax() {
+    return (int) Math.min(WRITE_ENTRY_BYTES_MAX, store.streams().fairShareBytes() / 4);
+  }
+
+  public void requireWorkingHistory() throws IOException {
+    String problem = history.problem();
+    if (problem != null) {
+      throw new IOException("the history is paused: " + problem);
+    }
+  }
+
+  /// Makes the time series database write all waiting messages of the data rule, and waits until it
+  /// has done so. A timeout is not an error, because the messages are safe in the store, and
+  /// failing writes raise an alarm.
+  public void catchUp(Duration timeout) throws InterruptedException {
+    StreamState stream = store.streams().get(rule);
+    if (stream == null) {
+      return;
+    }
+    BooleanSupplier isDone = history.request(stream);
+    long deadline = clock.nanos() + timeout.toNanos();
+    while (!isDone.getAsBoolean() && clock.nanos() - deadline < 0) {
+      Thread.sleep(QUICK_POLL);
+    }
+  }
+
+  private void submit(Message entry, Duration timeout) throws IOException, InterruptedException {
+    var outcomes = new ArrayBlockingQueue<Outcome>(1);
+    lane.submit(new Command.AddToStream(stream().id(), entry), outcomes::add);
+    lane.flush();
+    Outcome outcome = outcomes.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    if (!new Outcome.Found(true).equals(outcome)) {
+      throw new IOException(
+          outcome instanceof Outcome.Refused refused
+              ? refused.why()
+              : "the store did not confirm it");
+    }
+  }
+
+  @Override
+  public void awaitHistory() throws IOException, InterruptedException {
+    long end = stream().next();
+    history.schedule.request(stream(), end);
+    long deadline = clock.nanos() + TIMEOUT.toNanos();
+    while (position().offset() < end) {
+      String problem = history.problem();
+      if (problem != null || clock.nanos() - deadline > 0) {
+        throw new IOException(requireNonNullElse(problem, "the history is far behind"));
+      }
+      Thread.sleep(POLL);
+    }
+    aheadBytes = 0;
+  }
+
+  /// Waits briefly until the other nodes have written all current messages of the data rule to
+  /// their time series database.
+  public void awaitOtherHistories() throws IOException, InterruptedException {
+    long end = stream().next();
+    long deadline = clock.nanos() + OTHER_NODES_TIMEOUT.toNanos();
+    while (clock.nanos() - deadline < 0
+        && stream().followers().entrySet().stream()
+            .anyMatch(
+                follower ->
+                    follower.getKey().startsWith(Rule.HISTORY + " ")
+                        && follower.getValue().offset() < end)) {
+      Thread.sleep(POLL);
+    }
+  }
+
+  @Override
+  public long rejectedPoints() throws IOException {
+    return position().rejected();
+  }
+
+  private StreamState stream() throws IOException {
+    StreamState stream = store.streams().get(rule);
+    if (stream == null || !stream.followers().containsKey(history.task.key())) {
+      throw new IOException("the rule no longer writes to the history");
+    }
+    return stream;
+  }
+
+  private StreamState.Position position() throws IOException {
+    return requireNonNull(stream().followers().get(history.task.key()));
+  }
+}

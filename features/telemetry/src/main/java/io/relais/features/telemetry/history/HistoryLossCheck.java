@@ -1,0 +1,65 @@
+package io.relais.features.telemetry.history;
+
+import io.relais.cluster.Store;
+import io.relais.runtime.Clock;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.history.History;
+import io.relais.telemetry.sink.StreamBatch;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks once after startup whether the history (the built-in time series database) lacks messages
+/// that the store has marked as written to it. If so, the history has lost points that the store
+/// can no longer supply, for example because the disk lost synced data. Without this check, the gap
+/// would go unnoticed until the data rule's next message.
+///
+/// Owner: the thread that writes the history.
+public final class HistoryLossCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryLossCheck.class);
+
+  private final Store store;
+  private final History history;
+  private final String follower;
+  private final Clock clock;
+  private boolean isDone;
+
+  /// @param follower the name under which the store keeps the read offsets of this node's time
+  ///   series database
+  public HistoryLossCheck(Store store, History history, String follower, Clock clock) {
+    this.store = store;
+    this.history = history;
+    this.follower = follower;
+    this.clock = clock;
+  }
+
+  public void runOnce() throws IOException {
+    if (isDone || !history.isUsed()) {
+      return;
+    }
+    for (StreamState stream : store.streams().all()) {
+      StreamState.Position position = stream.followers().get(follower);
+      if (position != null && position.offset() > position.start()) {
+        check(stream, position.offset());
+      }
+    }
+    isDone = true;
+  }
+
+  private void check(StreamState stream, long offset) throws IOException {
+    long historyOffset = history.offset(stream.name(), stream.id());
+    // In a cluster, an empty time series database is not a loss, because a new node starts empty
+    // and copies the data from another node.
+    if (historyOffset < offset && (historyOffset > 0 || !store.isShared())) {
+      LOG.warn(
+          "The history is missing the last {} messages of the rule {}",
+          offset - historyOffset,
+          stream.name());
+      long now = clock.millis();
+      history.reportLoss(
+          new StreamBatch(
+              stream.name(), stream.id(), offset, offset, now, now, List.of(), List.of()));
+    }
+  }
+}

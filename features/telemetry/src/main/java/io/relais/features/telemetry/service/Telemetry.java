@@ -1,0 +1,628 @@
+package io.relais.features.telemetry.service;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cluster.Store;
+import io.relais.cluster.peer.Transfers;
+import io.relais.features.telemetry.alarm.EndedSeries;
+import io.relais.features.telemetry.alarm.StoredPast;
+import io.relais.features.telemetry.alarm.TelemetryHealth;
+import io.relais.features.telemetry.alarm.ValueAlarms;
+import io.relais.features.telemetry.database.DatabaseWrite;
+import io.relais.features.telemetry.database.WriteResult;
+import io.relais.features.telemetry.history.HistoryFeed;
+import io.relais.features.telemetry.history.HistoryLossCheck;
+import io.relais.features.telemetry.history.HistoryRepair;
+import io.relais.features.telemetry.history.HistoryTroubles;
+import io.relais.features.telemetry.imports.Import;
+import io.relais.features.telemetry.lines.LineParser;
+import io.relais.features.telemetry.lines.SeriesKeyCache;
+import io.relais.features.telemetry.republish.Throttle;
+import io.relais.features.telemetry.stream.ActiveRule;
+import io.relais.features.telemetry.stream.DeletionEntry;
+import io.relais.features.telemetry.stream.Follower;
+import io.relais.features.telemetry.stream.Republisher;
+import io.relais.features.telemetry.stream.RuleStatus;
+import io.relais.features.telemetry.stream.SinkStatus;
+import io.relais.features.telemetry.stream.StreamKeeper;
+import io.relais.features.telemetry.stream.StreamTails;
+import io.relais.features.telemetry.stream.TelemetrySettings;
+import io.relais.features.telemetry.stream.TelemetrySettings.NamedSink;
+import io.relais.node.feature.LimitCount;
+import io.relais.node.feature.Trouble;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Worker;
+import io.relais.spi.Point;
+import io.relais.storage.Backup;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.Failures;
+import io.relais.telemetry.RuleErrors;
+import io.relais.telemetry.history.Deletion;
+import io.relais.telemetry.history.History;
+import io.relais.telemetry.history.Queries;
+import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the data rules and sinks of a node. The store records the messages of each rule, and one
+/// [Follower] per sink delivers them. Every node of a cluster writes its own history (the built-in
+/// time series database), and [HistoryRepair] fills gaps in it. Only the leader writes to the other
+/// sinks, republishes messages and evaluates alarms on values. If there are no rules, nothing runs.
+///
+/// Owner: its lock guards changes. Query methods may be called from any thread.
+public final class Telemetry implements AutoCloseable {
+
+  private static final int BATCH_POINTS = 20_000;
+  private static final Duration BATCH_TIME = Duration.ofMillis(250);
+  private static final Duration REPUBLISH_TIME = Duration.ofMillis(10);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration FLUSH_POLL = Duration.ofMillis(2);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration UNUSED_POLL = Duration.ofSeconds(2);
+
+  /// The time series database normally commits only once in this many disk sync intervals of the
+  /// store. A query makes it commit earlier.
+  private static final int SYNCS_PER_COMMIT = 6;
+
+  private record Running(NamedSink settings, Follower follower) {}
+
+  private final Clock clock;
+  private final Store store;
+  private final StreamKeeper keeper;
+  private volatile boolean holdsSinks;
+  private final History history;
+  private final String historyAddress;
+  private final Follower historyFollower;
+  private final StreamTails tails;
+  private final ValueAlarms alarms;
+  private final Follower alarmFollower;
+  private final Follower republisher;
+  private final Throttle throttle;
+  private final SeriesKeyCache seriesKeys;
+  private final Map<String, Running> sinks = new ConcurrentSkipListMap<>();
+  private final Map<String, ActiveRule> rules = new ConcurrentSkipListMap<>();
+  private final Worker checks = Worker.platform("telemetry", this::poll);
+  // Held by an InfluxDB write request that adds a series or a field; see DatabaseWrite.
+  private final ReentrantLock growthLock = new ReentrantLock(true);
+  private volatile List<Trouble> backlogs = List.of();
+  private volatile TelemetrySettings settings;
+  private boolean hasBegun;
+  private boolean checksStarted;
+
+  /// Nothing runs before the first call to [#change]. Until then, the store keeps recording
+  /// messages for the data rules of the previous run.
+  ///
+  /// @param store the store, which must already be started
+  /// @param folder the folder for the time series database, or null to keep that data in memory
+  /// @param heapBytes how much of the heap the node may use
+  public Telemetry(
+      Store store, @Nullable Path folder, long heapBytes, TelemetrySettings settings, Clock clock) {
+    this.clock = clock;
+    this.store = store;
+    this.settings = settings;
+    keeper = new StreamKeeper(store);
+    seriesKeys = new SeriesKeyCache(heapBytes);
+    throttle = new Throttle(heapBytes);
+    history = settings.history().open(folder, store::spareBytes, heapBytes);
+    history.keepOldFormatWhile(() -> store.format() < ClusterFormats.FIFTH);
+    historyAddress = folder == null ? "memory" : "disk";
+    Transfers transfers = store.transfers();
+    var lossCheck = new HistoryLossCheck(store, history, keeper.ownHistory(), clock);
+    Follower.Repair repair =
+        transfers == null
+            ? () -> false
+            : new HistoryRepair(store, transfers, history, keeper.ownHistory(), clock)::poll;
+    historyFollower =
+        new Follower(
+            new Follower.Task(
+                Rule.HISTORY, keeper.ownHistory(), BATCH_POINTS, BATCH_TIME, () -> true),
+            history,
+            store,
+            clock,
+            () -> {
+              lossCheck.runOnce();
+              return repair.poll();
+            });
+    historyFollower.schedule.setWriteInterval(this::commitInterval);
+    tails = new StreamTails(store, keeper.ownHistory());
+    alarms =
+        new ValueAlarms(new StoredPast(history), store::logTimeMillis, this::alarmLagMillis, clock);
+    alarmFollower =
+        new Follower(
+            new Follower.Task(
+                ValueAlarms.NAME, ValueAlarms.NAME, BATCH_POINTS, BATCH_TIME, store::leads),
+            alarms,
+            store,
+            clock);
+    republisher =
+        new Follower(
+            new Follower.Task(
+                Republisher.NAME,
+                Republisher.KEY,
+                BATCH_POINTS,
+                REPUBLISH_TIME,
+                store::leads,
+                true),
+            new Republisher(store, rules, throttle, clock),
+            store,
+            clock);
+  }
+
+  /// Applies new settings. When this method returns, the store is recording messages for the rules.
+  /// Unchanged sinks and rules are not interrupted.
+  public synchronized void change(TelemetrySettings next) {
+    if (!(hasBegun && next.equals(settings)) && !checks.isStopped()) {
+      flushChangedRules(next);
+      hasBegun = true;
+      settings = next;
+      apply();
+    }
+  }
+
+  private synchronized void apply() {
+    rules.keySet().retainAll(settings.rules().stream().map(Rule::name).collect(Collectors.toSet()));
+    for (Rule rule : settings.rules()) {
+      rules.compute(
+          rule.name(),
+          (unused, before) ->
+              new ActiveRule(
+                  rule,
+                  before == null ? new RuleErrors() : before.errors(),
+                  settings.libraries(),
+                  settings.payloadBytesMax(),
+                  settings.sinkTags().getOrDefault(rule.name(), Map.of()),
+                  seriesKeys));
+    }
+    List<ActiveRule> historyRules = rulesOf(Rule.HISTORY);
+    history.expectSmall(settings.deviceRules());
+    history.change(settings.history(), historyRules.stream().map(ActiveRule::rule).toList());
+    if (history.isUsed() || store.transfers() != null || !historyFollower.rules().isEmpty()) {
+      historyFollower.follow(historyRules);
+    }
+    watchValues();
+    republish();
+    changeSinks();
+    try {
+      keeper.requestStreams(settings);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (!checksStarted
+        && (store.isShared() || !store.streams().all().isEmpty() || !rules.isEmpty())) {
+      checksStarted = true;
+      checks.start();
+    }
+    checks.wake();
+  }
+
+  private List<ActiveRule> rulesOf(String sink) {
+    return rules.values().stream().filter(active -> active.rule().to().contains(sink)).toList();
+  }
+
+  private void watchValues() {
+    List<ActiveRule> watched =
+        rules.values().stream()
+            .filter(active -> !active.rule().alarms().isEmpty() && store.leads())
+            .toList();
+    if (!watched.equals(alarmFollower.rules())) {
+      alarms.watch(watched.stream().map(ActiveRule::rule).toList());
+      alarmFollower.follow(watched);
+    }
+  }
+
+  private void republish() {
+    List<ActiveRule> republishingRules =
+        rules.values().stream().filter(active -> active.rule().republish() != null).toList();
+    if (!republishingRules.equals(republisher.rules())) {
+      republisher.follow(republishingRules);
+      store.streams().whenChanged(republishingRules.isEmpty() ? () -> {} : republisher::wake);
+    }
+  }
+
+  private void changeSinks() {
+    for (Running running : List.copyOf(sinks.values())) {
+      if (!settings.sinks().contains(running.settings)) {
+        running.follower.stop();
+        sinks.remove(running.settings.name());
+      }
+    }
+    for (NamedSink sink : holdsSinks ? List.<NamedSink>of() : settings.sinks()) {
+      var task =
+          new Follower.Task(
+              sink.name(), sink.name(), sink.batchPoints(), sink.batchTime(), store::leads);
+      sinks
+          .computeIfAbsent(
+              sink.name(),
+              unused ->
+                  new Running(sink, new Follower(task, sink.destination().open(), store, clock)))
+          .follower
+          .follow(rulesOf(sink.name()));
+    }
+  }
+
+  private synchronized Duration poll() {
+    if (!checks.isStopped()) {
+      keeper.poll(settings);
+      backlogs = keeper.troubles(settings);
+      watchValues(); // only the leader evaluates value alarms, and the leader may have changed
+    }
+    return rules.isEmpty() && store.streams().all().isEmpty()
+        ? UNUSED_POLL
+        : BATCH_TIME.multipliedBy(1 + rules.size() / 500);
+  }
+
+  // ---- messages that are delayed to reduce syncs
+
+  private Duration commitInterval() {
+    return Collections.min(
+        List.of(
+            store.syncDelay().multipliedBy(SYNCS_PER_COMMIT), settings.backlogAge().dividedBy(4)));
+  }
+
+  /// Returns how far the value alarms lag behind the newest messages of a rule.
+  private long alarmLagMillis(String rule) {
+    Duration delay = store.syncDelay();
+    long lagMax = delay.isZero() ? 0 : delay.plus(BATCH_TIME.multipliedBy(2)).toMillis();
+    return Math.clamp(clock.millis() - alarmFollower.upToMillis(rule), 0, lagMax);
+  }
+
+  /// Brings the time series database up to date for a query, and waits briefly for the write to
+  /// finish.
+  ///
+  /// @param isChosen selects measurements by name
+  /// @param includesUnsynced whether to include messages that the store has not synced to disk yet.
+  ///   A caller that polls continuously passes false, so that it causes no extra syncs
+  public void flushHistory(Predicate<String> isChosen, boolean includesUnsynced) {
+    flush(List.of(historyFollower), isChosen, includesUnsynced);
+  }
+
+  /// Returns the newest values that are still waiting for the store's disk sync or for a commit of
+  /// the time series database, by data rule name. Reading them triggers neither a sync nor a
+  /// commit.
+  ///
+  /// @param isChosen selects rules by name
+  public Map<String, List<Point>> unwrittenPoints(Predicate<String> isChosen) throws IOException {
+    return store.syncDelay().isZero()
+        ? Map.of()
+        : tails.read(
+            historyFollower.rules().stream()
+                .filter(active -> isChosen.test(active.rule().name()))
+                .toList());
+  }
+
+  /// Delivers the waiting messages of the selected data rules to the time series database, the
+  /// sinks and the alarms.
+  public void flushAll(Predicate<String> isChosen) {
+    flush(followers(), isChosen, true);
+  }
+
+  /// Flushes the rules that are about to change, because waiting messages must be processed by the
+  /// rule that was in effect when they arrived.
+  private void flushChangedRules(TelemetrySettings next) {
+    Set<Rule> nextRules = Set.copyOf(next.rules());
+    flushAll(
+        settings.rules().stream()
+                .filter(rule -> !nextRules.contains(rule))
+                .map(Rule::name)
+                .collect(Collectors.toSet())
+            ::contains);
+  }
+
+  private void flush(
+      List<Follower> followers, Predicate<String> isChosen, boolean includesUnsynced) {
+    if (store.syncDelay().isZero()) {
+      return;
+    }
+    List<BooleanSupplier> flushes =
+        followers.stream().map(follower -> follower.flush(isChosen, includesUnsynced)).toList();
+    long start = clock.nanos();
+    try {
+      while (!flushes.stream().allMatch(BooleanSupplier::getAsBoolean)
+          && clock.nanos() - start < FLUSH_TIMEOUT.toNanos()) {
+        Thread.sleep(FLUSH_POLL);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  // ---- for operators
+
+  /// Returns the status of each rule, sorted by name.
+  public List<RuleStatus> rules() {
+    return rules.values().stream()
+        .map(active -> RuleStatus.of(active, store.streams().get(active.rule().name())))
+        .toList();
+  }
+
+  /// Returns how often each limit has been hit.
+  public List<LimitCount> limits() {
+    List<LimitCount> all = new ArrayList<>();
+    all.add(
+        new LimitCount(
+            "republish.throttle",
+            throttle.unchecked(),
+            "throttle and on-change are tracking too many topics, so messages on new topics pass"
+                + " unchecked; raise -Xmx in RELAIS_JVM_OPTIONS"));
+    all.add(
+        new LimitCount(
+            "sparkplug-births",
+            store.births().forgotten(),
+            "a Sparkplug birth message was not kept, so its device cannot be read; raise -Xmx in"
+                + " RELAIS_JVM_OPTIONS, and then request a rebirth"));
+    rules.forEach(
+        (name, active) -> {
+          Map<String, Long> counts = active.errors().counts();
+          long count = counts.getOrDefault("too-large", 0L) + counts.getOrDefault("loop", 0L);
+          if (count > 0) {
+            all.add(
+                new LimitCount(
+                    "telemetry.rules." + name,
+                    count,
+                    "the rule skips data that is too large or has come through a rule loop; see relais"
+                        + " ctl data-rules failures "
+                        + name));
+          }
+        });
+    return all;
+  }
+
+  /// Returns the status of the built-in time series database, followed by the other sinks sorted by
+  /// name.
+  public List<SinkStatus> sinks() {
+    List<SinkStatus> all = new ArrayList<>();
+    all.add(SinkStatus.of(historyFollower, Rule.HISTORY, historyAddress, store.streams()));
+    for (Running running : sinks.values()) {
+      NamedSink to = running.settings;
+      all.add(
+          SinkStatus.of(running.follower, to.type(), to.destination().address(), store.streams()));
+    }
+    return all;
+  }
+
+  /// Checks whether a sink can be reached.
+  ///
+  /// @return a description of the server that responded, or null if there is no such sink
+  /// @throws IOException if the check fails. The message describes the problem
+  public @Nullable String test(String sink) throws IOException, InterruptedException {
+    if (sink.equals(Rule.HISTORY)) {
+      String problem = historyFollower.problem();
+      if (problem != null) {
+        throw new IOException(problem);
+      }
+      return "The history has %d series"
+          .formatted(
+              queries().measurements().stream()
+                  .mapToInt(measurement -> measurement.series().size())
+                  .sum());
+    }
+    Running running = sinks.get(sink);
+    return running == null ? null : running.settings.destination().test();
+  }
+
+  /// @return null if there is no such sink
+  public @Nullable Failures failures(String sink) {
+    if (sink.equals(Rule.HISTORY)) {
+      return historyFollower.failures;
+    }
+    Running running = sinks.get(sink);
+    if (running == null) {
+      return sink.equals(Republisher.NAME) ? republisher.failures : null;
+    }
+    return running.follower.failures;
+  }
+
+  public TelemetrySettings settings() {
+    return settings;
+  }
+
+  /// @param replaces whether imported values replace existing values, which requires [#canCorrect]
+  /// @return null if no data rule with this name writes to the built-in time series database
+  public @Nullable Import importTo(String rule, boolean replaces) {
+    ActiveRule active = rules.get(rule);
+    return active == null || !active.rule().to().contains(Rule.HISTORY)
+        ? null
+        : new Import(active.rule(), history, feedOf(rule), replaces, clock);
+  }
+
+  /// Whether the InfluxDB API can write points to databases. In a cluster, this requires that the
+  /// rolling upgrade to cluster format 6 has been finalized.
+  public boolean hasDatabases() {
+    return store.format() >= ClusterFormats.SIXTH;
+  }
+
+  /// Writes line protocol data to a database. See [DatabaseWrite#run].
+  ///
+  /// @param unitNanos the precision of the timestamps
+  public WriteResult write(String database, InputStream lines, long unitNanos)
+      throws IOException, InterruptedException {
+    if (history.keptPointsMillis(database) == 0) {
+      throw new IOException("the rule of the database is not in effect yet");
+    }
+    if (!history.hasRoomFor(0)) {
+      throw new IOException("the history is paused, because the disk is nearly full");
+    }
+    long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, clock.instant());
+    return new DatabaseWrite(database, history, feedOf(database), growthLock, clock.millis())
+        .run(lines, new LineParser(seriesKeys, unitNanos, nowNanos - nowNanos % unitNanos));
+  }
+
+  /// Waits until queries can see the points that were written to a database, so that a client can
+  /// read its own writes.
+  public void catchUp(String database) throws InterruptedException {
+    feedOf(database).catchUp(CATCH_UP_TIMEOUT);
+  }
+
+  private HistoryFeed feedOf(String rule) {
+    ActiveRule active = rules.get(rule);
+    return new HistoryFeed(
+        rule, active != null && active.rule().isDatabase(), store, historyFollower, clock);
+  }
+
+  public History history() {
+    return history;
+  }
+
+  public Queries queries() {
+    return history.queries();
+  }
+
+  /// Lets a backup read the files of the time series database. New points wait until the backup has
+  /// finished.
+  public void lendHistory(Backup.Reader to) throws IOException {
+    history.lend(to);
+  }
+
+  /// Returns a time such that all of the measurement's messages that arrived earlier are in the
+  /// time series database.
+  public Instant upTo(String measurement) {
+    long known = historyFollower.upToMillis(measurement);
+    if (known != 0) {
+      return Instant.ofEpochMilli(known);
+    }
+    StreamState stream = store.streams().get(measurement);
+    if (stream == null
+        || !stream.followers().containsKey(keeper.ownHistory())
+        || stream.passed() == stream.next()) {
+      return clock.instant();
+    }
+    return clock.instant().minusMillis(store.logTimeMillis() - stream.oldestMillis());
+  }
+
+  /// Deletes series from this node's time series database, and clears their alarms.
+  ///
+  /// @return the number of deleted series
+  public int delete(String measurement, TagFilter tags) throws IOException {
+    flushAll(measurement::equalsIgnoreCase);
+    alarms.forget(measurement, tags);
+    return queries().delete(measurement, tags);
+  }
+
+  /// Whether time ranges can be deleted, and values replaced.
+  public boolean canCorrect() {
+    return history.corrections() != null && store.format() >= ClusterFormats.FIFTH;
+  }
+
+  /// Whether [#delete(String, Deletion)] reaches the other nodes of a cluster.
+  public boolean deletesOnAllNodes(String measurement) {
+    return store.isShared() && canCorrect() && ruleOf(measurement) != null;
+  }
+
+  /// Deletes recorded values, including those of messages that are still waiting to be written. The
+  /// deletion is replicated together with the data rule's messages, so if the measurement has no
+  /// rule, only this node deletes the values. Requires [#canCorrect].
+  public void delete(String measurement, Deletion deletion)
+      throws IOException, InterruptedException {
+    String rule = ruleOf(measurement);
+    // Delete directly if the measurement has no data rule, or if the time series database of a
+    // single node is failing. When the disk is full, a queued deletion would not be processed, but
+    // a direct deletion can free space.
+    if (rule == null || (!store.isShared() && historyFollower.problem() != null)) {
+      requireNonNull(history.corrections()).delete(measurement, deletion);
+      return;
+    }
+    HistoryFeed feed = feedOf(rule);
+    feed.add(DeletionEntry.of(deletion));
+    try {
+      feed.awaitHistory();
+    } catch (IOException e) {
+      throw new IOException(
+          "the deletion is recorded, but has not been applied to this node's history yet: "
+              + e.getMessage(),
+          e);
+    }
+    feed.awaitOtherHistories();
+  }
+
+  private @Nullable String ruleOf(String measurement) {
+    return historyFollower.rules().stream()
+        .map(active -> active.rule().name())
+        .filter(measurement::equalsIgnoreCase)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Returns the problems that should currently have an alarm. There must be only one caller: a
+  /// value that has briefly crossed a threshold is returned by only one call, so a second caller
+  /// could miss it.
+  public List<Trouble> troubles() {
+    List<Trouble> found = new ArrayList<>(backlogs);
+    for (Follower follower : followers()) {
+      String rejection = follower.rejection();
+      if (rejection != null) {
+        found.add(new Trouble(TelemetryHealth.POINTS_REJECTED, follower.task.name(), rejection));
+      }
+      String problem = follower.problem();
+      if (problem != null && follower != alarmFollower) {
+        found.add(new Trouble(TelemetryHealth.SINK_FAILING, follower.task.name(), problem));
+      }
+    }
+    found.addAll(HistoryTroubles.of(history));
+    found.addAll(alarms.troubles());
+    return found;
+  }
+
+  /// Whether the values that raised an earlier alarm are known to be back to normal.
+  public boolean isNormal(Trouble.Origin origin) {
+    return alarms.isNormal(origin);
+  }
+
+  /// Sets the series whose devices were removed, which ends their alarms. Series that are no longer
+  /// in the set can raise alarms again.
+  public void setEnded(EndedSeries series) {
+    alarms.setEnded(series);
+  }
+
+  /// Whether an earlier alarm has ended because its device was removed.
+  public boolean hasEnded(Trouble.Origin origin) {
+    return alarms.hasEnded(origin);
+  }
+
+  private List<Follower> followers() {
+    return Stream.concat(
+            Stream.of(historyFollower, alarmFollower, republisher),
+            sinks.values().stream().map(Running::follower))
+        .toList();
+  }
+
+  /// Must be called before the store is closed. Unwritten messages stay in the store until the next
+  /// startup.
+  @Override
+  public synchronized void close() {
+    checks.stop();
+    flushAll(unused -> true);
+    followers().forEach(Follower::stop);
+    try {
+      for (Follower follower : followers()) {
+        follower.awaitEnd(STOP_TIMEOUT);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Prevents sinks from starting from now on. The messages that are waiting for them are kept.
+  public void holdSinks() {
+    holdsSinks = true;
+  }
+}

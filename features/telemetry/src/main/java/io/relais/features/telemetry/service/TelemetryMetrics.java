@@ -1,0 +1,37 @@
+package io.relais.features.telemetry.service;
+
+import io.relais.features.telemetry.stream.RuleStatus;
+import io.relais.features.telemetry.stream.SinkStatus;
+import io.relais.node.feature.Meters;
+import java.util.List;
+
+/// The metrics of rules and sinks.
+public final class TelemetryMetrics {
+  private TelemetryMetrics() {}
+
+  public static void measure(List<RuleStatus> rules, List<SinkStatus> sinks, Meters all) {
+    for (RuleStatus rule : rules) {
+      Meters meters = all.of("rule", rule.rule().name());
+      meters.counter(
+          "messages.received", "Messages that a data rule has recorded", rule.received());
+      meters.counter("messages.failed", "Messages that a data rule could not read", rule.failed());
+      meters.gauge(
+          "backlog.bytes", "Size of the messages waiting for a rule's sinks", rule.backlogBytes());
+    }
+    for (SinkStatus sink : sinks) {
+      if (sink.isOnDuty() && !sink.rules().isEmpty()) {
+        Meters meters = all.of("sink", sink.name());
+        meters.counter("points.written", "Points that a sink has stored", sink.written());
+        meters.counter(
+            "points.rejected",
+            "Points that a sink has rejected, or stored only in part",
+            sink.rejected());
+        meters.counter(
+            "messages.lost",
+            "Messages that a sink has missed because the backlog reached a limit",
+            sink.lost());
+        meters.gauge("backlog.messages", "Messages waiting for a sink", sink.backlog());
+      }
+    }
+  }
+}
