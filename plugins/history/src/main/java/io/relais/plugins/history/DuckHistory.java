@@ -323,7 +323,7 @@ public final class DuckHistory implements History, Corrections {
                   now,
                   room(catalog, now),
                   new History.Write(batch, rejections));
-          if (admitted != null && !new Overwrite(catalog.database, admitted).run()) {
+          if (admitted != null && !new Overwrite(catalog.database, admitted).run(rejections)) {
             rejections.add(
                 admitted.rows().size(),
                 "Too many stored points with matching timestamps would have to be replaced; delete that"

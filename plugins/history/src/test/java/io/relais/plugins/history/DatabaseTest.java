@@ -2,6 +2,7 @@ package io.relais.plugins.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.relais.plugins.history.retention.RetentionClock;
 import io.relais.plugins.history.table.Columns;
 import io.relais.plugins.history.table.Tables;
@@ -16,6 +17,7 @@ import io.relais.telemetry.rule.Layout;
 import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -283,6 +285,52 @@ class DatabaseTest {
 
     assertThat(accepted).hasSizeBetween(100, 999);
     assertThat(rejected).isEmpty();
+  }
+
+  @Test
+  void a_check_that_adds_a_series_does_not_walk_the_stored_series() throws IOException {
+    write(inSeries(0, 500));
+    long withFew = bytesAllocatedByCheck();
+
+    write(inSeries(500, 5_000));
+
+    assertThat(bytesAllocatedByCheck()).isLessThan(2 * withFew);
+  }
+
+  private static List<Point> inSeries(int from, int below) {
+    return IntStream.range(from, below)
+        .mapToObj(
+            i ->
+                new Point(
+                    nanos(0),
+                    new TreeMap<>(Map.of(Rule.MEASUREMENT_TAG, "m", "device", "d" + i)),
+                    List.of(Point.Field.of("value", i))))
+        .toList();
+  }
+
+  private long bytesAllocatedByCheck() throws IOException {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    Point point = inSeries(9_000, 9_001).getFirst();
+    long least = Long.MAX_VALUE;
+    for (int i = 0; i < 3; i++) { // the first check also loads classes
+      long before = threads.getCurrentThreadAllocatedBytes();
+      String problem = history.checkWrite("home", false).check(point);
+      least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+      assertThat(problem).isNull();
+    }
+    return least;
+  }
+
+  @Test
+  void a_field_can_change_its_type_once_its_values_are_deleted() throws IOException {
+    write(List.of(point(0, "a", Point.Field.of("value", 1), Point.Field.of("other", 1))));
+    Point withString = point(1, "a", Point.Field.of("value", "off"));
+    reopen();
+    assertThat(history.checkWrite("home", false).check(withString)).contains("type conflict");
+
+    history.delete("home", new Deletion(TagFilter.ALL, "value", START, START + DAY));
+
+    assertThat(history.checkWrite("home", false).check(withString)).isNull();
   }
 
   private static long nanos(long millis) {

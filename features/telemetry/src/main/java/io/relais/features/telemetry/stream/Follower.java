@@ -21,8 +21,7 @@ import io.relais.storage.StreamState;
 import io.relais.telemetry.Failures;
 import io.relais.telemetry.LastError;
 import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.KeyedTags;
-import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.PointSize;
 import io.relais.telemetry.rule.NamedFilter;
 import io.relais.telemetry.rule.Unreadable;
 import io.relais.telemetry.sink.StreamBatch;
@@ -503,7 +502,7 @@ public final class Follower implements Worker.Task {
         count += sink.needsPoints() ? read.size() : 1;
         for (Point point : read) {
           points.add(point);
-          bytes += bytes(point);
+          bytes += PointSize.of(point);
         }
       } catch (Unreadable problem) {
         unread++;
@@ -613,22 +612,6 @@ public final class Follower implements Worker.Task {
       return new Answer.Refused("An empty batch does not show whether the sink accepts data");
     }
     return Answer.TAKEN;
-  }
-
-  /// Estimates the memory that a point uses.
-  private static long bytes(Point point) {
-    long bytes = 64;
-    if (point.tags() instanceof KeyedTags tags) {
-      bytes += 64L * tags.size() + Series.key(tags).length();
-    } else {
-      for (Map.Entry<String, String> tag : point.tags().entrySet()) {
-        bytes += 64L + tag.getKey().length() + tag.getValue().length();
-      }
-    }
-    for (Point.Field field : point.fields()) {
-      bytes += 64L + field.name().length() + (field.text() == null ? 0 : field.text().length());
-    }
-    return bytes;
   }
 
   private void advance(Place place, long offset, long unread, long written, long rejected) {

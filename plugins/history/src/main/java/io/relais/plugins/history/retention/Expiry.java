@@ -7,6 +7,7 @@ import io.relais.plugins.history.summary.SummaryCache;
 import io.relais.plugins.history.table.LatestValues;
 import io.relais.plugins.history.table.Row;
 import io.relais.plugins.history.table.Slice;
+import io.relais.plugins.history.table.Spacers;
 import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.PendingDeletion;
@@ -223,7 +224,9 @@ FROM (SELECT true AS is_point, time AS since FROM %s WHERE %s UNION ALL SELECT f
 """
                 .formatted(
                     measurement.points(List.of()),
-                    new TimeRange(delay.current.points, wantedCutoff.points).sql(),
+                    Spacers.IS_POINT
+                        + " AND "
+                        + new TimeRange(delay.current.points, wantedCutoff.points).sql(),
                     measurement.quarters(),
                     new TimeRange(delay.current.summaries, wantedCutoff.summaries).sql()),
             row ->

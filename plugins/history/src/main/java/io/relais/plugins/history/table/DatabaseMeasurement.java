@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Such a rule stores all its points in one [StoredMeasurement]. This class selects the series,
 /// tags and fields that belong to one InfluxDB measurement.
 ///
-/// Owner: one query, or one check of a write.
+/// Owner: one query.
 public final class DatabaseMeasurement implements Measurement {
   private final StoredMeasurement database;
   private final String name;

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.PointSize;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -29,6 +30,11 @@ public final class FieldMaps {
   static final String TEXTS = "texts";
   static final String NAMES = "numbers, integers, texts";
 
+  /// The SQL expression that computes [PointSize#ofValues] for the maps of a row.
+  static final String VALUE_BYTES =
+      "coalesce(%1$s * cardinality(numbers)::BIGINT, 0) + coalesce(list_sum(list_transform(map_values(texts), lambda v: %1$s + strlen(v)))::BIGINT, 0)"
+          .formatted(PointSize.OBJECT_BYTES);
+
   private static final long EXACT_MAX = 1L << 53;
 
   private final Map<Short, Double> numbers = new LinkedHashMap<>();
@@ -46,6 +52,12 @@ public final class FieldMaps {
     if (isInteger && Math.abs(field.number()) >= (double) EXACT_MAX) {
       integers.put(slot, Columns.integer(field));
     }
+  }
+
+  /// Makes the current row one of the [Spacers]. It needs an entry, which belongs to no field,
+  /// because DuckDB rewrites the entries of a map column 2,048 at a time too.
+  public void putSpacer() {
+    strings.put((short) -1, "");
   }
 
   /// Appends the maps of the current row, and begins the next row.

@@ -41,6 +41,8 @@ public final class StoredMeasurement implements Measurement {
   /// The series, sorted by key. Only [#add] and [#remove] may change this map.
   public final NavigableMap<String, StoredSeries> series = new ConcurrentSkipListMap<>();
 
+  public final FieldsInUse fieldsInUse = new FieldsInUse();
+
   /// A hash index of the series. Keys share long prefixes, which makes lookups in the sorted map
   /// slow.
   private final Map<String, StoredSeries> seriesByKey = new ConcurrentHashMap<>();
@@ -267,12 +269,12 @@ public final class StoredMeasurement implements Measurement {
     return "SELECT time" + list + " FROM " + from + withTags();
   }
 
-  /// Splits series into groups, each small enough for one statement. A longer list of series needs
+  /// Splits series or moments into groups, each small enough for one statement. A longer list needs
   /// a lot of memory.
-  public static List<List<StoredSeries>> inGroups(List<StoredSeries> series) {
-    List<List<StoredSeries>> groups = new ArrayList<>();
-    for (int from = 0; from < series.size(); from += GROUP_SIZE) {
-      groups.add(series.subList(from, Math.min(series.size(), from + GROUP_SIZE)));
+  public static <T> List<List<T>> inGroups(List<T> all) {
+    List<List<T>> groups = new ArrayList<>();
+    for (int from = 0; from < all.size(); from += GROUP_SIZE) {
+      groups.add(all.subList(from, Math.min(all.size(), from + GROUP_SIZE)));
     }
     return groups;
   }

@@ -9,8 +9,10 @@ import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.ValueType;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
+import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -18,9 +20,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads or deletes the stored points of a measurement at given moments. A moment is a series and a
 /// timestamp.
+///
+/// Limits: the points of one instance take about [#BYTES_MAX] of heap at most. [#find] splits the
+/// moments accordingly.
 public final class StoredPoints {
+  public static final long BYTES_MAX = 8 << 20;
+
   private static final int PER_MOMENT_MAX = 4;
   private static final int ALWAYS_READ = 2_000;
+
+  /// @param groups the moments that have points, in the order of the table
+  /// @param isComplete false if the groups omit points, because there are more than [#find] reads
+  public record Found(List<StoredPoints> groups, boolean isComplete) {}
+
+  /// The number and size of the points at one moment.
+  private record Size(Moment moment, long points, long bytes, long largestBytes) {}
 
   public record Moment(int series, long nanos) {
     public static Moment of(Row row) {
@@ -33,59 +47,93 @@ public final class StoredPoints {
 
   private final Database database;
   private final StoredMeasurement measurement;
-  private final List<Integer> series;
-  private final List<Long> times;
+  private final List<Size> sizes;
 
-  /// @param moments a non-empty list without duplicates
-  public StoredPoints(Database database, StoredMeasurement measurement, List<Moment> moments) {
+  private StoredPoints(Database database, StoredMeasurement measurement, List<Size> sizes) {
     this.database = database;
     this.measurement = measurement;
-    series = moments.stream().map(Moment::series).toList();
-    times = moments.stream().map(Moment::nanos).toList();
+    this.sizes = sizes;
   }
 
-  /// Reads the stored points that have the given series and timestamps. The limit is [#ALWAYS_READ]
-  /// points, plus an allowance for each pair of series and timestamp: [#PER_MOMENT_MAX] points and
-  /// one point per field of the measurement.
+  /// Finds the stored points at the given moments, without loading their values. The limit is
+  /// [#ALWAYS_READ] points, plus an allowance for each moment: [#PER_MOMENT_MAX] points and one
+  /// point per field of the measurement.
   ///
-  /// @return false if there are more points than the limit
-  public boolean read(BiConsumer<Moment, List<Point.Field>> reader) throws SQLException {
+  /// @param moments a non-empty collection without duplicates
+  public static Found find(
+      Database database, StoredMeasurement measurement, Collection<Moment> moments)
+      throws SQLException {
+    long limit =
+        ALWAYS_READ + (PER_MOMENT_MAX + (long) measurement.fields().size()) * moments.size();
+    List<Size> sizes = new ArrayList<>();
+    database.each(
+"""
+SELECT series, epoch_ns(time), count(*), sum(bytes)::BIGINT, max(bytes)
+FROM (SELECT series, time, rowid AS place, %s AS bytes FROM %s LIMIT %s)
+GROUP BY series, time ORDER BY min(place)
+"""
+            .formatted(
+                measurement.tables.valueBytes(measurement.fields()),
+                pointsAt(measurement, moments),
+                limit + 1),
+        row ->
+            sizes.add(
+                new Size(
+                    new Moment(row.getInt(1), row.getLong(2)),
+                    row.getLong(3),
+                    row.getLong(4),
+                    row.getLong(5))),
+        parameters(moments));
+    List<StoredPoints> groups = new ArrayList<>();
+    for (int from = 0, below = 0; from < sizes.size(); from = below) {
+      long bytes = sizes.get(below++).bytes;
+      while (below < sizes.size() && bytes + sizes.get(below).bytes <= BYTES_MAX) {
+        bytes += sizes.get(below++).bytes;
+      }
+      groups.add(new StoredPoints(database, measurement, sizes.subList(from, below)));
+    }
+    return new Found(groups, sizes.stream().mapToLong(Size::points).sum() <= limit);
+  }
+
+  public List<Moment> moments() {
+    return sizes.stream().map(Size::moment).toList();
+  }
+
+  /// Whether this is a single moment whose points exceed [#BYTES_MAX]. [#read] then reads only as
+  /// many of them as fit.
+  public boolean isTooLarge() {
+    return sizes.getFirst().bytes > BYTES_MAX;
+  }
+
+  public void read(BiConsumer<Moment, List<Point.Field>> reader) throws SQLException {
     Tables tables = measurement.tables;
     List<Column> fields = measurement.fields();
     List<Column> inColumns = fields.stream().filter(field -> !tables.isMapped(field)).toList();
     Map<Integer, Column> bySlot =
         fields.stream().collect(Collectors.toMap(Column::slot, field -> field));
-    int limit = ALWAYS_READ + (PER_MOMENT_MAX + fields.size()) * times.size();
-    return database.read(
-        "SELECT series, epoch_ns(time)%s%s FROM %s SEMI JOIN %s ON series = s AND time = t WHERE %s LIMIT %s"
+    database.each(
+        "SELECT series, epoch_ns(time)%s%s FROM %s LIMIT %s"
             .formatted(
                 inColumns.stream()
                     .map(field -> ", " + tables.column(field, isInteger(field)))
                     .collect(joining()),
                 tables.hasMaps() ? ", " + FieldMaps.NAMES : "",
-                tables.points(),
-                MOMENTS,
-                range(),
-                limit + 1),
-        rows -> {
-          for (int count = 0; rows.next(); count++) {
-            if (count == limit) {
-              return false;
-            }
-            List<Point.Field> values = new ArrayList<>();
-            for (int i = 0; i < inColumns.size(); i++) {
-              add(values, inColumns.get(i), rows.getObject(i + 3));
-            }
-            if (tables.hasMaps()) {
-              FieldMaps.read(rows, inColumns.size() + 3)
-                  .forEach((slot, value) -> add(values, requireNonNull(bySlot.get(slot)), value));
-            }
-            reader.accept(new Moment(rows.getInt(1), rows.getLong(2)), values);
+                pointsAt(measurement, moments()),
+                isTooLarge()
+                    ? BYTES_MAX / sizes.getFirst().largestBytes
+                    : sizes.stream().mapToLong(Size::points).sum()),
+        row -> {
+          List<Point.Field> values = new ArrayList<>();
+          for (int i = 0; i < inColumns.size(); i++) {
+            add(values, inColumns.get(i), row.getObject(i + 3));
           }
-          return true;
+          if (tables.hasMaps()) {
+            FieldMaps.read(row, inColumns.size() + 3)
+                .forEach((slot, value) -> add(values, requireNonNull(bySlot.get(slot)), value));
+          }
+          reader.accept(new Moment(row.getInt(1), row.getLong(2)), values);
         },
-        series.toString(),
-        times.toString());
+        parameters(moments()));
   }
 
   private boolean isInteger(Column field) {
@@ -103,23 +151,38 @@ public final class StoredPoints {
     }
   }
 
+  /// Deletes the points and their [Spacers].
   public void delete() throws SQLException {
     database.run(
-        "DELETE FROM %s USING %s WHERE series = s AND time = t AND %s"
-            .formatted(measurement.tables.points(), MOMENTS, range()),
-        series.toString(),
-        times.toString());
+        "DELETE FROM %s USING %s WHERE abs(series) = s AND time = t AND %s"
+            .formatted(measurement.tables.points(), MOMENTS, inTimeRange(measurement, moments())),
+        parameters(moments()));
   }
 
-  /// Returns an SQL condition that selects the measurement's rows, and lets DuckDB skip most of the
+  /// Returns a table expression with a WHERE clause, whose ranges let DuckDB skip most of the
   /// table.
-  private String range() {
-    return "%s AND time BETWEEN make_timestamp_ns(%s) AND make_timestamp_ns(%s) AND series BETWEEN %s AND %s"
+  private static String pointsAt(StoredMeasurement measurement, Collection<Moment> moments) {
+    IntSummaryStatistics series = moments.stream().mapToInt(Moment::series).summaryStatistics();
+    return "%s SEMI JOIN %s ON series = s AND time = t WHERE %s AND series BETWEEN %s AND %s"
         .formatted(
-            measurement.isOwn(),
-            Collections.min(times),
-            Collections.max(times),
-            Collections.min(series),
-            Collections.max(series));
+            measurement.tables.points(),
+            MOMENTS,
+            inTimeRange(measurement, moments),
+            series.getMin(),
+            series.getMax());
+  }
+
+  private static String inTimeRange(StoredMeasurement measurement, Collection<Moment> moments) {
+    LongSummaryStatistics times = moments.stream().mapToLong(Moment::nanos).summaryStatistics();
+    return "%s AND time BETWEEN make_timestamp_ns(%s) AND make_timestamp_ns(%s)"
+        .formatted(measurement.isOwn(), times.getMin(), times.getMax());
+  }
+
+  /// Returns the values for the placeholders of [#MOMENTS].
+  private static Object[] parameters(Collection<Moment> moments) {
+    return new Object[] {
+      moments.stream().map(Moment::series).toList().toString(),
+      moments.stream().map(Moment::nanos).toList().toString()
+    };
   }
 }

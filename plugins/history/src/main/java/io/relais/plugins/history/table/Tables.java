@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.PointSize;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,6 +196,20 @@ public final class Tables {
     return byPlace(fields, field -> column(field, false) + " IS NOT NULL", FieldMaps::hasAny)
         .map(condition -> " OR " + condition)
         .collect(joining("", "(false", ")"));
+  }
+
+  /// Returns the SQL expression that computes [PointSize#ofValues] for a row with these fields.
+  String valueBytes(List<Column> fields) {
+    return byPlace(fields, this::columnBytes, unused -> FieldMaps.VALUE_BYTES)
+        .map(bytes -> " + " + bytes)
+        .collect(joining("", "0::BIGINT", ""));
+  }
+
+  private String columnBytes(Column field) {
+    String column = column(field, false);
+    return field.kind() == Column.Kind.TEXT
+        ? "coalesce(%s + strlen(%s), 0)".formatted(PointSize.OBJECT_BYTES, column)
+        : "%s * (%s IS NOT NULL)::INTEGER".formatted(PointSize.OBJECT_BYTES, column);
   }
 
   /// Returns the assignments for an UPDATE that removes the values of the fields.

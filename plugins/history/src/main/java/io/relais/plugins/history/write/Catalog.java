@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.summary.Spans;
 import io.relais.plugins.history.table.CardinalityBudget;
+import io.relais.plugins.history.table.Spacers;
 import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.plugins.history.table.StoredSeries;
 import io.relais.plugins.history.table.Tables;
@@ -150,7 +151,7 @@ public final class Catalog implements AutoCloseable {
       if (read.add(writer.measurement.tables)) {
         writer.measurement.tables.readLatest(database, writer.measurement, latest);
       }
-      writer.countHeap();
+      writer.recount();
     }
   }
 
@@ -232,6 +233,7 @@ public final class Catalog implements AutoCloseable {
           database.run("DROP VIEW IF EXISTS " + Database.name(empty.name()));
           if (empty.tables.isShared) {
             empty.delete(database, empty.tables.cache(), "true");
+            empty.delete(database, empty.tables.points(), Spacers.IS_SPACER);
           } else {
             empty.tables.drop(database);
             tables.remove(Tables.suffix(empty.id));

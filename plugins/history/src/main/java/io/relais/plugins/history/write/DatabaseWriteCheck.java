@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.plugins.history.table.CardinalityBudget;
 import io.relais.plugins.history.table.Columns;
-import io.relais.plugins.history.table.DatabaseMeasurement;
 import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.plugins.history.table.StoredSeries;
 import io.relais.spi.Point;
@@ -86,12 +85,12 @@ public final class DatabaseWriteCheck implements WriteCheck {
     private final CardinalityBudget room;
     private final Set<String> tags = new HashSet<>();
     private final Set<Name> fields = new HashSet<>();
-    private final Map<String, DatabaseMeasurement> storedMeasurements;
-    private final Map<String, Map<Name, String>> typesByMeasurement = new HashMap<>();
+    // the types of the added fields, by measurement
+    private final Map<String, Map<Name, String>> addedTypes = new HashMap<>();
 
     Growth(CardinalityBudget room) {
       this.room = room;
-      storedMeasurements = stored == null ? Map.of() : DatabaseMeasurement.allIn(stored);
+
       if (stored != null) {
         stored.columns(Column.Kind.TAG).forEach(tag -> tags.add(tag.name()));
         stored.fields().forEach(field -> fields.add(new Name(field.kind(), field.name())));
@@ -129,7 +128,9 @@ public final class DatabaseWriteCheck implements WriteCheck {
       tags.addAll(point.tags().keySet());
       for (Point.Field field : fresh) {
         fields.add(nameOf(field));
-        typesOf(measurement).putIfAbsent(nameOf(field), typeOf(field));
+        addedTypes
+            .computeIfAbsent(measurement, unused -> new HashMap<>())
+            .putIfAbsent(nameOf(field), typeOf(field));
         addedToSeries.computeIfAbsent(key, unused -> new HashSet<>()).add(nameOf(field));
       }
       return null;
@@ -159,16 +160,13 @@ public final class DatabaseWriteCheck implements WriteCheck {
     /// conflict. A second type would rename the field's strings in queries, and break the dashboard
     /// panels that read them.
     private @Nullable String typeConflict(String measurement, List<Point.Field> fresh) {
-      Map<Name, String> types =
-          typesByMeasurement.containsKey(measurement) || storedMeasurements.containsKey(measurement)
-              ? typesOf(measurement)
-              : Map.of();
       for (Point.Field field : fresh) {
         String other =
-            types.get(
+            typeIn(
+                measurement,
                 new Name(
                     field.text() == null ? Column.Kind.TEXT : Column.Kind.NUMBER, field.name()));
-        if (other != null && !types.containsKey(nameOf(field))) {
+        if (other != null && typeIn(measurement, nameOf(field)) == null) {
           return "field type conflict: input field \"%s\" on measurement \"%s\" is type %s, already exists as type %s"
               .formatted(field.name(), measurement, typeOf(field), other);
         }
@@ -176,24 +174,12 @@ public final class DatabaseWriteCheck implements WriteCheck {
       return null;
     }
 
-    private Map<Name, String> typesOf(String measurement) {
-      return typesByMeasurement.computeIfAbsent(measurement, this::readTypes);
-    }
-
-    private Map<Name, String> readTypes(String name) {
-      Map<Name, String> types = new HashMap<>();
-      DatabaseMeasurement measurement = storedMeasurements.get(name);
-      if (measurement != null) {
-        for (Column.Kind kind : List.of(Column.Kind.NUMBER, Column.Kind.TEXT)) {
-          measurement
-              .columns(kind)
-              .forEach(
-                  field ->
-                      types.put(
-                          new Name(kind, field.name()), typeOf(requireNonNull(stored), field)));
-        }
-      }
-      return types;
+    /// @return null if the measurement has no such field
+    private @Nullable String typeIn(String measurement, Name field) {
+      Column column = stored == null ? null : stored.column(field.kind, field.name);
+      return stored != null && column != null && stored.fieldsInUse.has(measurement, column)
+          ? typeOf(stored, column)
+          : addedTypes.getOrDefault(measurement, Map.of()).get(field);
     }
   }
 

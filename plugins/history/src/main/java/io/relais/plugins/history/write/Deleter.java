@@ -1,18 +1,30 @@
 package io.relais.plugins.history.write;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
 
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.plugins.history.table.Row;
 import io.relais.plugins.history.table.Slice;
+import io.relais.plugins.history.table.Spacers;
 import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.plugins.history.table.StoredPoints;
+import io.relais.plugins.history.table.StoredPoints.Moment;
 import io.relais.plugins.history.table.StoredSeries;
 import io.relais.plugins.history.table.Tables;
+import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.TagFilter;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /// Deletes series and time ranges of one measurement on request. The offset of the last processed
 /// message is kept, so that the deleted points are not written again from their messages.
@@ -61,7 +73,7 @@ public final class Deleter {
             deleteRows("true");
           }
           for (List<StoredSeries> group : StoredMeasurement.inGroups(chosen)) {
-            deleteRows(StoredMeasurement.isOneOf(group));
+            deleteRows("abs(series) IN " + StoredMeasurement.ids(group));
           }
           writer.deleteSeriesRows(chosen);
         });
@@ -95,6 +107,9 @@ public final class Deleter {
     for (Slice slice;
         (slice = Slice.first(database, measurement, left, 10 * Slice.VALUES)) != null; ) {
       TimeRange range = slice.range();
+      if (fields.size() < measurement.fields().size()) {
+        rewriteLargePoints(fields, chosen, range);
+      }
       database.inTransaction(
           () -> {
             deleteValues(fields, series + " AND " + range.sql());
@@ -119,13 +134,59 @@ public final class Deleter {
     writer.removeEmptySeries();
   }
 
+  /// Removes fields from the points that have [Spacers]. An UPDATE would hold all these points in
+  /// memory, and can separate them from their spacers.
+  private void rewriteLargePoints(List<Column> fields, List<StoredSeries> chosen, TimeRange range)
+      throws SQLException {
+    Map<Integer, StoredSeries> byId = new HashMap<>();
+    chosen.forEach(series -> byId.put(series.id, series));
+    List<Moment> moments = new ArrayList<>();
+    database.each(
+        "SELECT DISTINCT epoch_ns(time), -series FROM %s WHERE %s AND %s ORDER BY 1, 2"
+            .formatted(measurement.points(List.of()), Spacers.IS_SPACER, range.sql()),
+        row -> moments.add(new Moment(row.getInt(2), row.getLong(1))));
+    moments.removeIf(moment -> !byId.containsKey(moment.series()));
+    Set<String> names = fields.stream().map(Column::name).collect(toSet());
+    for (List<Moment> part : StoredMeasurement.inGroups(moments)) {
+      StoredPoints.Found found = StoredPoints.find(database, measurement, part);
+      for (StoredPoints group : found.groups()) {
+        if (found.isComplete() && !group.isTooLarge()) {
+          rewrite(group, names, byId);
+        }
+      }
+    }
+  }
+
+  private void rewrite(StoredPoints group, Set<String> deleted, Map<Integer, StoredSeries> byId)
+      throws SQLException {
+    List<Row> rows = new ArrayList<>();
+    group.read(
+        (moment, values) -> {
+          StoredSeries series = requireNonNull(byId.get(moment.series()));
+          rows.add(new Row(series, new Point(moment.nanos(), new TreeMap<>(), values), true));
+        });
+    boolean hasChanged = false;
+    for (Row row : rows) {
+      hasChanged |= row.point().fields().removeIf(value -> deleted.contains(value.name()));
+    }
+    if (hasChanged) {
+      rows.removeIf(row -> row.point().fields().isEmpty());
+      writer.replace(group, rows);
+    }
+  }
+
   /// Deletes the points that have only the given fields, and clears these fields in the remaining
   /// points.
   private void deleteValues(List<Column> fields, String condition) throws SQLException {
     Tables tables = measurement.tables;
     List<Column> others =
         measurement.fields().stream().filter(field -> !fields.contains(field)).toList();
-    measurement.delete(database, tables.points(), condition + " AND NOT " + tables.hasAny(others));
+    measurement.delete(
+        database,
+        tables.points(),
+        others.isEmpty()
+            ? condition
+            : "%s AND %s AND NOT %s".formatted(condition, Spacers.IS_POINT, tables.hasAny(others)));
     if (!others.isEmpty()) {
       database.run(
           "UPDATE %s SET %s WHERE %s AND %s AND %s"

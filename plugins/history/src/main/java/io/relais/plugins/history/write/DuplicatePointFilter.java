@@ -1,5 +1,7 @@
 package io.relais.plugins.history.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.table.Columns;
 import io.relais.plugins.history.table.Row;
@@ -21,7 +23,8 @@ import java.util.stream.Collectors;
 /// checks only points that are not the newest of their series, so points that arrive in order cost
 /// nothing.
 ///
-/// Owner: one batch. Limits: compares against at most as many points as [StoredPoints] reads.
+/// Owner: one batch. Limits: compares against the points that [StoredPoints#find] finds, one group
+/// at a time.
 final class DuplicatePointFilter {
   private record Seen(Moment moment, Map<String, Object> values) {}
 
@@ -47,20 +50,31 @@ final class DuplicatePointFilter {
     if (suspects.isEmpty()) {
       return rows;
     }
-    var unused =
-        new StoredPoints(database, measurement, List.copyOf(suspects)).read(this::remember);
-    List<Row> fresh = new ArrayList<>(rows.size());
-    for (Row row : rows) {
-      Point point = row.point();
-      List<Point.Field> fields =
-          suspects.contains(Moment.of(row))
-              ? unseen(Moment.of(row), point.fields())
-              : point.fields();
-      if (!fields.isEmpty()) {
-        fresh.add(row.with(fields));
+    Map<Moment, List<Integer>> indexes = new HashMap<>();
+    for (int i = 0; i < rows.size(); i++) {
+      Moment moment = Moment.of(rows.get(i));
+      if (suspects.contains(moment)) {
+        indexes.computeIfAbsent(moment, unused -> new ArrayList<>()).add(i);
       }
     }
+    List<Row> fresh = new ArrayList<>(rows);
+    for (StoredPoints group : StoredPoints.find(database, measurement, suspects).groups()) {
+      group.read(this::remember);
+      group.moments().forEach(moment -> filter(fresh, requireNonNull(indexes.remove(moment))));
+      seen.clear();
+      stored.clear();
+    }
+    indexes.values().forEach(ofMoment -> filter(fresh, ofMoment));
+    fresh.removeIf(row -> row.point().fields().isEmpty());
     return fresh;
+  }
+
+  /// Removes the values that were seen before from the rows at the given indexes.
+  private void filter(List<Row> rows, List<Integer> indexes) {
+    for (int index : indexes) {
+      Row row = rows.get(index);
+      rows.set(index, row.with(unseen(Moment.of(row), row.point().fields())));
+    }
   }
 
   private void remember(Moment moment, List<Point.Field> values) {

@@ -14,6 +14,7 @@ import io.relais.plugins.history.table.FieldMaps;
 import io.relais.plugins.history.table.LatestValues;
 import io.relais.plugins.history.table.MinuteSummaries;
 import io.relais.plugins.history.table.Row;
+import io.relais.plugins.history.table.Spacers;
 import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.plugins.history.table.StoredPoints;
 import io.relais.plugins.history.table.StoredSeries;
@@ -41,8 +42,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Writes the tables of one measurement.
 ///
-/// `points_N` has one row per point, in order of arrival. The rows are grouped into chunks. When a
-/// chunk is full, the latest values are stored, so only the newest chunk has to be read at startup.
+/// `points_N` has one row per point, in order of arrival, and [Spacers] after large points. The
+/// rows are grouped into chunks. When a chunk is full, the latest values are stored, so only the
+/// newest chunk has to be read at startup.
 ///
 /// Owner: the history's writer. After an exception, the in-memory state may be ahead of the tables,
 /// so the object must not be used again.
@@ -102,19 +104,11 @@ public final class MeasurementWriter {
   }
 
   /// The series and rows that a batch adds. The columns that they need already exist.
-  ///
-  /// @param replaced the stored points that the rows replace
   public record Admitted(
-      MeasurementWriter writer,
-      Batch batch,
-      List<StoredSeries> added,
-      List<Row> rows,
-      @Nullable StoredPoints replaced) {
-    /// @param merge the merged rows, or null to store no points
-    Admitted with(@Nullable PointMerge merge) {
-      return merge == null
-          ? new Admitted(writer, batch, added, List.of(), null)
-          : new Admitted(writer, batch, added, merge.rows(), merge.replaced());
+      MeasurementWriter writer, Batch batch, List<StoredSeries> added, List<Row> rows) {
+    /// @param others the rows to store instead, or null to store no points
+    Admitted with(@Nullable List<Row> others) {
+      return new Admitted(writer, batch, added, others == null ? List.of() : others);
     }
   }
 
@@ -149,7 +143,7 @@ public final class MeasurementWriter {
       }
     }
     expiry.onWriting(admitted, clock);
-    return new Admitted(this, batch, added, admitted, null);
+    return new Admitted(this, batch, added, admitted);
   }
 
   /// Removes the values that the database already has, either as points or within the 15-minute
@@ -162,8 +156,7 @@ public final class MeasurementWriter {
     List<Row> rows =
         new DuplicatePointFilter(columns, retention.configured().repeatsValues())
             .without(all.rows, database, measurement);
-    rows = Quarters.uncovered(database, measurement, columns, rows, () -> {});
-    return new Admitted(this, all.batch, all.added, rows, null);
+    return all.with(Quarters.uncovered(database, measurement, columns, rows, () -> {}));
   }
 
   private Admitted merged(Admitted all, Sink.Rejections rejections) throws SQLException {
@@ -177,22 +170,31 @@ public final class MeasurementWriter {
                 rejections.add(
                     1,
                     "A point was skipped, wholly or in part, because only a summary remains for its time"));
-    PointMerge merge = PointMerge.ofLateRows(database, measurement, rows);
-    if (merge == null) {
+    List<Row> remaining = new PointMerge(database, this, rejections).run(rows, Row::isLate);
+    if (remaining == null) {
       rejections.add(
           rows.size(), "Too many stored points have the same series and time; delete that range");
     }
-    return all.with(merge);
+    return all.with(remaining);
+  }
+
+  /// Replaces stored points with rows of the same series, in a transaction of its own.
+  void replace(StoredPoints stored, List<Row> rows) throws SQLException {
+    database.inTransaction(
+        () -> {
+          stored.delete();
+          try (DuckDBAppender to = measurement.tables.appender(database)) {
+            appendPoints(to, rows);
+            to.flush();
+          }
+          cache.onWritten(rows);
+        });
   }
 
   /// Stores the points, together with the offsets that record which messages have been processed.
   /// Must be called in a transaction.
   static void store(Database database, List<Admitted> all) throws SQLException {
-    for (Admitted admitted : all) {
-      if (admitted.replaced != null) {
-        admitted.replaced.delete();
-      }
-    }
+
     for (var group :
         all.stream()
             .collect(Collectors.groupingBy(admitted -> admitted.writer.measurement.tables))
@@ -223,7 +225,7 @@ public final class MeasurementWriter {
     stream = by.batch.stream();
     offset = by.batch.nextOffset();
     lastMillis = by.batch.lastMillis();
-    chunkRows += by.rows.size();
+
     return "(%s, %s, %s, %s, %s)".formatted(measurement.id, stream, offset, lastMillis, chunkRows);
   }
 
@@ -268,6 +270,9 @@ public final class MeasurementWriter {
       rows.add(new Row(series, point, isLate));
       measurement.heapBytes += grown;
       room.heapBytes -= grown;
+      if (grown > 0) {
+        measurement.fieldsInUse.add(series);
+      }
       if (known == null) {
         measurement.add(series);
         added.add(series);
@@ -316,20 +321,42 @@ public final class MeasurementWriter {
           bySlot[column.slot()] = field;
         }
       }
-      to.beginRow().appendEpochNanos(row.point().timeNanos()).append(row.series().id).append(chunk);
-      if (tables.isShared) {
-        tables.appendShared(to, measurement.id, bySlot);
-      } else {
-        for (Column column : fields) {
-          Tables.append(to, bySlot[column.slot()], columns.isInteger(column));
-        }
-      }
-      if (tables.hasMaps()) {
-        maps.appendTo(to);
-      }
-      to.endRow();
+      long nanos = row.point().timeNanos();
+      appendRow(to, nanos, row.series().id, fields, bySlot, maps);
       Arrays.fill(bySlot, 0, slots, null);
+      int spacers = Spacers.after(row.point());
+      for (int i = 0; i < spacers; i++) {
+        if (tables.hasMaps()) {
+          maps.putSpacer();
+        }
+        appendRow(to, nanos, -row.series().id, fields, bySlot, maps);
+      }
+      chunkRows += 1 + spacers;
     }
+  }
+
+  /// @param fields the fields that have their own column
+  private void appendRow(
+      DuckDBAppender to,
+      long nanos,
+      int series,
+      List<Column> fields,
+      Point.@Nullable Field[] bySlot,
+      FieldMaps maps)
+      throws SQLException {
+    Tables tables = measurement.tables;
+    to.beginRow().appendEpochNanos(nanos).append(series).append(chunk);
+    if (tables.isShared) {
+      tables.appendShared(to, measurement.id, bySlot);
+    } else {
+      for (Column column : fields) {
+        Tables.append(to, bySlot[column.slot()], columns.isInteger(column));
+      }
+    }
+    if (tables.hasMaps()) {
+      maps.appendTo(to);
+    }
+    to.endRow();
   }
 
   private void noteGap(long untilMillis) throws SQLException {
@@ -393,10 +420,12 @@ public final class MeasurementWriter {
   void forget(List<StoredSeries> ended) throws SQLException {
     ended.forEach(measurement::remove);
     columns.narrow();
-    countHeap();
+    recount();
   }
 
-  void countHeap() {
+  /// Recomputes what is derived from the series, after they were loaded or have lost values.
+  void recount() {
+    measurement.fieldsInUse.rebuild(measurement.series.values());
     measurement.heapBytes =
         measurement.series.values().stream().mapToLong(StoredSeries::heapBytes).sum();
   }

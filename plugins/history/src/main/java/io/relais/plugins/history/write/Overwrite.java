@@ -6,6 +6,7 @@ import io.relais.plugins.history.summary.Quarters;
 import io.relais.plugins.history.table.Row;
 import io.relais.plugins.history.table.StoredPoints.Moment;
 import io.relais.plugins.history.write.MeasurementWriter.Admitted;
+import io.relais.spi.Sink;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -31,22 +32,23 @@ public final class Overwrite {
 
   /// @return false if too many stored points have the same timestamps. In that case, no points are
   ///   stored, but the batch is still recorded as processed
-  public boolean run() throws SQLException {
+  public boolean run(Sink.Rejections rejections) throws SQLException {
     if (moments.isEmpty()) {
       database.inTransaction(() -> MeasurementWriter.store(database, List.of(admitted)));
       return true;
     }
-    PointMerge merge = PointMerge.of(database, writer.measurement, admitted.rows(), moments);
+    List<Row> remaining =
+        new PointMerge(database, writer, rejections).run(admitted.rows(), unused -> true);
     database.inTransaction(
         () -> {
-          if (merge != null) {
+          if (remaining != null) {
             Quarters.deleteCovering(database, writer.measurement, admitted.rows());
           }
-          MeasurementWriter.store(database, List.of(admitted.with(merge)));
+          MeasurementWriter.store(database, List.of(admitted.with(remaining)));
           repairLatestValues();
         });
     writer.removeEmptySeries();
-    return merge != null;
+    return remaining != null;
   }
 
   /// Reloads the affected latest values. A latest value may have been a string that a number has
