@@ -202,7 +202,7 @@ public final class ApiRouter implements WebServer.Handler {
     }
     List<ForeignEndpoint.Permission> permissions = endpoint.permissions();
     if (permissions.isEmpty()) {
-      sendForeign(exchange, endpoint, null, Map.of(), InputStream.nullInputStream());
+      sendForeign(exchange, endpoint, null, Map.of(), InputStream.nullInputStream(), 0);
       return;
     }
     Caller caller = authenticator.authenticateForeign(exchange, foreignScopes);
@@ -221,14 +221,15 @@ public final class ApiRouter implements WebServer.Handler {
             FormParameters.of(exchange, new byte[0]),
             body.read(
                 exchange.getRequestBody(),
-                exchange.getRequestHeaders().getFirst("Content-Encoding")));
+                exchange.getRequestHeaders().getFirst("Content-Encoding")),
+            body.length());
       }
       return;
     }
     long large = reserveBody(exchange, BODY_BYTES_MAX);
     try {
       Map<String, String> parameters = FormParameters.of(exchange, body(exchange, BODY_BYTES_MAX));
-      sendForeign(exchange, endpoint, caller, parameters, InputStream.nullInputStream());
+      sendForeign(exchange, endpoint, caller, parameters, InputStream.nullInputStream(), 0);
     } finally {
       largeBodies.giveBack(large);
     }
@@ -239,7 +240,8 @@ public final class ApiRouter implements WebServer.Handler {
       ForeignEndpoint endpoint,
       @Nullable Caller caller,
       Map<String, String> parameters,
-      InputStream data)
+      InputStream data,
+      long dataBytes)
       throws IOException, InterruptedException {
     if (caller != null) {
       exchange.protectFromEviction();
@@ -250,7 +252,7 @@ public final class ApiRouter implements WebServer.Handler {
         caller == null ? "" : caller.name(),
         endpoint,
         new ForeignEndpoint.Request(
-            call, exchange.getRequestMethod().equals("POST"), parameters, data));
+            call, exchange.getRequestMethod().equals("POST"), parameters, data, dataBytes));
   }
 
   /// Returns the decoded segments of the path.

@@ -29,6 +29,7 @@ final class DataBody implements AutoCloseable {
 
   private final ByteBudget budget;
   private long taken;
+  private long length;
 
   DataBody(ByteBudget budget) {
     this.budget = budget;
@@ -50,9 +51,14 @@ final class DataBody implements AutoCloseable {
     }
   }
 
+  /// Returns the decompressed length of the body that [#read] has returned.
+  long length() {
+    return length;
+  }
+
   private InputStream readPieces(InputStream source) throws IOException {
     List<InputStream> pieces = new ArrayList<>();
-    long length = 0;
+    length = 0;
     for (byte[] piece = source.readNBytes(PIECE_BYTES);
         piece.length > 0;
         piece = source.readNBytes(PIECE_BYTES)) {

@@ -33,7 +33,13 @@ public interface ForeignEndpoint {
   ///
   /// @param parameters the parameters from the URL and from a form in the body, without credentials
   /// @param data the decompressed body, held in memory. It is empty unless [#takesData] is true
-  record Request(Call call, boolean isPost, Map<String, String> parameters, InputStream data) {}
+  /// @param dataBytes the length of `data`
+  record Request(
+      Call call,
+      boolean isPost,
+      Map<String, String> parameters,
+      InputStream data,
+      long dataBytes) {}
 
   /// Returns the permissions that grant access. The caller needs at least one of them.
   ///

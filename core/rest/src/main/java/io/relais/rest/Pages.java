@@ -39,7 +39,12 @@ public final class Pages {
   /// @param id returns the ID of an item. The next page starts after the last item of this page
   public static <S, T> Items<T> first(
       List<S> found, Call call, Function<S, String> id, Function<S, T> mapper) {
-    int limit = call.limit();
+    return first(found, call.limit(), id, mapper);
+  }
+
+  /// Like [#first(List, Call, Function, Function)], for a page that may be shorter than requested.
+  public static <S, T> Items<T> first(
+      List<S> found, int limit, Function<S, String> id, Function<S, T> mapper) {
     List<S> page = found.subList(0, Math.min(limit, found.size()));
     return new Items<>(
         page.stream().map(mapper).toList(),

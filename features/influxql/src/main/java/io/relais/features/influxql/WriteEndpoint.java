@@ -36,7 +36,7 @@ record WriteEndpoint(Databases databases, boolean isVersion2) implements InfluxE
     long unitNanos = unitNanos(request.parameters().getOrDefault("precision", ""));
     String error;
     try {
-      error = databases.write(database, request.data(), unitNanos).error();
+      error = databases.write(database, request.data(), request.dataBytes(), unitNanos).error();
     } catch (IOException e) {
       throw ApiException.unavailable("the points cannot be stored now: " + e.getMessage());
     }

@@ -58,7 +58,7 @@ final class SampleHistory implements AutoCloseable {
         }
 
         @Override
-        public WriteResult write(String name, InputStream lines, long unitNanos) {
+        public WriteResult write(String name, InputStream lines, long bytes, long unitNanos) {
           throw new UnsupportedOperationException();
         }
 

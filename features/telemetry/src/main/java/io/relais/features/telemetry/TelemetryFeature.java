@@ -114,6 +114,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
             alarms::watches,
             caller -> tileDevices.apply(caller),
             context.api().audit(),
+            context.memoryBytes(),
             context.clock());
     ruleChanges =
         new RuleChangeEndpoints(

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Supplies the threshold and silence alarms with the latest recorded values, after startup or a
 /// leader change.
@@ -26,7 +27,8 @@ public record StoredPast(History history) implements ValueAlarms.Past {
   }
 
   @Override
-  public List<Point> hiddenByForecasts(Measurement database, long futureNanos) throws IOException {
+  public void hiddenByForecasts(Measurement database, long futureNanos, Consumer<Point> to)
+      throws IOException {
     Map<Column, List<List<Series>>> groups = new HashMap<>();
     for (Series series : database.series().values()) {
       for (Series.Value value : series.latest()) {
@@ -35,16 +37,13 @@ public record StoredPast(History history) implements ValueAlarms.Past {
         }
       }
     }
-    List<Point> points = new ArrayList<>();
     for (Map.Entry<Column, List<List<Series>>> field : groups.entrySet()) {
       // The scan needs no value limit, because the result has at most one row for each series.
       var scan =
           new Scan(
               database, field.getValue(), 0, futureNanos, null, new ValueBudget(Integer.MAX_VALUE));
-      points.addAll(
-          history.read(snapshot -> last(snapshot, scan, field.getKey())).orElse(List.of()));
+      history.read(snapshot -> last(snapshot, scan, field.getKey())).orElse(List.of()).forEach(to);
     }
-    return points;
   }
 
   private static List<Point> last(Snapshot snapshot, Scan scan, Column field) {

@@ -20,7 +20,6 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -64,13 +64,11 @@ public final class ValueAlarms implements Sink {
   interface Past {
     List<Measurement> measurements() throws IOException;
 
-    /// Returns the current value of each numeric field whose latest value is a forecast, meaning
+    /// Passes on the current value of each numeric field whose latest value is a forecast, meaning
     /// that its timestamp is after `futureNanos`. The current value is the last value up to that
     /// time.
-    default List<Point> hiddenByForecasts(Measurement database, long futureNanos)
-        throws IOException {
-      return List.of();
-    }
+    default void hiddenByForecasts(Measurement database, long futureNanos, Consumer<Point> to)
+        throws IOException {}
   }
 
   private record Key(String rule, String filter, Rule.Condition condition) {
@@ -158,17 +156,19 @@ public final class ValueAlarms implements Sink {
       return;
     }
     List<Measurement> measurements = past.measurements();
-    Map<Measurement, List<Point>> hidden = new HashMap<>();
     for (Measurement measurement : measurements) {
-      if (unknown.stream()
-          .anyMatch(key -> key.isOfDatabase() && key.rule.equalsIgnoreCase(measurement.name()))) {
-        hidden.put(
+      List<Key> keys =
+          unknown.stream()
+              .filter(key -> key.isOfDatabase() && key.rule.equalsIgnoreCase(measurement.name()))
+              .toList();
+      if (!keys.isEmpty()) {
+        past.hiddenByForecasts(
             measurement,
-            past.hiddenByForecasts(
-                measurement, TimeUnit.MILLISECONDS.toNanos(clock.millis() + FUTURE_MILLIS)));
+            TimeUnit.MILLISECONDS.toNanos(clock.millis() + FUTURE_MILLIS),
+            point -> learn(keys, point));
       }
     }
-    learn(unknown, measurements, hidden);
+    learn(unknown, measurements);
   }
 
   private synchronized List<Key> keysWithoutPast() {
@@ -178,8 +178,16 @@ public final class ValueAlarms implements Sink {
         .toList();
   }
 
-  private synchronized void learn(
-      List<Key> keys, List<Measurement> measurements, Map<Measurement, List<Point>> hidden) {
+  private synchronized void learn(List<Key> keys, Point point) {
+    for (Key key : keys) {
+      Watch watch = watches.get(key);
+      if (watch != null) {
+        learn(key, watch, point);
+      }
+    }
+  }
+
+  private synchronized void learn(List<Key> keys, List<Measurement> measurements) {
     for (Key key : keys) {
       Watch watch = watches.get(key);
       if (watch == null) {
@@ -187,7 +195,7 @@ public final class ValueAlarms implements Sink {
       }
       for (Measurement measurement : measurements) {
         if (measurement.name().equalsIgnoreCase(key.rule)) {
-          hidden.getOrDefault(measurement, List.of()).forEach(point -> learn(key, watch, point));
+
           var filter = new NamedFilter(key.filter);
           measurement.series().values().stream()
               .filter(series -> filter.fits(series.tags()))

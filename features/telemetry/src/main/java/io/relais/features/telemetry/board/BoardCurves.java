@@ -29,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// At most two queries of recorded values run at once, and boards that are loading at the same time
 /// take turns after each query. Clients that show the same board share one result.
 ///
-/// Owner: any thread that may block. Limits: about [#POINTS] points per curve. The device cards of
-/// a board have sparklines only if there are at most [#SPARKLINE_CARDS_MAX] cards.
+/// Owner: any thread that may block. Limits: about [#POINTS] points per curve, and one point per
+/// [#HEAP_BYTES_PER_POINT] of heap for a board. The device cards of a board have sparklines only if
+/// there are at most [#SPARKLINE_CARDS_MAX] cards.
 final class BoardCurves {
   private static final int POINTS = 150;
+  private static final int HEAP_BYTES_PER_POINT = 1_024;
   private static final int SPARKLINE_CARDS_MAX = 60;
   private static final long DAY_SECONDS = 86_400;
 
@@ -43,6 +45,18 @@ final class BoardCurves {
   record OfTile(
       List<Curves> curves, @Nullable List<List<Object>> sparkline, @Nullable String problem) {
     static final OfTile NONE = new OfTile(List.of(), null, null);
+    static final OfTile TOO_MANY =
+        new OfTile(
+            List.of(),
+            null,
+            "The charts of this board need too much memory; move some to another board");
+
+    long points() {
+      return curves.stream()
+          .flatMap(result -> result.series().stream())
+          .mapToLong(curve -> curve.points().size())
+          .sum();
+    }
   }
 
   private record Recent(List<OfTile> tiles, long untilNanos) {}
@@ -52,6 +66,7 @@ final class BoardCurves {
   private final Function<Query, Curves> history;
   private final BiConsumer<Set<String>, Boolean> flush;
   private final Clock clock;
+  private final long pointsMax;
   private final Map<StoredField, Sparkline> sparklines = new ConcurrentHashMap<>();
   private final Map<Board, CompletableFuture<Recent>> recent = new ConcurrentHashMap<>();
   private final Map<Board, Long> lastReadNanos = new ConcurrentHashMap<>();
@@ -60,7 +75,11 @@ final class BoardCurves {
   /// @param flush writes the waiting messages of the given measurements to the time series
   ///   database, like [HistoryEndpoints#flushForBoard]
   BoardCurves(
-      Function<Query, Curves> history, BiConsumer<Set<String>, Boolean> flush, Clock clock) {
+      Function<Query, Curves> history,
+      BiConsumer<Set<String>, Boolean> flush,
+      long heapBytes,
+      Clock clock) {
+    pointsMax = heapBytes / HEAP_BYTES_PER_POINT;
     this.history = history;
     this.flush = flush;
     this.clock = clock;
@@ -94,16 +113,21 @@ final class BoardCurves {
 
     Set<String> cardsWithoutSparkline = cardDevices(board);
     List<OfTile> tiles = new ArrayList<>();
+    long points = 0;
     for (BoardValues.Tile values : current) {
       Board.Tile tile = board.tiles().get(tiles.size());
       boolean hasSparkline =
           fitsSparkline(tile, values.latest())
               && (tile.size() != Board.Size.COMPACT
                   || (isMeasured(values) && cardsWithoutSparkline.remove(tile.device())));
-      tiles.add(
-          tile.measurement().isEmpty() || values.problem() != null
-              ? OfTile.NONE
-              : query(tile, values, hasSparkline));
+      if (tile.measurement().isEmpty() || values.problem() != null) {
+        tiles.add(OfTile.NONE);
+      } else if (points > pointsMax && tile.kind() != Board.Kind.VALUE) {
+        tiles.add(OfTile.TOO_MANY);
+      } else {
+        tiles.add(query(tile, values, hasSparkline));
+        points += tiles.getLast().points();
+      }
     }
     // The longer a board takes to query, the longer its result is cached.
     return new Recent(

@@ -64,6 +64,7 @@ public final class BoardEndpoints {
       Supplier<List<Alarm.Watch>> watches,
       Function<@Nullable Caller, TileDevices> devices,
       AuditLog audit,
+      long heapBytes,
       Clock clock) {
     this.devices = devices;
     store = DocumentStore.of(broker);
@@ -74,7 +75,7 @@ public final class BoardEndpoints {
     reader =
         new BoardReader(
             history::latestReadings,
-            new BoardCurves(history::curves, history::flushForBoard, clock),
+            new BoardCurves(history::curves, history::flushForBoard, heapBytes, clock),
             watches,
             clock);
   }

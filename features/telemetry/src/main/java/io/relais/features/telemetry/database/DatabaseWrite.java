@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the request thread.
 public final class DatabaseWrite {
-  /// How long to wait for the lock, or for the time series database to catch up. It is short
-  /// because Telegraf and Home Assistant time out after five seconds.
-  private static final Duration WAIT = Duration.ofSeconds(2);
+  /// How long to wait for memory or the lock, or for the time series database to catch up. It is
+  /// short because Telegraf and Home Assistant time out after five seconds.
+  public static final Duration WAIT = Duration.ofSeconds(2);
 
   private final String database;
   private final History history;

@@ -30,9 +30,10 @@ public interface Databases {
 
   /// Writes lines of line protocol, and returns when the accepted lines are stored durably.
   ///
+  /// @param bytes the length of `lines`
   /// @param unitNanos the precision of the timestamps
   /// @throws IOException if the database cannot accept points now. The request can be retried
-  WriteResult write(String name, InputStream lines, long unitNanos)
+  WriteResult write(String name, InputStream lines, long bytes, long unitNanos)
       throws IOException, InterruptedException;
 
   /// Waits until queries can read the points that were written so far.

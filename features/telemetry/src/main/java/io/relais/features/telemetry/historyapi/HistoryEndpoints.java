@@ -57,6 +57,11 @@ public final class HistoryEndpoints {
   private static final String RAW_DESCRIPTION =
       "Whether CSV contains strings unchanged, even if a spreadsheet would run them as formulas";
 
+  /// A page of series ends early at about this size, because a series can have 2,000 fields.
+  private static final long PAGE_BYTES = 8 << 20;
+
+  private static final int READING_BYTES = 200;
+
   private static final Pattern CALENDAR_STEP = Pattern.compile("(\\d{1,2})(mo|y)");
 
   private interface QueryTask<T extends @Nullable Object> {
@@ -252,9 +257,14 @@ public final class HistoryEndpoints {
                         && tags.matches(item.series))
             .limit(call.limit() + 1L)
             .toList();
+    int fitting = 0;
+    for (long bytes = 0; fitting < Math.min(found.size(), call.limit()) && bytes < PAGE_BYTES; ) {
+      Series series = found.get(fitting++).series;
+      bytes += series.key().length() + (long) READING_BYTES * series.latest().size();
+    }
     return Pages.first(
         found,
-        call,
+        fitting,
         item -> item.measurement + "/" + item.series.key(),
         item -> toApi.apply(item.measurement, item.series));
   }

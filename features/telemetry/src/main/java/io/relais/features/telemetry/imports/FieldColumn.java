@@ -215,7 +215,7 @@ final class FieldColumn {
         findings.note(name + " loses precision, unless the rule gives it the integer type.");
       }
     } else if (!cell.toString().isBlank()) {
-      firstLeftOut = leftOut++ == 0 ? cell.toString() : firstLeftOut;
+      firstLeftOut = leftOut++ == 0 ? Texts.cut(cell.toString(), 40) : firstLeftOut;
     }
     return value;
   }
@@ -306,8 +306,7 @@ final class FieldColumn {
     }
     if (leftOut > 0) {
       findings.note(
-          "%d values of %s are left out, like \"%s\"."
-              .formatted(leftOut, name, Texts.cut(firstLeftOut, 40)));
+          "%d values of %s are left out, like \"%s\".".formatted(leftOut, name, firstLeftOut));
     }
     if (textCount > 0) {
       String example = Texts.cut(firstText, 40);

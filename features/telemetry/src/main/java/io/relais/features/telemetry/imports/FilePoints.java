@@ -144,7 +144,7 @@ final class FilePoints implements PointSource {
   private void survey(FileRow row, TimeColumns.Written when, HiddenTags hidden) throws Unreadable {
     time.survey(when);
     hasDatesAlone = hasDatesAlone && when.isDateAlone();
-    Object series = List.of(takeTags(row), String.valueOf(row.measurement()));
+    String series = Fingerprint.of(Series.key(takeTags(row)) + row.measurement());
     if (row.measurement() != null && measurements.size() < 2) {
       measurements.add(row.measurement());
     }
@@ -254,7 +254,7 @@ final class FilePoints implements PointSource {
               points.put(values, column.field.name(), column.read(value));
             }
           }
-          long nanos = time.nanos(when, Series.key(tags));
+          long nanos = time.nanos(when, Fingerprint.of(Series.key(tags)));
           if (!values.isEmpty()) {
             points.add(new Points.Row(nanos, tags, values), false);
             taker.take(points.points().getFirst());

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.api.HistoryImport;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Series;
+import io.relais.telemetry.rule.Texts;
 import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 /// Owner: one import. Limits: [#NOTES_MAX] and [#SERIES_MAX].
 final class Findings {
   private static final int NOTES_MAX = 500;
+  private static final int NOTE_CHARS_MAX = 2_000;
   private static final int SERIES_MAX = 100_000;
   private static final int ROWS_SHOWN = 5;
 
@@ -43,13 +45,13 @@ final class Findings {
 
   void note(String sentence) {
     if (notes.size() < NOTES_MAX) {
-      notes.add(sentence);
+      notes.add(Texts.cut(sentence, NOTE_CHARS_MAX));
     }
   }
 
   void see(Point point) {
     times.accept(point.timeNanos());
-    if (series.size() < SERIES_MAX && series.add(Series.key(point.tags()))) {
+    if (series.size() < SERIES_MAX && series.add(Fingerprint.of(Series.key(point.tags())))) {
       tags.addAll(point.tags().keySet());
     }
     if (first.size() < ROWS_SHOWN) {

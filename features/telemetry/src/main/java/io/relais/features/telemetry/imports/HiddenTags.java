@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// be a tag.
 ///
 /// Owner: the pass that surveys a file. Limits: compares only against the rows in the first
-/// [#CHARS_MAX] characters.
+/// [#CHARS_MAX] characters, and remembers [#LABELS_MAX] values and column names of differing rows.
 final class HiddenTags {
   static final Pattern UNIT = Pattern.compile("(?i)unit|unit_of_measurement|einheit|unité|unidad");
 
   private static final long CHARS_MAX = 8 << 20;
   private static final int VALUES_MAX = 1_000;
+  private static final int LABELS_MAX = 100_000;
   private static final Pattern SOURCE =
       Pattern.compile(
           "(?i)(device|sensor|meter|node|station|machine|host|room|location|site|topic|channel|entity|metric|series|region|domain)[_ ]?(id|name|no)?");
@@ -39,12 +40,13 @@ final class HiddenTags {
   private final Map<String, Set<String>> values = new LinkedHashMap<>();
   private final Set<String> sources = new LinkedHashSet<>();
   private long chars;
+  private int labels;
 
   /// @param mayBeTag tests whether a column may be a tag, meaning that it is not known to be a
   ///   field
   void survey(FileRow row, String time, Object series, Predicate<String> mayBeTag) {
 
-    List<Object> moment = List.of(time, series);
+    List<Object> moment = List.of(Fingerprint.of(time), series);
     Map<String, @Nullable Object> first = firstRows.get(moment);
     if (first == null && chars > CHARS_MAX) {
       return;
@@ -62,8 +64,8 @@ final class HiddenTags {
       chars += first == null ? 100L + value.toString().length() : 0;
       if (!row.hasAllTags() && mayBeTag.test(name) && isLabel(name, value)) {
         Set<String> seen = values.computeIfAbsent(name, unused -> new HashSet<>());
-        if (seen.size() < VALUES_MAX) {
-          seen.add(value.toString());
+        if (seen.size() < VALUES_MAX && labels < LABELS_MAX && seen.add(value.toString())) {
+          labels++;
         }
         if (differs) {
           differing.add(name);
@@ -74,10 +76,16 @@ final class HiddenTags {
       }
     }
     if (first == null) {
-      firstRows.put(moment, row.cells());
+      Map<String, @Nullable Object> filled = new HashMap<>();
+      row.cells().entrySet().stream()
+          .filter(cell -> cell.getValue() != null)
+          .forEach(cell -> filled.put(cell.getKey(), cell.getValue()));
+      firstRows.put(moment, filled);
       chars += 200;
     } else if (conflicts
-        && (differences.size() < VALUES_MAX || differences.containsKey(differing))) {
+        && ((differences.size() < VALUES_MAX && labels < LABELS_MAX)
+            || differences.containsKey(differing))) {
+      labels += differences.containsKey(differing) ? 0 : differing.size();
       differences.merge(differing, 1L, Long::sum);
     }
   }

@@ -42,7 +42,7 @@ final class MessageRows {
   private final List<String> storedFields = new ArrayList<>();
   private final boolean getsLineProtocol;
   private final Map<String, FlattenedNames> paths = new HashMap<>(); // by field name prefix
-  private final Map<List<String>, Optional<String>> fields = new HashMap<>();
+  private final Map<String, Optional<String>> fields = new HashMap<>();
   // For each tag that `--tag NAME:VALUE` overrides, the first value that a topic gave it. A second
   // value would mean that the option merges different topics.
   private final Map<String, String> replacedLevels = new HashMap<>();
@@ -231,7 +231,7 @@ final class MessageRows {
   ///   the payload field that names the measured value
   private @Nullable String field(String prefix, String column, String topic, boolean wasLine)
       throws Unreadable {
-    List<String> key = List.of(prefix, column);
+    String key = Fingerprint.of(prefix + '\0' + column);
     Optional<String> field = fields.get(key);
     if (field == null) {
       if (fields.size() == FIELDS_MAX) {
@@ -278,7 +278,8 @@ final class MessageRows {
       }
       name = column.substring(Math.min(column.length(), valueField.length() + 1));
     }
-    FlattenedNames known = paths.computeIfAbsent(prefix, this::knownPaths);
+    FlattenedNames known =
+        paths.computeIfAbsent(Fingerprint.of(prefix), unused -> knownPaths(prefix));
     String path = known.known(name);
     if (path != null) {
       return path;

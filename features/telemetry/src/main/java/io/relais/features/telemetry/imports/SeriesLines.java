@@ -52,7 +52,8 @@ final class SeriesLines {
     }
     for (Point.Field field : point.fields()) {
       pending.fields.add(field);
-      bytes += 60 + (field.text() == null ? 0 : 40 + 2L * field.text().length());
+      bytes +=
+          60 + field.name().length() + (field.text() == null ? 0 : 40 + 2L * field.text().length());
     }
   }
 

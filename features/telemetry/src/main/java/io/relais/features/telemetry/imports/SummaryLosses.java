@@ -2,6 +2,7 @@ package io.relais.features.telemetry.imports;
 
 import io.relais.spi.Point;
 import io.relais.telemetry.history.History;
+import io.relais.telemetry.history.PointSize;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -14,15 +15,16 @@ import java.util.concurrent.TimeUnit;
 /// summaries (15-minute aggregates) are kept for data of their age. Such a point is either skipped,
 /// because a summary already covers it, or becomes part of a new summary.
 ///
-/// Owner: one import. Limits: buffers [#BATCH_POINTS] points.
+/// Owner: one import. Limits: buffers about [#BATCH_BYTES] of points.
 final class SummaryLosses {
-  private static final int BATCH_POINTS = 5_000;
+  private static final int BATCH_BYTES = 2 << 20;
 
   private final History history;
   private final String rule;
   private final boolean replaces;
   private final long oldestPointMillis;
   private final List<Point> batch = new ArrayList<>();
+  private long batchBytes;
   private long skipped;
   private long summarized;
   private boolean losesStrings;
@@ -38,7 +40,8 @@ final class SummaryLosses {
 
   void add(Point point) throws IOException {
     batch.add(point);
-    if (batch.size() == BATCH_POINTS) {
+    batchBytes += PointSize.of(point);
+    if (batchBytes >= BATCH_BYTES) {
       flush();
     }
   }
@@ -58,6 +61,7 @@ final class SummaryLosses {
       }
     }
     batch.clear();
+    batchBytes = 0;
   }
 
   long skipped() {

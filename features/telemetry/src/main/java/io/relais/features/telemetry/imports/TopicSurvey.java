@@ -23,6 +23,7 @@ final class TopicSurvey {
   static final String HOST = "host";
 
   private static final int NAMES_MAX = 10 * Rule.FIELDS_MAX;
+  private static final int NAME_CHARS_MAX = 1_000;
   private static final int TAG_VALUES_MAX = 100_000;
 
   /// The survey results for one candidate topic prefix, such as a tenant's prefix. They cover the
@@ -36,26 +37,31 @@ final class TopicSurvey {
     /// The tags that differ between rows of one topic.
     final Set<String> varyingTags = new HashSet<>();
 
-    private final Map<List<String>, String> firstValues = new HashMap<>(); // by topic and tag
+    private final Map<String, String> firstValues = new HashMap<>(); // by topic and tag
 
     private Matches(String prefix) {
       this.prefix = prefix;
     }
 
     private void add(String topic, FileRow row) {
-      if (columns.size() < NAMES_MAX) {
-        columns.addAll(row.cells().keySet());
-      }
+      row.cells().keySet().forEach(column -> addName(column, columns));
       row.tags()
           .forEach(
               (tag, value) -> {
-                String first = firstValues.get(List.of(topic, tag));
+                String key = Fingerprint.of(topic + '\0' + tag);
+                String first = firstValues.get(key);
                 if (first == null && firstValues.size() < TAG_VALUES_MAX) {
-                  firstValues.put(List.of(topic, tag), value);
-                } else if (first != null && !first.equals(value)) {
-                  varyingTags.add(tag);
+                  firstValues.put(key, Fingerprint.of(value));
+                } else if (first != null && !first.equals(Fingerprint.of(value))) {
+                  addName(tag, varyingTags);
                 }
               });
+    }
+
+    private static void addName(String name, Set<String> to) {
+      if (to.size() < NAMES_MAX && name.length() <= NAME_CHARS_MAX) {
+        to.add(name);
+      }
     }
   }
 

@@ -31,6 +31,11 @@ public final class LineParser {
   private static final String TOO_LONG = "the line is longer than 1 MiB";
   private static final int KEY_BYTES_MAX = 65_535;
   private static final int NAME_BYTES_MAX = 1_024;
+
+  // A database refuses half as many names. These limits keep the parsed form of a line small.
+  private static final int TAGS_MAX = 500;
+  private static final int FIELDS_MAX = 4_000;
+
   private static final long TIME_MAX = Long.MAX_VALUE - 1;
   private static final String ESCAPED_IN_TAGS = ", =";
   private static final String ESCAPED_IN_NAMES = ", =\"";
@@ -137,6 +142,7 @@ public final class LineParser {
       require(position < length, "missing fields");
       require(!isAt('='), "invalid tag format");
       require(tags.put(key, name(start, ESCAPED_IN_TAGS)) == null, "duplicate tags");
+      require(tags.size() <= TAGS_MAX, "a database can have at most 250 tag keys");
     }
     if (position > KEY_BYTES_MAX) {
       throw new InvalidLineException(
@@ -196,16 +202,27 @@ public final class LineParser {
       position++;
       require(position < length && !isAt(' ') && !isAt(','), "missing field value");
       fields.add(isAt('"') ? Point.Field.of(name, string()) : unquoted(name));
+      if (fields.size() == 2 * FIELDS_MAX) {
+        fields = new ArrayList<>(byName(fields).values());
+      }
     } while (skip(','));
     if (!hasNewNames) {
       return fields;
     }
-    Map<String, Point.Field> byName = new LinkedHashMap<>();
-    fields.forEach(field -> byName.put(field.name(), field));
-    byName.remove("time");
+    Map<String, Point.Field> byName = byName(fields);
     previousNames.clear();
     byName.keySet().stream().takeWhile(LineParser::isPlain).forEach(previousNames::add);
     return new ArrayList<>(byName.values());
+  }
+
+  /// Returns the last field of each name.
+  private static Map<String, Point.Field> byName(List<Point.Field> fields)
+      throws InvalidLineException {
+    Map<String, Point.Field> byName = new LinkedHashMap<>();
+    fields.forEach(field -> byName.put(field.name(), field));
+    byName.remove("time");
+    require(byName.size() <= FIELDS_MAX, "a database can have at most 2000 field keys");
+    return byName;
   }
 
   /// Reads a field name if the previous line had the same name at the same index, which is true for

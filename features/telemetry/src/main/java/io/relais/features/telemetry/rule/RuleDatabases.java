@@ -91,11 +91,11 @@ public record RuleDatabases(
   }
 
   @Override
-  public WriteResult write(String name, InputStream lines, long unitNanos)
+  public WriteResult write(String name, InputStream lines, long bytes, long unitNanos)
       throws IOException, InterruptedException {
     requireFinalized(telemetry);
     QuorumCheck.require(store);
-    return telemetry.write(name, lines, unitNanos);
+    return telemetry.write(name, lines, bytes, unitNanos);
   }
 
   public static void requireFinalized(Telemetry telemetry) {

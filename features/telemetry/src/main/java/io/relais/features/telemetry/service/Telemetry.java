@@ -9,6 +9,7 @@ import io.relais.features.telemetry.alarm.StoredPast;
 import io.relais.features.telemetry.alarm.TelemetryHealth;
 import io.relais.features.telemetry.alarm.ValueAlarms;
 import io.relais.features.telemetry.database.DatabaseWrite;
+import io.relais.features.telemetry.database.WriteMemory;
 import io.relais.features.telemetry.database.WriteResult;
 import io.relais.features.telemetry.history.HistoryFeed;
 import io.relais.features.telemetry.history.HistoryLossCheck;
@@ -99,6 +100,7 @@ public final class Telemetry implements AutoCloseable {
   private final Follower republisher;
   private final Throttle throttle;
   private final SeriesKeyCache seriesKeys;
+  private final WriteMemory writeMemory;
   private final Map<String, Running> sinks = new ConcurrentSkipListMap<>();
   private final Map<String, ActiveRule> rules = new ConcurrentSkipListMap<>();
   private final Worker checks = Worker.platform("telemetry", this::poll);
@@ -122,6 +124,7 @@ public final class Telemetry implements AutoCloseable {
     this.settings = settings;
     keeper = new StreamKeeper(store);
     seriesKeys = new SeriesKeyCache(heapBytes);
+    writeMemory = new WriteMemory(heapBytes, DatabaseWrite.WAIT);
     throttle = new Throttle(heapBytes);
     history = settings.history().open(folder, store::spareBytes, heapBytes);
     history.keepOldFormatWhile(() -> store.format() < ClusterFormats.FIFTH);
@@ -453,8 +456,9 @@ public final class Telemetry implements AutoCloseable {
 
   /// Writes line protocol data to a database. See [DatabaseWrite#run].
   ///
+  /// @param bytes the length of `lines`
   /// @param unitNanos the precision of the timestamps
-  public WriteResult write(String database, InputStream lines, long unitNanos)
+  public WriteResult write(String database, InputStream lines, long bytes, long unitNanos)
       throws IOException, InterruptedException {
     if (history.keptPointsMillis(database) == 0) {
       throw new IOException("the rule of the database is not in effect yet");
@@ -463,8 +467,11 @@ public final class Telemetry implements AutoCloseable {
       throw new IOException("the history is paused, because the disk is nearly full");
     }
     long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, clock.instant());
-    return new DatabaseWrite(database, history, feedOf(database), growthLock, clock.millis())
-        .run(lines, new LineParser(seriesKeys, unitNanos, nowNanos - nowNanos % unitNanos));
+    WriteMemory.Share share = writeMemory.reserve(bytes);
+    try (share) {
+      return new DatabaseWrite(database, history, feedOf(database), growthLock, clock.millis())
+          .run(lines, new LineParser(seriesKeys, unitNanos, nowNanos - nowNanos % unitNanos));
+    }
   }
 
   /// Waits until queries can see the points that were written to a database, so that a client can

@@ -7,6 +7,7 @@ import io.relais.features.telemetry.lines.WrittenLines;
 import io.relais.spi.Point;
 import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
+import io.relais.telemetry.history.PointSize;
 import io.relais.telemetry.rule.Arrival;
 import io.relais.telemetry.rule.Decoded;
 import io.relais.telemetry.rule.PointReader;
@@ -28,23 +29,30 @@ import java.util.concurrent.TimeoutException;
 ///
 /// Owner: its lock. The thread that holds the lock waits up to [#TIMEOUT_SECONDS] for the store.
 /// Limits: per rule, a call reads the newest [#MESSAGES_MAX] messages, and at most [#VALUES_MAX]
-/// values are kept.
+/// values or [#VALUE_BYTES_MAX] are kept. About [#READ_BYTES_MAX] are read at a time.
 public final class StreamTails {
   private static final int MESSAGES_MAX = 5_000;
   private static final int VALUES_MAX = 10_000;
+  private static final long VALUE_BYTES_MAX = 4 << 20;
+  private static final long READ_BYTES_MAX = 4 << 20;
   private static final long PAGE_BYTES = 2 << 20;
   private static final long TIMEOUT_SECONDS = 2;
 
   private record SeriesField(SortedMap<String, String> tags, String field) {}
 
   /// @param point a point with exactly one field
-  private record Value(Point point, long offset) {}
+  private record Value(Point point, long offset) {
+    long bytes() {
+      return PointSize.of(point);
+    }
+  }
 
   private static final class Tail {
     final ActiveRule active;
     final PointReader reader;
     final LinkedHashMap<SeriesField, Value> values = new LinkedHashMap<>(); // oldest first
     long nextOffset;
+    long valueBytes;
 
     Tail(ActiveRule active) {
       this.active = active;
@@ -69,16 +77,30 @@ public final class StreamTails {
   /// time series database, by data rule name.
   public synchronized Map<String, List<Point>> read(List<ActiveRule> rules) throws IOException {
     tails.entrySet().removeIf(tail -> historyOffset(tail.getKey()) >= tail.getValue().nextOffset);
+    Map<String, List<Point>> points = new HashMap<>();
     Map<Long, CompletableFuture<List<StreamBlock>>> pages = new HashMap<>();
+    long requestedBytes = 0;
     for (ActiveRule active : rules) {
       StreamState stream = store.streams().get(active.rule().name());
       if (stream != null && historyOffset(stream.id()) < stream.next()) {
         pages.put(stream.id(), requestPage(active, stream));
+        requestedBytes += Math.min(PAGE_BYTES, stream.bytes());
+      }
+      if (requestedBytes >= READ_BYTES_MAX) {
+        addPages(pages, points);
+        requestedBytes = 0;
       }
     }
-    lane.flush();
+    addPages(pages, points);
+    return points;
+  }
 
-    Map<String, List<Point>> points = new HashMap<>();
+  /// Waits for the requested pages, adds the newest values of their rules to `points`, and empties
+  /// `pages`.
+  private void addPages(
+      Map<Long, CompletableFuture<List<StreamBlock>>> pages, Map<String, List<Point>> points)
+      throws IOException {
+    lane.flush();
     for (Map.Entry<Long, Tail> entry : tails.entrySet()) {
       CompletableFuture<List<StreamBlock>> page = pages.get(entry.getKey());
       if (page != null) {
@@ -87,11 +109,12 @@ public final class StreamTails {
             .forEach(block -> block.entries().forEach(next -> add(tail, entry.getKey(), next)));
         long written = historyOffset(entry.getKey());
         tail.values.values().removeIf(value -> value.offset < written);
+        tail.valueBytes = tail.values.values().stream().mapToLong(Value::bytes).sum();
         points.put(
             tail.active.rule().name(), tail.values.values().stream().map(Value::point).toList());
       }
     }
-    return points;
+    pages.clear();
   }
 
   /// @return the offset up to which this node has written the stream's messages to its time series
@@ -142,10 +165,12 @@ public final class StreamTails {
         Value known = tail.values.get(key);
         if (known == null || known.point.timeNanos() <= point.timeNanos()) {
           var single = new Point(point.timeNanos(), point.tags(), List.of(field));
-          tail.values.putLast(key, new Value(single, entry.offset()));
+          var value = new Value(single, entry.offset());
+          tail.values.putLast(key, value);
+          tail.valueBytes += value.bytes() - (known == null ? 0 : known.bytes());
         }
-        if (tail.values.size() > VALUES_MAX) {
-          tail.values.pollFirstEntry();
+        while (tail.values.size() > VALUES_MAX || tail.valueBytes > VALUE_BYTES_MAX) {
+          tail.valueBytes -= tail.values.pollFirstEntry().getValue().bytes();
         }
       }
     }

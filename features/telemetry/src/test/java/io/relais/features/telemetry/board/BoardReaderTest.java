@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.board;
 
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Alarm;
@@ -29,7 +30,7 @@ class BoardReaderTest {
   private final BoardReader reader =
       new BoardReader(
           _ -> new LatestReadings(Map.of("plug", points), List.of()),
-          new BoardCurves(this::query, (_, _) -> {}, clock),
+          new BoardCurves(this::query, (_, _) -> {}, 10 << 10, clock),
           () -> alarms,
           clock);
 
@@ -126,5 +127,22 @@ class BoardReaderTest {
         .map(tile -> tile.sparkline() != null)
         .containsExactly(true, false, true);
     assertThat(read(manyCards, true)).allMatch(tile -> tile.sparkline() == null);
+  }
+
+  @Test
+  void charts_beyond_the_memory_of_a_board_say_so_and_are_not_queried() {
+    report(1, 1);
+    Board.Tile chart =
+        Json.MAPPER.readValue(
+            """
+            {"kind": "chart", "title": "", "measurement": "plug", "field": "power"}
+            """,
+            Board.Tile.class);
+
+    List<BoardValues.Tile> tiles = read(Collections.nCopies(30, chart), true);
+
+    assertThat(tiles.getFirst().curves()).isNotEmpty();
+    assertThat(tiles.getLast().problem()).contains("another board");
+    assertThat(queries).hasSizeLessThan(15);
   }
 }

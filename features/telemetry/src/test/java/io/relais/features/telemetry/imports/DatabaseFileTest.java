@@ -28,7 +28,7 @@ class DatabaseFileTest {
 
   /// A check that refuses every point with the field `extra`, as if the limit on fields had been
   /// reached.
-  private static final class Limits implements WriteCheck {
+  static final class Limits implements WriteCheck {
     @Override
     public @Nullable String check(Point point) {
       return point.fields().stream().anyMatch(field -> field.name().equals("extra"))

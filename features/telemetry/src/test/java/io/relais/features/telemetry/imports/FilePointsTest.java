@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Imports each sample file in `imports.txt` with several encodings and line endings, and also
 /// compressed with gzip.
@@ -75,6 +77,26 @@ class FilePointsTest {
     assertThatThrownBy(() -> cut.check(_ -> {})).hasMessageContaining("truncated");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10_000})
+  void json_rows_below_a_key_are_refused_with_advice_before_they_fill_the_heap(int chars)
+      throws IOException {
+    String row = "{\"time\": 1, \"log\": \"" + "x".repeat(chars) + "\"},";
+    String json = "{\"items\": [" + row.repeat(5_000_000 / row.length()) + "{}]}";
+
+    assertThatThrownBy(() -> open(json.getBytes(UTF_8), "").check(_ -> {}))
+        .isInstanceOf(QueryException.class)
+        .hasMessageContainingAll("4 million characters", "jq -c '.items[]'");
+  }
+
+  @Test
+  void the_limit_on_a_json_row_does_not_apply_to_the_file() throws Exception {
+    String row = "{\"time\": \"2026-03-01\", \"log\": \"" + "x".repeat(900_000) + "\"}";
+    String json = "[" + String.join(",", Collections.nCopies(6, row)) + "]";
+
+    assertThat(open(json.getBytes(UTF_8), "").check(_ -> {}).points()).isEqualTo(6);
+  }
+
   private static List<byte[]> savedVariants(String text) throws IOException {
     var packed = new ByteArrayOutputStream();
     try (var gzip = new GZIPOutputStream(packed)) {
@@ -90,13 +112,17 @@ class FilePointsTest {
   }
 
   private FilePoints open(byte[] saved, String title) throws IOException {
+    return open(Files.write(folder.resolve("file"), saved), title);
+  }
+
+  static FilePoints open(Path file, String title) {
     String[] option = title.replaceFirst(".*\\| ", "").split("=", 2);
     Map<String, String> options = option.length == 2 ? Map.of(option[0], option[1]) : Map.of();
     String rule =
         "{'filter': '%s', 'tags': ['room'], 'fields': [{'from': 'power', 'unit': 'W'}]}"
             .formatted(options.getOrDefault("filter", "air"));
     return new FilePoints(
-        Files.write(folder.resolve("file"), saved),
+        file,
         false,
         ConfigurationLoader.rule("air", Json.MAPPER.readTree(rule.replace('\'', '"'))).rule("air"),
         null,

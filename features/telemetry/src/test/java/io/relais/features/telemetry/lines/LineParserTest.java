@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.spi.Point;
 import io.relais.telemetry.rule.Unreadable;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Covers what `InfluxOracleTest` cannot compare: limits, fast paths and the intended differences
@@ -171,5 +173,21 @@ class LineParserTest {
     } catch (InvalidLineException _) {
       return Optional.empty();
     }
+  }
+
+  @Test
+  void a_line_with_far_more_names_than_a_database_can_have_is_refused_early() throws Exception {
+    String names = IntStream.range(0, 4_001).mapToObj(i -> "k" + i + "=1").collect(joining(","));
+
+    assertThatThrownBy(() -> parseOne("m " + names)).hasMessageContaining("2000 field keys");
+    assertThatThrownBy(() -> parseOne("m," + names + " v=1")).hasMessageContaining("250 tag keys");
+    assertThat(parseOne("m " + "v=1,".repeat(10_000) + "v=2").fields())
+        .containsExactly(Point.Field.of("v", 2));
+  }
+
+  private static Point parseOne(String line) throws IOException, InvalidLineException {
+    var scanner = new LineScanner(new ByteArrayInputStream(line.getBytes(UTF_8)));
+    assertThat(scanner.next()).isTrue();
+    return new LineParser(new SeriesKeyCache(0), 1, 0).parse(scanner);
   }
 }
