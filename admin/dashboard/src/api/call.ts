@@ -1,6 +1,7 @@
 import { members, noteMissing, ownNode } from "./cluster";
 import { forget, session } from "./session";
 import type { Calls, Problem } from "./types";
+import { noteWarning } from "./warnings";
 import { ROOT, segment } from "../root";
 
 /** The API said no, or did not answer. */
@@ -128,6 +129,8 @@ export async function send<K extends keyof Calls>(name: K, options: Options<K> =
     throw failure;
   }
   ownNode.value = response.headers.get("Relais-Node") ?? ownNode.peek();
+  const measurement = (options.query as { measurement?: string } | undefined)?.measurement;
+  noteWarning(JSON.stringify([name, options.path, measurement]), response.headers.get("Relais-Warning"));
   return response;
 }
 

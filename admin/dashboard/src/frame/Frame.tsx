@@ -20,6 +20,7 @@ import { SampleNotice } from "./SampleNotice";
 import { PasswordForm, signOut } from "./SignIn";
 import { entriesOf, entryOf, Siblings } from "./Siblings";
 import { isStale, StaleNotice } from "./StaleNotice";
+import { WarningNotice } from "./WarningNotice";
 import { useStartBoard } from "./start-board";
 
 /** Navigation and top bar around a page. */
@@ -102,6 +103,7 @@ export function Frame({ children }: { children: ComponentChildren }) {
         <main id="content" class={isStale() ? "main is-stale" : "main"} tabIndex={-1}>
           <StaleNotice />
           {ownNode.value !== null && awaySince.value === undefined && <ClusterNotice />}
+          <WarningNotice />
           <SampleNotice />
           <Siblings />
           {children}

@@ -115,6 +115,7 @@ function isMeasured(of: Alarm): boolean {
     "points-rejected",
     "limit-reached",
     "history-damaged",
+    "history-incomplete",
     "history-deletion-pending",
   ].includes(of.name);
 }

@@ -1,4 +1,4 @@
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { ownNode } from "../api/cluster";
 import type { Node } from "../api/types";
 import { t } from "../text";
@@ -13,6 +13,15 @@ const TONES: Record<string, Tone> = {
   draining: "warn",
   "no-quorum": "bad",
   gone: "bad",
+};
+
+const HISTORY_TONES: Record<string, Tone> = {
+  complete: "good",
+  checking: "warn",
+  copying: "warn",
+  stalled: "bad",
+  partial: "bad",
+  damaged: "bad",
 };
 
 /** A row for each node: its state, its load, and in a cluster how well it keeps up. */
@@ -42,6 +51,7 @@ export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
       { ...figure(words.lag, num, (one) => one.lag), width: "5.25rem" },
       // 0 means that the node had nothing to replicate.
       figure(words.replication, millis, (one) => one.replicationMillisP99 || null),
+      { key: "history", title: words.history, width: "9rem", cell: (one) => <HistoryState of={one} /> },
     );
   }
   return <Table label={t().frame.pages.nodes} columns={columns} rows={nodes} rowKey={(one) => one.id} />;
@@ -49,6 +59,19 @@ export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
 
 export function NodeState({ of }: { of: Node }) {
   return <State tone={TONES[of.state]}>{t().nodes.states[of.state] ?? of.state}</State>;
+}
+
+function HistoryState({ of }: { of: Node }): JSX.Element {
+  const history = of.history;
+  if (!history) {
+    return <>–</>;
+  }
+  const progress = history.totalBytes > 0 ? ` ${percent(Math.floor((100 * history.copiedBytes) / history.totalBytes))}` : "";
+  return (
+    <span title={history.detail ?? undefined}>
+      <State tone={HISTORY_TONES[history.state]}>{(t().nodes.historyStates[history.state] ?? history.state) + progress}</State>
+    </span>
+  );
 }
 
 function Rate({ node, name, now }: { node: string; name: string; now: number }) {

@@ -4,6 +4,7 @@ import { call } from "../../api/call";
 import type { BoardValues } from "../../api/types";
 import { useAsked } from "../../api/use";
 import { isStale, StaleNotice } from "../../frame/StaleNotice";
+import { WarningNotice } from "../../frame/WarningNotice";
 import { t } from "../../text";
 import { cut, Notice, Page, Unanswered } from "../../ui";
 import { withCurves } from "./cards";
@@ -33,6 +34,7 @@ export default function Wall(): JSX.Element {
   return (
     <main class={isStale() ? "main is-stale" : "main"}>
       <StaleNotice />
+      <WarningNotice />
       <Page title={cut(values.data?.board.name ?? t().boards.board)}>
         {values.data ? (
           <Tiles of={withCurves(values.data, curves.data)} isCurrent={!values.stale} />

@@ -70,6 +70,16 @@ export const nodes = {
   upgradePending: "All nodes run the new version. Some new features are unavailable until you finalize the upgrade.",
   finalize: "Finalize upgrade",
   finalizeText: "After you finalize, earlier versions can no longer run in this cluster. This cannot be undone.",
+  history: "History",
+  warns: "The node reports a warning.",
+  historyStates: {
+    complete: "complete",
+    checking: "checking",
+    copying: "copying",
+    stalled: "stalled",
+    partial: "partial",
+    damaged: "damaged",
+  } as Record<string, string>,
   states: {
     ready: "ready",
     starting: "starting",

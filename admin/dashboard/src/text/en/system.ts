@@ -259,6 +259,7 @@ export const system = {
     "limit-reached": "A limit was reached",
     "backlog-high": "A backlog is filling up",
     "history-deletion-pending": "History data is about to expire",
+    "history-incomplete": "The history is incomplete",
     "history-damaged": "The history was damaged",
     "value-out-of-range": "A value is out of range",
     "value-missing": "A series has stopped reporting",

@@ -72,6 +72,16 @@ export const nodes: typeof English = {
     "Todos los nodos ejecutan la nueva versión. Algunas funciones no están disponibles hasta que finalice la actualización.",
   finalize: "Finalizar la actualización",
   finalizeText: "Las versiones anteriores ya no podrán funcionar en este clúster. No se puede deshacer.",
+  history: "Historial",
+  warns: "El nodo informa de una advertencia.",
+  historyStates: {
+    complete: "completo",
+    checking: "comprobando",
+    copying: "copiando",
+    stalled: "detenido",
+    partial: "parcial",
+    damaged: "dañado",
+  },
   states: {
     ready: "listo",
     starting: "arrancando",

@@ -264,6 +264,7 @@ export const system: typeof English = {
     "limit-reached": "Se alcanzó un límite",
     "backlog-high": "Demasiados mensajes esperan a un destino",
     "history-deletion-pending": "Hay datos del historial a punto de caducar",
+    "history-incomplete": "El historial está incompleto",
     "history-damaged": "El historial se ha dañado",
     "value-out-of-range": "Un valor está fuera de rango",
     "value-missing": "Una serie no envía datos",

@@ -75,6 +75,16 @@ export const nodes: typeof English = {
     "Tous les nœuds exécutent la nouvelle version. Certaines fonctions restent indisponibles tant que la mise à niveau n’est pas finalisée.",
   finalize: "Finaliser la mise à niveau",
   finalizeText: "Les versions antérieures ne pourront plus tourner dans ce cluster. C’est irréversible.",
+  history: "Historique",
+  warns: "Le nœud signale un avertissement.",
+  historyStates: {
+    complete: "complet",
+    checking: "vérification",
+    copying: "copie",
+    stalled: "bloqué",
+    partial: "partiel",
+    damaged: "endommagé",
+  },
   states: {
     ready: "prêt",
     starting: "démarrage",

@@ -264,6 +264,7 @@ export const system: typeof English = {
     "limit-reached": "Une limite a été atteinte",
     "backlog-high": "Trop de messages attendent une destination",
     "history-deletion-pending": "Des données de l’historique vont expirer",
+    "history-incomplete": "L’historique est incomplet",
     "history-damaged": "L’historique a été endommagé",
     "value-out-of-range": "Une valeur est hors plage",
     "value-missing": "Une série n’envoie plus de données",

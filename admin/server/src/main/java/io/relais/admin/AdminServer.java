@@ -53,6 +53,7 @@ import io.relais.broker.listener.TlsSettings;
 import io.relais.node.AdminListener;
 import io.relais.node.Node;
 import io.relais.node.context.ApiParts;
+import io.relais.node.feature.HistoryKeeper;
 import io.relais.node.feature.MessageInspector;
 import io.relais.node.feature.SessionProvider;
 import io.relais.node.settings.Settings;
@@ -153,7 +154,14 @@ public final class AdminServer implements AdminListener {
       }
       throw e;
     }
-    members = new Members(broker, version, this::address, node::isReady, data);
+    members =
+        new Members(
+            broker,
+            version,
+            this::address,
+            node::isReady,
+            data,
+            node.features().all(HistoryKeeper.class));
     traces = new Traces(broker, data);
     var watches = new RemoteWatches(broker.history(), broker.store().node());
     var topics = new TopicWatch(broker);
@@ -203,7 +211,8 @@ public final class AdminServer implements AdminListener {
     var operations = new Operations();
     new SessionEndpoints(accounts, tokens, audit, knownPassword).addTo(operations);
     new NodeEndpoints(members, node::describeListeners).addTo(operations);
-    new ClusterEndpoints(broker.store(), audit).addTo(operations);
+    new ClusterEndpoints(broker.store(), node.features().all(HistoryKeeper.class), audit)
+        .addTo(operations);
     new ClientEndpoints(broker, audit).addTo(operations);
     new DeviceEndpoints(broker, audit, rpc).addTo(operations);
     new MessageEndpoints(broker, audit, audience, inspectors).addTo(operations);

@@ -68,6 +68,11 @@ public final class ApiClient implements AutoCloseable {
   /// ends with `...`.
   public static final String DECLARED_HEADER = "Relais-Declared";
 
+  /// The response header that explains why a successful response may be incomplete, or what else
+  /// the user should know about it.
+  public static final String WARNING_HEADER = "Relais-Warning";
+
+  private static final int WARNINGS_MAX = 20;
   private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
   private static final String DATA = "data:";
   private static final String EVENT = "event:";
@@ -80,6 +85,7 @@ public final class ApiClient implements AutoCloseable {
   private volatile boolean cluster;
   private final Set<String> missing = new ConcurrentSkipListSet<>();
   private final Set<String> changedDeclaredEntries = new CopyOnWriteArraySet<>();
+  private final Set<String> warnings = new CopyOnWriteArraySet<>();
 
   /// Creates a client that uses the JDK's default trust store for HTTPS. It connects at its first
   /// request.
@@ -162,6 +168,14 @@ public final class ApiClient implements AutoCloseable {
   /// manages from YAML files, so the next `apply` will undo these changes.
   public List<String> changedDeclaredEntries() {
     return List.copyOf(changedDeclaredEntries);
+  }
+
+  /// Returns the warnings that responses have carried since the last call of this method, such as
+  /// that a node is still copying the history. At most 20 different warnings are kept.
+  public List<String> takeWarnings() {
+    List<String> taken = List.copyOf(warnings);
+    taken.forEach(warnings::remove);
+    return taken;
   }
 
   /// Signs in with a dashboard account, and uses the session's token for all further requests.
@@ -288,6 +302,9 @@ public final class ApiClient implements AutoCloseable {
     try {
       HttpResponse<T> response = http.send(request, handler);
       response.headers().firstValue(DECLARED_HEADER).ifPresent(this::recordDeclaredEntries);
+      if (warnings.size() < WARNINGS_MAX) {
+        response.headers().firstValue(WARNING_HEADER).ifPresent(warnings::add);
+      }
       return response;
     } catch (ConnectException | HttpConnectTimeoutException e) {
       throw new IOException(

@@ -1,5 +1,6 @@
 package io.relais.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// @param aggregate The aggregate function of the query: `mean`, `time-weighted-mean`, `min`,
 ///   `max`, `last`, `count`, `sum`, `increase`, `p1` to `p99`, `changes` or `none`. Null only in
 ///   responses from earlier releases.
+/// @param warning Why points may be missing from this result, for example because the node is still
+///   copying the history. Null if no such reason is known.
 public record Curves(
     List<Curve> series,
     Instant from,
@@ -29,7 +32,21 @@ public record Curves(
     Instant upTo,
     boolean truncated,
     List<Gap> gaps,
-    @Nullable String aggregate) {
+    @Nullable String aggregate,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {
+  /// Creates a result without a warning.
+  public Curves(
+      List<Curve> series,
+      Instant from,
+      Instant to,
+      long stepMillis,
+      Instant upTo,
+      boolean truncated,
+      List<Gap> gaps,
+      @Nullable String aggregate) {
+    this(series, from, to, stepMillis, upTo, truncated, gaps, aggregate, null);
+  }
+
   /// Creates a result with `aggregate` set to null, for programs written for earlier releases.
   public Curves(
       List<Curve> series,

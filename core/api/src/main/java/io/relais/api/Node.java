@@ -47,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// @param upgradePending Whether all nodes run a new version, but the upgrade has not been
 ///   finalized with `relais ctl cluster finalize` yet. Null if the node is unreachable or has not
 ///   joined the cluster yet.
+/// @param history Whether the node's history has all points. Null if the node is unreachable, is a
+///   single node, has not joined the cluster yet, or runs a version before 1.4.0.
 public record Node(
     String id,
     @Nullable String version,
@@ -66,7 +68,52 @@ public record Node(
     @Nullable Long heapMaxBytes,
     @Nullable Long diskFreeBytes,
     @Nullable Long diskTotalBytes,
-    @Nullable Boolean upgradePending) {
+    @Nullable Boolean upgradePending,
+    @Nullable HistoryStatus history) {
+
+  /// Creates a node with `history` set to null, for programs written for earlier releases.
+  public Node(
+      String id,
+      @Nullable String version,
+      String state,
+      String role,
+      @Nullable String address,
+      int connections,
+      long uptimeSeconds,
+      @Nullable Long lag,
+      @Nullable Long leaderChanges,
+      @Nullable Double replicationMillisP99,
+      @Nullable Double messagesReceivedPerSecond,
+      @Nullable Double messagesSentPerSecond,
+      @Nullable Double cpuPercent,
+      @Nullable String log,
+      @Nullable Long heapUsedBytes,
+      @Nullable Long heapMaxBytes,
+      @Nullable Long diskFreeBytes,
+      @Nullable Long diskTotalBytes,
+      @Nullable Boolean upgradePending) {
+    this(
+        id,
+        version,
+        state,
+        role,
+        address,
+        connections,
+        uptimeSeconds,
+        lag,
+        leaderChanges,
+        replicationMillisP99,
+        messagesReceivedPerSecond,
+        messagesSentPerSecond,
+        cpuPercent,
+        log,
+        heapUsedBytes,
+        heapMaxBytes,
+        diskFreeBytes,
+        diskTotalBytes,
+        upgradePending,
+        null);
+  }
 
   /// Creates a node with `heapUsedBytes`, `heapMaxBytes`, `diskFreeBytes`, `diskTotalBytes` and
   /// `upgradePending` set to null, for programs written for earlier releases.

@@ -1,5 +1,6 @@
 package io.relais.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,5 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// @param rows The rows, each with one value per column. A value is null for SQL NULL, and strings
 ///   are truncated to 10,000 characters.
 /// @param truncated Whether rows were left out because the result exceeds 10,000 rows or 8 MiB.
+/// @param warning Why points may be missing from this result, for example because the node is still
+///   copying the history. Null if no such reason is known.
 public record SqlResult(
-    List<String> columns, List<List<@Nullable Object>> rows, boolean truncated) {}
+    List<String> columns,
+    List<List<@Nullable Object>> rows,
+    boolean truncated,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {
+  /// Creates a result without a warning.
+  public SqlResult(List<String> columns, List<List<@Nullable Object>> rows, boolean truncated) {
+    this(columns, rows, truncated, null);
+  }
+}

@@ -100,11 +100,12 @@ public final class ApiRouter implements WebServer.Handler {
         refusals.count(limit.reason());
       }
       fail(exchange, e, foreign);
-    } catch (IOException e) {
-      throw e; // the client has disconnected
     } catch (RejectedExecutionException | InterruptedException e) {
       LOG.debug("The node stopped before it responded to a request: {}", e.toString());
     } catch (Exception e) {
+      if (e instanceof IOException failure && exchange.hasClientFailed()) {
+        throw failure;
+      }
       // The query string is not logged, because it can contain an API key.
       LOG.error(
           "{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI().getRawPath(), e);

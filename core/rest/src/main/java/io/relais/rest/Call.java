@@ -1,5 +1,6 @@
 package io.relais.rest;
 
+import io.relais.api.ApiClient;
 import io.relais.api.Json;
 import io.relais.rest.http.Exchange;
 import io.relais.runtime.problem.ApiException;
@@ -21,6 +22,7 @@ import tools.jackson.databind.DatabindException;
 public final class Call {
   static final int LIMIT = 100;
   public static final int LIMIT_MAX = 1_000;
+  private static final int WARNING_CHARS_MAX = 1_000;
 
   /// The separator between the values of a query parameter that appears several times.
   static final String SEPARATOR = "\0";
@@ -274,6 +276,20 @@ public final class Call {
   /// The address of the client.
   public String address() {
     return origin.address;
+  }
+
+  /// Adds a warning to the response, which `relais ctl` and the dashboard show.
+  ///
+  /// @param text the warning, or null for none
+  public void warn(@Nullable String text) {
+    if (text != null) {
+      String printable = text.replaceAll("[^ -~]", "?");
+      exchange()
+          .getResponseHeaders()
+          .set(
+              ApiClient.WARNING_HEADER,
+              printable.substring(0, Math.min(printable.length(), WARNING_CHARS_MAX)));
+    }
   }
 
   /// Records the names of the objects, such as users, that this request has changed. The response

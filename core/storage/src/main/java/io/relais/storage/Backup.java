@@ -1,6 +1,7 @@
 package io.relais.storage;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
@@ -24,12 +25,15 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /// A copy of a store as one zip file, with these entries:
 ///
 /// - `relais-backup`: the format version
 /// - `secrets`: what a restore must know about the stored secrets
 /// - `history/`: the files of the built-in time series database
+/// - `history/incomplete.txt`: what that database lacks, if it is known to be incomplete. Earlier
+///   versions restore it as a file, which does no harm
 /// - `state/`: the files of the key-value store (sessions, messages, users and so on)
 /// - `end`: a marker that shows that the backup is complete
 public final class Backup {
@@ -40,6 +44,8 @@ public final class Backup {
   private static final String STATE = "state/";
   private static final String HISTORY = DataDirectory.HISTORY + "/";
   private static final String SECRETS = "secrets";
+  private static final String HISTORY_WARNING = HISTORY + "incomplete.txt";
+  private static final int WARNING_BYTES_MAX = 4_096;
   private static final int SECRETS_BYTES_MAX = 1 << 20;
   private static final String END = "end";
   private static final int HEAD_BYTES_MAX = 200;
@@ -69,10 +75,12 @@ public final class Backup {
   ///   afterwards
   /// @param checkpoint creates the folder that is passed to it, with a copy of the key-value
   ///   store's files
+  /// @param historyWarning what the history lacks, or null if it is complete
   public static void write(
       Path folder,
       Consumer<Path> checkpoint,
       Lender history,
+      @Nullable String historyWarning,
       Supplier<byte[]> secrets,
       OutputStream to)
       throws IOException {
@@ -88,6 +96,7 @@ public final class Backup {
             // Then every message that is missing from the copied time series is still waiting in
             // the copied store.
             checkpoint.accept(copy);
+            requireReadable(files);
             zip.putNextEntry(new ZipEntry(HEAD));
             zip.write(HEAD_TEXT.getBytes(US_ASCII));
             zip.closeEntry();
@@ -96,6 +105,11 @@ public final class Backup {
             zip.closeEntry();
             add(files, HISTORY, zip);
           });
+      if (historyWarning != null) {
+        zip.putNextEntry(new ZipEntry(HISTORY_WARNING));
+        zip.write(historyWarning.getBytes(UTF_8));
+        zip.closeEntry();
+      }
       try (Stream<Path> files = Files.list(copy)) {
         add(files.sorted().toList(), STATE, zip);
       }
@@ -109,6 +123,15 @@ public final class Backup {
     }
   }
 
+  /// Fails before the first byte is written, while the caller can still report an error.
+  private static void requireReadable(List<Path> files) throws IOException {
+    for (Path file : files) {
+      if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+        throw new IOException(file + " is not a readable file");
+      }
+    }
+  }
+
   private static void add(List<Path> files, String prefix, ZipOutputStream zip) throws IOException {
     for (Path file : files) {
       zip.putNextEntry(new ZipEntry(prefix + file.getFileName()));
@@ -119,12 +142,18 @@ public final class Backup {
 
   /// Restores a backup into an empty or missing directory, either completely or not at all.
   ///
+  /// @param historyWarning is told what the history of the backup lacks, if it is incomplete
   /// @throws IOException if the restore fails. The message is a complete sentence that explains why
-  public static void restore(InputStream from, Path into, TableEngine engine, SecretsReader secrets)
+  public static void restore(
+      InputStream from,
+      Path into,
+      TableEngine engine,
+      SecretsReader secrets,
+      Consumer<String> historyWarning)
       throws IOException {
     try (DataDirectory directory = DataDirectory.openToFill(into, engine)) {
       try {
-        directory.complete(extract(from, directory.importing(), secrets));
+        directory.complete(extract(from, directory.importing(), secrets, historyWarning));
       } catch (EOFException e) {
         directory.deleteImport();
         throw new IOException(INCOMPLETE, e);
@@ -139,7 +168,8 @@ public final class Backup {
   }
 
   /// @return the version number of the backup's store format
-  private static int extract(InputStream from, Path folder, SecretsReader secrets)
+  private static int extract(
+      InputStream from, Path folder, SecretsReader secrets, Consumer<String> historyWarning)
       throws IOException {
     PrivateFiles.createFolder(folder);
     Path history = folder.resolve(DataDirectory.HISTORY);
@@ -165,6 +195,10 @@ public final class Backup {
         }
         if (name.equals(SECRETS)) {
           secrets.read(zip.readNBytes(SECRETS_BYTES_MAX));
+          continue;
+        }
+        if (name.equals(HISTORY_WARNING)) {
+          historyWarning.accept(new String(zip.readNBytes(WARNING_BYTES_MAX), UTF_8));
           continue;
         }
         boolean isHistory = name.startsWith(HISTORY);

@@ -2,6 +2,7 @@ package io.relais.cli;
 
 import io.relais.server.config.Configuration;
 import io.relais.server.store.ClusterRecovery;
+import io.relais.server.store.StoreFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -61,6 +62,10 @@ final class RecoverCommand implements Callable<Integer> {
         recovered.lastEntry() <= 0
             ? "Kept this data:"
             : "Kept this node's data up to entry " + recovered.lastEntry() + " of the log:");
+    if (recovered.checked().history() == StoreFiles.HistoryCheck.CHECKED
+        && recovered.checked().isSound()) {
+      out.printf("%-18s %d%n", "history points", StoreFiles.countPoints(path));
+    }
     StoreCommand.print(recovered.checked(), out);
     out.println();
     recovered.notes().forEach(note -> out.println(note + "."));

@@ -17,10 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -118,7 +120,7 @@ final class StoreCommand implements Runnable {
   }
 
   static void print(StoreFiles.Checked checked, PrintWriter out) {
-    print(checked, history(checked), null, out);
+    print(checked, history(checked), List.of(), out);
   }
 
   private static String history(StoreFiles.Checked checked) {
@@ -128,7 +130,7 @@ final class StoreCommand implements Runnable {
   /// Prints the result of a check. The last line is the verdict, which is `OK` only if there is no
   /// damage and no warning.
   private static void print(
-      StoreFiles.Checked checked, String history, @Nullable String warning, PrintWriter out) {
+      StoreFiles.Checked checked, String history, List<String> warnings, PrintWriter out) {
     numbers(checked.contents())
         .forEach(
             (name, number) -> {
@@ -150,12 +152,10 @@ final class StoreCommand implements Runnable {
     if (skipsHistory) {
       out.println("WARNING: the history was not checked, because this installation cannot read it");
     }
-    if (warning != null) {
-      out.println("WARNING: " + warning);
-    }
+    warnings.forEach(warning -> out.println("WARNING: " + Printable.line(warning)));
     if (!checked.isSound()) {
       out.println("DAMAGED in %d places".formatted(checked.damageCount()));
-    } else if (warning == null && !skipsHistory) {
+    } else if (warnings.isEmpty() && !skipsHistory) {
       out.println("OK");
     }
   }
@@ -230,12 +230,15 @@ final class StoreCommand implements Runnable {
     if (checked.isSound()) {
       printOutgoing(into, isIsolated, out);
     }
+    List<String> warnings = new ArrayList<>(historyWarnings(restored));
+    if (!restored.hasAllKeys()) {
+      warnings.add(
+          "the encryption key is missing, so the stored secrets cannot be read. Everything else was restored; see 'secrets' above");
+    }
     print(
         checked,
         checked.history() == StoreFiles.HistoryCheck.NONE ? "not in this backup" : "restored",
-        restored.hasAllKeys()
-            ? null
-            : "the encryption key is missing, so the stored secrets cannot be read. Everything else was restored; see 'secrets' above",
+        warnings,
         out);
     out.flush();
     if (!restored.hasAllKeys() && (keyFile != null || given != null)) {
@@ -245,6 +248,10 @@ final class StoreCommand implements Runnable {
               : keyFile + " lacks a key that this backup needs. Everything else was restored");
     }
     return checked.isSound() ? 0 : Failures.FAILED;
+  }
+
+  private static List<String> historyWarnings(StoreFiles.Restored restored) {
+    return Stream.ofNullable(restored.historyWarning()).toList();
   }
 
   private static List<String> keysIn(@Nullable Path file) throws IOException {
@@ -310,9 +317,9 @@ final class StoreCommand implements Runnable {
         restored.hasAllKeys()
             ? "complete"
             : "not checked; a restore needs the encryption key or passphrase");
-    print(restored.checked(), out);
+    print(restored.checked(), history(restored.checked()), historyWarnings(restored), out);
     out.flush();
-    return restored.checked().isSound() ? 0 : Failures.FAILED;
+    return restored.checked().isSound() && restored.historyWarning() == null ? 0 : Failures.FAILED;
   }
 
   // ---- reset-password

@@ -2,6 +2,7 @@ package io.relais.manager;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.ApiFailure;
+import io.relais.manager.deployment.Histories;
 import io.relais.manager.group.Group;
 import io.relais.manager.group.Instance;
 import io.relais.manager.host.LocalHost;
@@ -31,7 +32,7 @@ public record GroupStatus(
   /// @param dashboard the dashboard URL, or null if the dashboard is reachable only through the SSH
   ///   tunnel of `relais manager open`
   /// @param connections the number of connections, or null for a broker other than Relais
-  /// @param problem the reason why part of the status is missing, or null
+  /// @param problem why part of the status is missing or the history is not complete, or null
   public record Entry(
       String name,
       String state,
@@ -62,6 +63,7 @@ public record GroupStatus(
           state = health.equals(Installation.READY) ? "running" : health;
           dashboard = installation.hasHttps() ? installation.instance.httpsUrl() : dashboard;
           node = installation.nodes().getOrDefault(installation.name(), node);
+          problem = Histories.problem(node);
         }
       } catch (IOException e) {
         problem = e.getMessage() + (state.equals("unreachable") ? ifUnreachable : "");

@@ -6,6 +6,7 @@ import io.relais.manager.cloud.Preflight;
 import io.relais.manager.deployment.Backups;
 import io.relais.manager.deployment.Deployment;
 import io.relais.manager.deployment.Fleet;
+import io.relais.manager.deployment.Histories;
 import io.relais.manager.deployment.MemberLists;
 import io.relais.manager.deployment.NewInstances;
 import io.relais.manager.deployment.Rebuild;
@@ -214,7 +215,11 @@ public final class ManagedGroup implements AutoCloseable {
     Optional<Ready> ready = prepare(group().image() == null ? group().packageId() : null);
     if (ready.isPresent()) {
       group = group().withPackage(ready.get().packageId());
-      deploy(ready.get().fleet());
+      Fleet fleet = ready.get().fleet();
+      deploy(fleet);
+      if (group().image() == null) {
+        new Histories(fleet, steps, options.timeout).awaitComplete(fleet.all);
+      }
     }
   }
 
@@ -294,7 +299,7 @@ public final class ManagedGroup implements AutoCloseable {
   private IOException rescue(List<Installation> remaining, Set<String> lost) throws IOException {
     for (Installation node : remaining) {
       if (!node.health().equals(Installation.SILENT)) {
-        new Backups(files, steps, secrets).takeAutomatic(node);
+        new Backups(files, steps, secrets).takeAutomatic(node, remaining);
         break;
       }
     }
@@ -338,6 +343,11 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param target a file or a folder, or null for the manager's backup folder for this broker
   /// @return the backup file
   public Path backUp(@Nullable Path target) throws IOException {
+    return backUp(target, true);
+  }
+
+  /// Like [#backUp(Path)], but can leave out the history.
+  public Path backUp(@Nullable Path target, boolean withHistory) throws IOException {
     lockConsistentGroup();
     requireRelais();
     var backups = new Backups(files, steps, secrets);
@@ -345,7 +355,10 @@ public final class ManagedGroup implements AutoCloseable {
     if (source.isUp()) {
       fleet(List.of(source)).ensureKey();
     }
-    return backups.take(source, target);
+    if (withHistory && !options.isDry) {
+      source = backups.preferComplete(source, chosen(List.of()));
+    }
+    return backups.take(source, target, withHistory);
   }
 
   /// Replaces the broker's data with a backup. Installs the broker first, if necessary.
@@ -564,6 +577,13 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param force whether to continue even if the node's host is unreachable, or the node is not in
   ///   the broker's definition file
   public void remove(String name, boolean force) throws IOException {
+    remove(name, force, false);
+  }
+
+  /// Like [#remove(String, boolean)].
+  ///
+  /// @param discardsHistory whether to continue even if no other node has all points of its history
+  public void remove(String name, boolean force, boolean discardsHistory) throws IOException {
     lockConsistentGroup();
     List<Instance> rest = group().without(name).instances();
     Group.require(!rest.isEmpty(), name + " is the last instance; use `relais manager destroy`");
@@ -571,10 +591,11 @@ public final class ManagedGroup implements AutoCloseable {
         force && rest.equals(group().instances()) ? List.of() : chosen(List.of(name));
     if (group().provider().isCloud()) {
       if (Cloud.wasUsed(files, group())) {
-        removeMachine(name, leaving, force);
+        removeMachine(name, leaving, force, discardsHistory);
       }
     } else if (mayHaveChangedHosts()) {
-      steps.each(leaveCluster(name, leaving, force), node -> uninstall(node, false));
+      steps.each(
+          leaveCluster(name, leaving, force, discardsHistory), node -> uninstall(node, false));
     }
     forget(name);
   }
@@ -583,7 +604,8 @@ public final class ManagedGroup implements AutoCloseable {
     return group().packageId() != null || files.installed().isPresent();
   }
 
-  private void removeMachine(String name, List<Installation> leaving, boolean force)
+  private void removeMachine(
+      String name, List<Installation> leaving, boolean force, boolean discardsHistory)
       throws IOException {
     var cloud = new Cloud(files, group(), steps);
     Set<String> lost = cloud.plan(name, force);
@@ -601,7 +623,7 @@ public final class ManagedGroup implements AutoCloseable {
       // fail, for example if the cloud quota is too small for the other machines.
       forget(name);
     } else if (group().packageId() != null) {
-      var _ = leaveCluster(name, leaving, force || lost.contains(name));
+      var _ = leaveCluster(name, leaving, force || lost.contains(name), discardsHistory);
     }
     group = cloud.apply();
   }
@@ -626,7 +648,8 @@ public final class ManagedGroup implements AutoCloseable {
   /// Removes an instance from the cluster, and from the configuration of the other nodes.
   ///
   /// @return a list with the removed instance, or an empty list if its host does not respond
-  private List<Installation> leaveCluster(String name, List<Installation> leaving, boolean force)
+  private List<Installation> leaveCluster(
+      String name, List<Installation> leaving, boolean force, boolean discardsHistory)
       throws IOException {
     List<Installation> reached = surveyToDelete(leaving, force);
     var others =
@@ -639,7 +662,10 @@ public final class ManagedGroup implements AutoCloseable {
       var _ = others.anyUp();
       others.ensureKey();
       if (others.members().containsKey(name)) {
-        others.leave(name);
+        others.leave(
+            name,
+            leaving.stream().anyMatch(node -> reached.contains(node) && node.lastSurvey().joined()),
+            discardsHistory);
       }
     } else if (leaving.stream().anyMatch(node -> !node.lastSurvey().good().isEmpty())) {
       throw new IOException(

@@ -160,8 +160,8 @@ class DisasterTest {
 
   @Test
   void a_log_with_a_later_entry_is_newer_than_a_longer_log() {
-    var formerLeader = new RecoveredLog(Instant.ofEpochSecond(10), 500, List.of());
-    var follower = new RecoveredLog(Instant.ofEpochSecond(12), 400, List.of());
+    var formerLeader = new RecoveredLog(Instant.ofEpochSecond(10), 500, 0, List.of());
+    var follower = new RecoveredLog(Instant.ofEpochSecond(12), 400, 0, List.of());
 
     assertThat(RecoveredLog.BY_AGE.compare(formerLeader, follower)).isNegative();
   }

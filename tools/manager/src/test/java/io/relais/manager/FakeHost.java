@@ -100,6 +100,8 @@ public final class FakeHost implements Host {
 
   volatile boolean isDataCorrupt;
 
+  int historyPoints;
+
   /// The number of messages in each data folder that a restore or a recovery has moved aside.
   final List<Integer> setAside = new CopyOnWriteArrayList<>();
 
@@ -310,8 +312,8 @@ public final class FakeHost implements Host {
     }
     hasRecovered = true;
     nodes.members.clear();
-    return "recovered\nposition   %d\nlog time   %s\n\nThe previous files are kept"
-        .formatted(messages, Instant.ofEpochSecond(messages));
+    return "recovered\nhistory points   %d\nposition   %d\nlog time   %s\n\nThe previous files are kept"
+        .formatted(historyPoints, messages, Instant.ofEpochSecond(messages));
   }
 
   private void setDataAside() {

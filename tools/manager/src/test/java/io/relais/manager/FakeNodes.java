@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.relais.api.HistoryStatus;
 import io.relais.api.Json;
 import io.relais.api.StoredSecrets;
 import io.relais.manager.host.Programs;
 import io.relais.runtime.FakeHttpServer.Response;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +44,12 @@ final class FakeNodes {
 
   /// The number of log entries by which each member lags behind, by name.
   final Map<String, Integer> lags = new HashMap<>();
+
+  /// The states that each member's history will report in turn, by name. The last state stays.
+  final Map<String, Deque<String>> histories = new HashMap<>();
+
+  /// The query of the last request that removed a member.
+  @Nullable String removalQuery;
 
   String leader = "lyon-1";
 
@@ -235,7 +244,20 @@ final class FakeNodes {
         .forEach(
             host ->
                 node.putAll(Map.of("state", state(host), "version", host.version() + "+2f0cfae3")));
+    if (!role.equals("single") && !node.get("state").equals("gone")) {
+      node.put("history", nextHistory(name));
+    }
     return node;
+  }
+
+  void reportHistory(String name, String... states) {
+    histories.put(name, new ArrayDeque<>(List.of(states)));
+  }
+
+  private HistoryStatus nextHistory(String name) {
+    Deque<String> states = histories.getOrDefault(name, new ArrayDeque<>(List.of("complete")));
+    String state = states.size() > 1 ? states.remove() : states.element();
+    return new HistoryStatus(state, null, 1 << 20, 4 << 20, "it is " + state);
   }
 
   private List<FakeHost> named(String name) {
@@ -286,6 +308,7 @@ final class FakeNodes {
       }
       case "DELETE " + NODES + "/*" -> {
         members.remove(name);
+        removalQuery = exchange.getRequestURI().getQuery();
         named(name).forEach(host -> host.process = "stopped");
       }
       case "PUT " + NODES + "/*/drain" -> named(name).forEach(host -> host.isDraining = true);

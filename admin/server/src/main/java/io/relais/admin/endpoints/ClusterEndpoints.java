@@ -8,12 +8,14 @@ import io.relais.cluster.ClusterControl.Refused;
 import io.relais.cluster.Store;
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.peer.Roster;
+import io.relais.node.feature.HistoryKeeper;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Operation;
 import io.relais.rest.Operations;
 import io.relais.runtime.problem.ApiException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -43,10 +45,12 @@ public final class ClusterEndpoints {
   }
 
   private final Store store;
+  private final List<HistoryKeeper> histories;
   private final AuditLog audit;
 
-  public ClusterEndpoints(Store store, AuditLog audit) {
+  public ClusterEndpoints(Store store, List<HistoryKeeper> histories, AuditLog audit) {
     this.store = store;
+    this.histories = histories;
     this.audit = audit;
   }
 
@@ -60,6 +64,10 @@ public final class ClusterEndpoints {
         .handler(inCluster(this::add));
     operations
         .delete("/api/v1/nodes/{id}", Role.ADMINISTRATOR, "Remove a node from the cluster")
+        .query(
+            "discardHistory",
+            boolean.class,
+            "Remove the node even if no other node has all points of its history")
         .handler(inClusterWithoutResult(this::remove));
     operations
         .put(
@@ -143,7 +151,14 @@ public final class ClusterEndpoints {
   }
 
   private void remove(Call call, ClusterControl cluster) throws Refused {
-    cluster.remove(member(call.path("id"), cluster), () -> audit.note(call, null, null));
+    String member = member(call.path("id"), cluster);
+    boolean discardsHistory = call.flag("discardHistory");
+    if (!discardsHistory) {
+      histories.forEach(history -> call.warn(history.checkRemoval(member)));
+    }
+    cluster.remove(
+        member,
+        () -> audit.note(call, null, discardsHistory ? Map.of("discardHistory", true) : null));
   }
 
   private void drain(Call call, ClusterControl cluster) throws Refused {

@@ -12,9 +12,12 @@ import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The endpoints for backups.
 public final class StoreEndpoints {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreEndpoints.class);
   private static final int PASSPHRASE_MIN = 12;
 
   private final Node node;
@@ -64,8 +67,20 @@ public final class StoreEndpoints {
   private void backup(Call call, @Nullable String passphrase) throws IOException {
     node.api().audit().note(call, null, null);
     Exchange exchange = call.exchange();
-    node.backups()
-        .write(new LazyResponseStream(exchange), !call.flag("withoutHistory"), passphrase);
+    try {
+      node.backups()
+          .write(
+              new LazyResponseStream(exchange),
+              !call.flag("withoutHistory"),
+              passphrase,
+              call::warn);
+    } catch (IOException e) {
+      if (exchange.hasClientFailed()) {
+        throw e;
+      }
+      LOG.error("The backup failed on this node's files", e);
+      throw ApiException.internal("The backup failed on this node's files: " + e);
+    }
     exchange.getResponseBody().close();
   }
 

@@ -1,11 +1,13 @@
 package io.relais.admin.monitor;
 
+import io.relais.api.HistoryStatus;
 import io.relais.api.Json;
 import io.relais.api.Node;
 import io.relais.api.Overview;
 import io.relais.broker.Administration;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.ClusterView;
+import io.relais.node.feature.HistoryKeeper;
 import io.relais.rest.NodeRpc;
 import io.relais.runtime.Threads;
 import java.io.IOException;
@@ -44,8 +46,10 @@ public final class Members implements MetricsSampler.Watcher {
       long applied,
       @Nullable Overview metrics,
       @Nullable String log,
-      @Nullable Disk disk) {
-    static final NodeReport STARTING = new NodeReport("starting", "", 0, 0, 0, 0, null, null, null);
+      @Nullable Disk disk,
+      @Nullable HistoryStatus history) {
+    static final NodeReport STARTING =
+        new NodeReport("starting", "", 0, 0, 0, 0, null, null, null, null);
   }
 
   private record Disk(long freeBytes, long totalBytes) {}
@@ -55,6 +59,7 @@ public final class Members implements MetricsSampler.Watcher {
   private final Supplier<String> address;
   private final BooleanSupplier ready;
   private final @Nullable Path data;
+  private final List<HistoryKeeper> histories;
   private final long startNanos = System.nanoTime();
   private volatile @Nullable Overview metrics;
   private volatile @Nullable Disk disk;
@@ -67,12 +72,14 @@ public final class Members implements MetricsSampler.Watcher {
       String version,
       Supplier<String> address,
       BooleanSupplier ready,
-      @Nullable Path data) {
+      @Nullable Path data,
+      List<HistoryKeeper> histories) {
     this.broker = broker;
     this.version = version;
     this.address = address;
     this.ready = ready;
     this.data = data;
+    this.histories = histories;
     broker.store().tellAbout(() -> Json.MAPPER.writeValueAsString(localReport()));
   }
 
@@ -110,7 +117,8 @@ public final class Members implements MetricsSampler.Watcher {
         cluster == null ? 0 : cluster.applied(),
         metrics,
         cluster == null || cluster.external() == null ? null : cluster.external().address(),
-        disk);
+        disk,
+        histories.isEmpty() ? null : histories.getFirst().historyStatus());
   }
 
   public List<Node> all() {
@@ -205,7 +213,8 @@ public final class Members implements MetricsSampler.Watcher {
         toLong(gauges.get("heapMaxBytes")),
         report.disk == null ? null : report.disk.freeBytes,
         report.disk == null ? null : report.disk.totalBytes,
-        control != null && control.isUpgradePending());
+        control != null && control.isUpgradePending(),
+        report.history);
   }
 
   private static @Nullable Long toLong(@Nullable Double gauge) {

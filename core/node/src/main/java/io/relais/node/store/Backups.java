@@ -7,6 +7,7 @@ import io.relais.broker.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.cluster.Store;
 import io.relais.node.feature.Features;
+import io.relais.node.feature.HistoryKeeper;
 import io.relais.node.feature.Meters;
 import io.relais.node.secrets.Secrets;
 import io.relais.runtime.Clock;
@@ -19,6 +20,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes backups of a running node.
@@ -45,9 +47,11 @@ public final class Backups {
   }
 
   /// @param passphrase encrypts the encryption keys in the backup, or null to omit the keys
+  /// @param warnings is told before the first byte is written if the history is incomplete
   /// @throws ApiException if a backup is not possible at the moment. It is thrown before the first
   ///   byte is written
-  public void write(OutputStream to, boolean withHistory, @Nullable String passphrase)
+  public void write(
+      OutputStream to, boolean withHistory, @Nullable String passphrase, Consumer<String> warnings)
       throws IOException {
     Store store = broker.store();
     if (data == null || !store.isDurable()) {
@@ -60,20 +64,22 @@ public final class Backups {
       if (secrets.needsPurge()) {
         store.purgeDocuments();
       }
-      Backup.Lender history =
-          features.all(Backup.Lender.class).stream()
-              .filter(unused -> withHistory)
-              .findFirst()
-              .orElse(reader -> reader.read(List.of()));
+      HistoryKeeper history =
+          withHistory ? features.all(HistoryKeeper.class).stream().findFirst().orElse(null) : null;
+      String warning = history == null ? null : history.checkBackup();
+      if (warning != null) {
+        warnings.accept(warning);
+      }
       Backup.write(
           data.resolve(DataDirectory.BACKUP),
           into -> checkpoint(store, into),
-          history,
+          history == null ? reader -> reader.read(List.of()) : history,
+          warning,
           () -> Json.MAPPER.writeValueAsBytes(secrets.forBackup(passphrase)),
           to);
       // record the time of the last backup only if this node has a quorum, because the backup may
       // otherwise contain stale data
-      if (store.hasQuorum()) {
+      if (store.hasQuorum() && warning == null) {
         times().putLater(LAST, clock.instant().getEpochSecond());
       }
     } finally {

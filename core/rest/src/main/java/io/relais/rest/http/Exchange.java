@@ -81,6 +81,12 @@ public final class Exchange {
     connection.slots().keep(connection);
   }
 
+  /// Whether the client has left, or has sent a body that cannot be read. If not, an `IOException`
+  /// during this request is a failure of the node.
+  public boolean hasClientFailed() {
+    return connection.hasClientFailed();
+  }
+
   public Headers getResponseHeaders() {
     return responseHeaders;
   }

@@ -7,6 +7,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,7 @@ final class HttpConnection implements Runnable {
   private volatile long deadlineNanos;
   private volatile boolean hasDeadline;
   private volatile @Nullable Reason timeoutReason;
+  private volatile boolean hasClientFailed;
 
   /// @param address the client's [AddressBlock] (its IPv4 address or IPv6 /64 network), to which
   ///   per-address limits apply
@@ -135,12 +137,28 @@ final class HttpConnection implements Runnable {
       return false;
     }
     var exchange = new Exchange(this, head);
-    server.handler().handle(exchange);
+    try {
+      server.handler().handle(exchange);
+    } catch (IOException e) {
+      if (hasClientFailed()) {
+        throw e;
+      }
+      throw new UncheckedIOException(e);
+    }
     boolean more = exchange.finish();
     if (!more) {
       drain();
     }
     return more;
+  }
+
+  /// Records that the client has left, or has sent a body that cannot be read.
+  void onClientFailure() {
+    hasClientFailed = true;
+  }
+
+  boolean hasClientFailed() {
+    return hasClientFailed || socket.isClosed();
   }
 
   private void refuse(BadRequestException error) throws IOException {
@@ -296,7 +314,12 @@ final class HttpConnection implements Runnable {
     public void write(byte[] bytes, int at, int count) throws IOException {
       for (int done = 0; done < count; done += PIECE_BYTES) {
         startTimeout(PIECE_SECONDS, Reason.TIME);
-        to.write(bytes, at + done, Math.min(PIECE_BYTES, count - done));
+        try {
+          to.write(bytes, at + done, Math.min(PIECE_BYTES, count - done));
+        } catch (IOException e) {
+          onClientFailure();
+          throw e;
+        }
       }
       hasDeadline = false;
     }

@@ -43,6 +43,15 @@ final class RequestBody extends InputStream {
 
   @Override
   public int read(byte[] into, int at, int count) throws IOException {
+    try {
+      return readFromClient(into, at, count);
+    } catch (IOException e) {
+      connection.onClientFailure();
+      throw e;
+    }
+  }
+
+  private int readFromClient(byte[] into, int at, int count) throws IOException {
     if (ended) {
       return -1;
     }

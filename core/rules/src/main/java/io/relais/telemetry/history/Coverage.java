@@ -22,7 +22,7 @@ public record Coverage(Map<String, Part> parts) {
   public record Part(long stream, long offset, List<Curves.Gap> gaps) {
     /// Whether each gap (period with missing messages) of this part lies within a gap of `other`.
     /// If so, this part has recorded every message that `other` has, up to this part's `offset`.
-    private boolean includes(Part other) {
+    public boolean includes(Part other) {
       return gaps.stream()
           .allMatch(
               gap ->
@@ -32,18 +32,6 @@ public record Coverage(Map<String, Part> parts) {
                               wider.fromMillis() <= gap.fromMillis()
                                   && gap.toMillis() <= wider.toMillis()));
     }
-  }
-
-  /// Whether this coverage is at least as complete as `other`: it has every measurement of `other`,
-  /// and in those measurements, it misses messages only in periods in which `other` misses them
-  /// too.
-  public boolean includes(Coverage other) {
-    return other.parts.entrySet().stream()
-        .allMatch(
-            entry -> {
-              Part localPart = parts.get(entry.getKey());
-              return localPart != null && localPart.includes(entry.getValue());
-            });
   }
 
   public void write(DataOutputStream out) throws IOException {

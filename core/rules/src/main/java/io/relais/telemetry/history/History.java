@@ -39,6 +39,11 @@ public interface History extends Sink {
     default List<Damage> check(Path folder) throws IOException {
       return List.of();
     }
+
+    /// Counts the points of a closed time series database. Changes nothing.
+    default long countPoints(Path folder) throws IOException {
+      return 0;
+    }
   }
 
   /// Downloads the files of another node's time series database into an empty folder. The other

@@ -123,7 +123,11 @@ public class ApiException extends RuntimeException {
   }
 
   public static ApiException internal() {
-    return of(500, "Internal error", "The node failed; see its log");
+    return internal("The node failed; see its log");
+  }
+
+  public static ApiException internal(String detail) {
+    return of(500, "Internal error", detail);
   }
 
   /// Returns a copy of this error with a prefix in front of its detail.

@@ -101,11 +101,7 @@ public final class StoreFiles {
     if (!Files.isDirectory(path.resolve(DataDirectory.HISTORY))) {
       return HistoryCheck.NONE;
     }
-    History.Settings history =
-        ConfigurationLoader.load(ConfigurationLoader.Sources.none())
-            .configuration()
-            .telemetry()
-            .history();
+    History.Settings history = defaultHistory();
     if (history == null) {
       return HistoryCheck.SKIPPED;
     }
@@ -116,6 +112,19 @@ public final class StoreFiles {
                 damages.add(
                     new Damage(DataDirectory.HISTORY + "/" + damage.subject(), damage.message())));
     return HistoryCheck.CHECKED;
+  }
+
+  private static History.@Nullable Settings defaultHistory() {
+    return ConfigurationLoader.load(ConfigurationLoader.Sources.none())
+        .configuration()
+        .telemetry()
+        .history();
+  }
+
+  /// Counts the points in the history of a data directory for which [#check] has reported
+  /// [HistoryCheck#CHECKED].
+  public static long countPoints(Path path) throws IOException {
+    return requireNonNull(defaultHistory()).countPoints(path.resolve(DataDirectory.HISTORY));
   }
 
   private static Contents contents(StoreCheck.Report report) {
@@ -146,8 +155,13 @@ public final class StoreFiles {
   /// @param missing the secrets whose keys are missing, which a user must enter again
   /// @param hasPassphrase whether the backup contains encryption keys that are protected by a
   ///   passphrase
+  /// @param historyWarning what the history of the backup lacks, or null if it is complete
   public record Restored(
-      Checked checked, boolean hasAllKeys, List<String> missing, boolean hasPassphrase) {}
+      Checked checked,
+      boolean hasAllKeys,
+      List<String> missing,
+      boolean hasPassphrase,
+      @Nullable String historyWarning) {}
 
   /// Like [#restore(Path, Path)], but also installs the encryption keys for the secrets: the
   /// `given` keys, and the keys in the backup that `passphrase` decrypts.
@@ -193,6 +207,7 @@ public final class StoreFiles {
       throws IOException {
     List<String> keys = new ArrayList<>(given);
     var found = new AtomicReference<>(BackupSecrets.NONE);
+    var historyWarning = new AtomicReference<@Nullable String>();
     try (InputStream from = new BufferedInputStream(backup)) {
       Backup.restore(
           from,
@@ -202,7 +217,8 @@ public final class StoreFiles {
             BackupSecrets read = BackupSecrets.parse(entry);
             keys.addAll(passphrase == null ? List.of() : read.decryptKeys(passphrase));
             found.set(read);
-          });
+          },
+          historyWarning::set);
     }
     if (isIsolated) {
       Isolation.mark(into);
@@ -214,7 +230,8 @@ public final class StoreFiles {
         check(into),
         missing.isEmpty(),
         missing.values().stream().flatMap(List::stream).sorted().toList(),
-        secrets.keys() != null);
+        secrets.keys() != null,
+        historyWarning.get());
   }
 
   /// Whether a node has generated an encryption key for its secrets in this directory. An export

@@ -28,7 +28,8 @@ record BackupRequests(Path data, Backups backups) implements Worker.Task {
     if (Files.exists(request)) {
       try {
         try (var out = new BufferedOutputStream(Files.newOutputStream(unfinished))) {
-          backups.write(out, true, null);
+          backups.write(
+              out, true, null, warning -> LOG.warn("Backup for Home Assistant: {}", warning));
           out.flush();
           PrivateFiles.sync(unfinished);
           Files.move(unfinished, data.resolve("app-backup.zip"), StandardCopyOption.ATOMIC_MOVE);

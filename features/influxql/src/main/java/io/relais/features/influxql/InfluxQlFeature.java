@@ -21,7 +21,8 @@ public final class InfluxQlFeature implements Feature {
             operations.addForeign(
                 "/query",
                 new QueryEndpoint(
-                    telemetry::flushedHistory,
+                    telemetry.history(),
+                    telemetry::flushHistory,
                     telemetry.databases(),
                     context.clock()::instant,
                     context.memoryBytes()));

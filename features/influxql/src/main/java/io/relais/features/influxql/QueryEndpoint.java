@@ -13,11 +13,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /// Handles `/query`. As in InfluxDB, a syntax error fails the whole request with status 400. Any
@@ -35,19 +39,22 @@ final class QueryEndpoint implements InfluxEndpoint {
     void run(Statement.CreateDatabase statement) throws InterruptedException;
   }
 
-  private final Function<Predicate<String>, History> flushedHistory;
+  private final History history;
+  private final Function<Predicate<String>, @Nullable String> flush;
   private final Databases databases;
   private final Supplier<Instant> clock;
   private final long valuesMax;
 
-  /// @param flushedHistory takes a predicate on measurement names, and returns the time series
-  ///   database once the matching measurements are up to date
+  /// @param flush brings the measurements that a predicate selects up to date, and returns why a
+  ///   query of them may still be incomplete, or null
   QueryEndpoint(
-      Function<Predicate<String>, History> flushedHistory,
+      History history,
+      Function<Predicate<String>, @Nullable String> flush,
       Databases databases,
       Supplier<Instant> clock,
       long heapBytes) {
-    this.flushedHistory = flushedHistory;
+    this.history = history;
+    this.flush = flush;
     this.databases = databases;
     this.clock = clock;
     this.valuesMax = Math.min(VALUES_MAX, heapBytes / HEAP_BYTES_PER_VALUE);
@@ -117,8 +124,10 @@ final class QueryEndpoint implements InfluxEndpoint {
         continue;
       }
       try {
+        Set<String> warnings = new LinkedHashSet<>();
         writer.writeResult(
-            run(statement, nowNanos, creation),
+            run(statement, nowNanos, creation, warnings),
+            warnings,
             statement instanceof Statement.Select select ? select.zone() : ZoneOffset.UTC);
       } catch (QueryException e) {
         writer.writeError(String.valueOf(e.getMessage()));
@@ -147,7 +156,8 @@ final class QueryEndpoint implements InfluxEndpoint {
     }
   }
 
-  private List<ResultSeries> run(Statement statement, long nowNanos, Creation creation)
+  private List<ResultSeries> run(
+      Statement statement, long nowNanos, Creation creation, Set<String> warnings)
       throws IOException, InterruptedException {
     return switch (statement) {
       case Statement.CreateDatabase create -> {
@@ -164,10 +174,13 @@ final class QueryEndpoint implements InfluxEndpoint {
       }
       case Statement.ShowSchema show ->
           read(
-              show.sources(), snapshot -> new ShowQuery(show, snapshot, nowNanos, valuesMax).run());
+              show.sources(),
+              warnings,
+              snapshot -> new ShowQuery(show, snapshot, nowNanos, valuesMax).run());
       case Statement.Select select ->
           read(
               select.allSources(),
+              warnings,
               snapshot ->
                   new SelectQuery(
                           select,
@@ -180,25 +193,26 @@ final class QueryEndpoint implements InfluxEndpoint {
   }
 
   private List<ResultSeries> read(
-      List<Statement.Source> sources, Function<Snapshot, List<ResultSeries>> query)
+      List<Statement.Source> sources,
+      Set<String> warnings,
+      Function<Snapshot, List<ResultSeries>> query)
       throws IOException, InterruptedException {
     for (Statement.Source source : sources) {
       source.namespace().requireExists(databases.names());
       if (source.namespace().isDatabase()) {
-        databases.catchUp(source.namespace().database());
+        Optional.ofNullable(databases.catchUp(source.namespace().database()))
+            .ifPresent(warnings::add);
       }
     }
     // Use mayMatch(), which runs no regular expression. Regular expressions may run only on a query
     // thread, where the timeout applies.
-    return flushedHistory
-        .apply(
-            name ->
-                sources.stream()
-                    .anyMatch(
-                        source ->
-                            !source.namespace().isDatabase()
-                                && source.measurements().mayMatch(name)))
-        .read(query)
-        .orElse(List.of());
+    Predicate<String> isRead =
+        name ->
+            sources.stream()
+                .anyMatch(
+                    source ->
+                        !source.namespace().isDatabase() && source.measurements().mayMatch(name));
+    Optional.ofNullable(flush.apply(isRead)).ifPresent(warnings::add);
+    return history.read(query).orElse(List.of());
   }
 }

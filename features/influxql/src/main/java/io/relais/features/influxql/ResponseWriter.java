@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -32,11 +33,21 @@ final class ResponseWriter {
     json.writeStartObject().writeArrayPropertyStart("results");
   }
 
-  void writeResult(List<ResultSeries> result, ZoneId zone) {
+  void writeResult(List<ResultSeries> result, Set<String> warnings, ZoneId zone) {
     startStatement();
     if (!result.isEmpty()) {
       json.writeArrayPropertyStart("series");
       result.forEach(series -> writeSeries(series, zone));
+      json.writeEndArray();
+    }
+    if (!warnings.isEmpty()) {
+      json.writeArrayPropertyStart("messages");
+      for (String warning : warnings) {
+        json.writeStartObject()
+            .writeStringProperty("level", "warning")
+            .writeStringProperty("text", warning)
+            .writeEndObject();
+      }
       json.writeEndArray();
     }
     json.writeEndObject();

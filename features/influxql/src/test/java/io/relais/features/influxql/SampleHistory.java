@@ -63,7 +63,9 @@ final class SampleHistory implements AutoCloseable {
         }
 
         @Override
-        public void catchUp(String name) {}
+        public String catchUp(String name) {
+          return null;
+        }
       };
 
   SampleHistory(Duration timeout) throws IOException {
@@ -152,7 +154,7 @@ final class SampleHistory implements AutoCloseable {
   String request(long heapBytes, Map<String, String> parameters) {
     var response = new ByteArrayOutputStream();
     try {
-      new QueryEndpoint(_ -> history, databases, () -> NOW, heapBytes)
+      new QueryEndpoint(history, _ -> null, databases, () -> NOW, heapBytes)
           .respond(QueryEndpoint.parse(parameters), parameters, _ -> {}, response);
     } catch (InterruptedException e) {
       throw new AssertionError(e);

@@ -2,6 +2,7 @@ package io.relais.features.telemetry;
 
 import io.relais.api.Board;
 import io.relais.api.Explanation;
+import io.relais.api.HistoryStatus;
 import io.relais.cluster.Store;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.alarm.EndedAlarms;
@@ -10,6 +11,7 @@ import io.relais.features.telemetry.alarm.TelemetryHealth;
 import io.relais.features.telemetry.board.BoardEndpoints;
 import io.relais.features.telemetry.board.TileDevices;
 import io.relais.features.telemetry.database.Databases;
+import io.relais.features.telemetry.history.HistoryRepair;
 import io.relais.features.telemetry.historyapi.HistoryDeletionEndpoints;
 import io.relais.features.telemetry.historyapi.HistoryEndpoints;
 import io.relais.features.telemetry.historyapi.HistoryImportEndpoints;
@@ -28,7 +30,9 @@ import io.relais.node.FeatureFactory;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.extension.RunningPlugins;
 import io.relais.node.feature.Feature;
+import io.relais.node.feature.HistoryKeeper;
 import io.relais.node.feature.MessageInspector;
+import io.relais.node.feature.Meters;
 import io.relais.node.feature.Trouble;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Caller;
@@ -56,7 +60,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the data rules and sinks of the `telemetry` section, and serves the recorded values and the
 /// boards (pages of tiles) that show them.
-public final class TelemetryFeature implements Feature, MessageInspector, Backup.Lender {
+public final class TelemetryFeature implements Feature, MessageInspector, HistoryKeeper {
   public static final class Factory implements FeatureFactory<TelemetryFeature> {
     @Override
     public TelemetryFeature start(FeatureContext context) throws IOException {
@@ -131,8 +135,15 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     context.routes(this::addTo);
     context.declares(boards.declarable());
     context.alarms(TelemetryHealth.ALARMS, this::troubles);
-    context.metrics(
-        meters -> TelemetryMetrics.measure(telemetry.rules(), telemetry.sinks(), meters));
+    context.metrics(this::measure);
+  }
+
+  private void measure(Meters meters) {
+    TelemetryMetrics.measure(telemetry.rules(), telemetry.sinks(), meters);
+    HistoryStatus status = historyStatus();
+    if (status != null) {
+      TelemetryMetrics.measure(status, meters);
+    }
   }
 
   private void addTo(Operations operations) {
@@ -158,11 +169,15 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     return telemetry.settings().rules();
   }
 
-  /// Writes the waiting messages of the selected measurements to the time series database, and
-  /// returns that database.
-  public History flushedHistory(Predicate<String> measurements) {
-    telemetry.flushHistory(measurements, true);
+  public History history() {
     return telemetry.history();
+  }
+
+  /// Writes the waiting messages of the selected measurements to the history.
+  ///
+  /// @return why a query of these measurements may be incomplete, or null
+  public @Nullable String flushHistory(Predicate<String> measurements) {
+    return telemetry.flushHistory(measurements);
   }
 
   public Databases databases() {
@@ -243,12 +258,30 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   }
 
   @Override
-  public void lend(Backup.Reader to) throws IOException {
+  public @Nullable HistoryStatus historyStatus() {
+    HistoryRepair repair = telemetry.repair();
+    return repair == null ? null : repair.status();
+  }
+
+  @Override
+  public @Nullable String checkRemoval(String member) {
+    HistoryRepair repair = telemetry.repair();
+    return repair == null ? null : repair.checkRemoval(member);
+  }
+
+  @Override
+  public @Nullable String checkBackup() throws IOException {
     if (telemetry.history().damages().stream().anyMatch(Damage::isInUse)) {
       throw ApiException.conflict(
           "The history is damaged, and a backup of it must not replace a good one. See the"
               + " history-damaged alarm, or back up with --without-history");
     }
+    HistoryRepair repair = telemetry.repair();
+    return repair == null ? null : repair.checkBackup();
+  }
+
+  @Override
+  public void lend(Backup.Reader to) throws IOException {
     telemetry.lendHistory(to);
   }
 

@@ -175,7 +175,15 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public Coverage coverage() throws IOException {
-    return file.exists() ? file.write(Catalog::coverage) : Coverage.NONE;
+    if (!file.exists()) {
+      return Coverage.NONE;
+    }
+    var unused = file.catalog(); // opens the database
+    try {
+      return file.read(Catalog::coverage);
+    } catch (SQLException e) {
+      throw new IOException(Database.problem(e), e);
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.relais.spi.Units;
 import io.relais.spi.Violations;
 import io.relais.telemetry.history.Damage;
 import io.relais.telemetry.history.History;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,5 +47,10 @@ public record HistorySettings(
   @Override
   public List<Damage> check(Path folder) {
     return HistoryCheck.of(folder, memoryBytes);
+  }
+
+  @Override
+  public long countPoints(Path folder) throws IOException {
+    return HistoryCheck.countPoints(folder, memoryBytes);
   }
 }

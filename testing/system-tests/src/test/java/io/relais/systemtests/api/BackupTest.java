@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.ApiClient;
 import io.relais.api.ApiFailure;
+import io.relais.api.Json;
+import io.relais.node.secrets.BackupSecrets;
 import io.relais.server.store.StoreFiles;
+import io.relais.storage.Backup;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Commands;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.RelaisProcess;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -147,5 +152,45 @@ class BackupTest {
     assertThatThrownBy(() -> Commands.run(command.toArray(String[]::new)))
         .hasMessageContainingAll("exit code 1", "/dev/zero line 1: it has more than", "-Xmx");
     assertThat(data).doesNotExist();
+  }
+
+  @Test
+  void a_backup_that_fails_on_the_nodes_own_files_says_why(@TempDir Path data) throws IOException {
+    try (EmbeddedRelais relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais)) {
+      Path unreadable = Files.createDirectories(data.resolve("history/history.duckdb.wal"));
+
+      assertThat(api.get("/api/v1/store/backup").is(500).text("detail"))
+          .contains(unreadable.toString());
+
+      Files.delete(unreadable);
+      backUp(relais, api, folder.resolve("backup.zip"));
+    }
+  }
+
+  @Test
+  void a_restore_reports_what_the_history_of_a_backup_lacks() throws IOException {
+    Path data = folder.resolve("data");
+    EmbeddedRelais.start("store=disk", "data=" + data).close();
+    var zip = new ByteArrayOutputStream();
+    Backup.write(
+        folder.resolve("scratch"),
+        into -> assertThat(data.resolve("state").toFile().renameTo(into.toFile())).isTrue(),
+        reader -> reader.read(List.of()),
+        "it lacks plant",
+        () -> Json.MAPPER.writeValueAsBytes(BackupSecrets.NONE),
+        zip);
+
+    StoreFiles.Restored restored =
+        StoreFiles.restore(
+            new ByteArrayInputStream(zip.toByteArray()),
+            folder.resolve("restored"),
+            List.of(),
+            null,
+            false);
+
+    assertThat(restored.historyWarning()).isEqualTo("it lacks plant");
+    assertThat(restored.checked().damages()).isEmpty();
+    assertThat(folder.resolve("restored/history")).doesNotExist();
   }
 }

@@ -150,6 +150,7 @@ final class ApiOptions {
       warnOfDeclared(api.changedDeclaredEntries());
     }
     warnOfMissing(api.missing());
+    api.takeWarnings().forEach(this::warn);
   }
 
   private void warnOfDeclared(List<String> entries) {

@@ -85,11 +85,16 @@ final class ClusterCommands implements Callable<Integer> {
       description = "Removes a node permanently. If it is running, it drains and stops.")
   int remove(
       @Mixin ApiOptions apiOptions,
+      @Option(
+              names = "--discard-history",
+              description = "Remove the node even if no other node has all points of its history.")
+          boolean discardsHistory,
       @Parameters(paramLabel = "NODE", description = "Node ID (node.id).") String node)
       throws IOException {
     return apiOptions.run(
         api -> {
-          api.call("DELETE", ApiClient.path("/api/v1/nodes/{}", Map.of(), node), null);
+          Map<String, Boolean> query = discardsHistory ? Map.of("discardHistory", true) : Map.of();
+          api.call("DELETE", ApiClient.path("/api/v1/nodes/{}", query, node), null);
           apiOptions.printText("Removed " + node + ".");
         },
         true);

@@ -27,7 +27,8 @@ final class NodeCommands {
         "connections",
         "uptimeSeconds",
         "version",
-        "address");
+        "address",
+        "history/state");
   }
 
   @Command(name = "nodes", mixinStandardHelpOptions = true, description = "Lists the nodes.")

@@ -248,7 +248,12 @@ public final class ManagerCommand implements Callable<Integer> {
       @Option(
               names = "--force",
               description = "Remove the instance even if its host is unreachable.")
-          boolean force)
+          boolean force,
+      @Option(
+              names = "--discard-history",
+              description =
+                  "Remove the instance even if no other instance has all points of its history.")
+          boolean discardsHistory)
       throws IOException {
     List<Instance> all = options.group.files().read().instances();
     String name = instance == null ? all.getLast().name() : instance;
@@ -269,7 +274,9 @@ public final class ManagerCommand implements Callable<Integer> {
         "This deletes "
             + name
             + where
-            + ". The other instances keep all data."
+            + (discardsHistory
+                ? ". Points that only its history has will be lost."
+                : ". The other instances keep all data.")
             + (all.size() == 3
                 ? "\nTwo instances will remain, and neither works without the other."
                 : ""),
@@ -283,7 +290,7 @@ public final class ManagerCommand implements Callable<Integer> {
           if (instance == null) {
             resume = Stream.concat(requireNonNull(resume).stream(), Stream.of(name)).toList();
           }
-          group.remove(name, force);
+          group.remove(name, force, discardsHistory);
           resume = null;
           show(group, options);
         });
@@ -357,7 +364,9 @@ public final class ManagerCommand implements Callable<Integer> {
               paramLabel = "FILE",
               description =
                   "File to create or overwrite, or a folder. Default: the group's backups folder.")
-          @Nullable String name)
+          @Nullable String name,
+      @Option(names = "--without-history", description = "Leave out the telemetry history.")
+          boolean withoutHistory)
       throws IOException {
     Path target = name == null ? null : Path.of(name);
     if (name != null && name.endsWith("/") && !Files.isDirectory(Path.of(name))) {
@@ -367,7 +376,7 @@ public final class ManagerCommand implements Callable<Integer> {
     change(
         options,
         group -> {
-          Path file = group.backUp(target);
+          Path file = group.backUp(target, !withoutHistory);
           if (!options.dryRun) {
             print("The backup is " + file);
             if (Files.exists(files.backupPassphrase())) {
@@ -479,7 +488,10 @@ public final class ManagerCommand implements Callable<Integer> {
   int status(
       @Mixin GroupOption option,
       @Option(names = "--json", description = "Print JSON.") boolean json,
-      @Option(names = "--check", description = "Exit with code 1 unless all instances are running.")
+      @Option(
+              names = "--check",
+              description =
+                  "Exit with code 1 unless all instances are running and have the whole history.")
           boolean check)
       throws IOException {
     try (ManagedGroup group = openForReading(option.files(), option)) {

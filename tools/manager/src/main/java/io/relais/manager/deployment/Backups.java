@@ -13,20 +13,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
-/// Downloads backups. Every node has all the data, so one node is enough.
+/// Downloads backups. Every node has the whole store, but a new node may still lack the history.
 public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
   private static final int AUTOMATIC_MAX = 3;
 
   /// Takes an automatic backup, and deletes older automatic backups so that only the newest
   /// [#AUTOMATIC_MAX] remain.
-  public void takeAutomatic(Installation from) throws IOException {
+  ///
+  /// @param first see [#preferComplete]
+  public void takeAutomatic(Installation first, List<Installation> all) throws IOException {
     Path folder = files.backups();
     steps.step(
         "back up the data to " + folder,
         () -> {
-          download(from, Home.createPrivate(folder).resolve(timestamp(steps) + ".zip"));
+          download(
+              preferComplete(first, all),
+              Home.createPrivate(folder).resolve(timestamp(steps) + ".zip"),
+              true);
           for (Path old :
               Home.list(folder).reversed().stream()
                   .filter(file -> file.getFileName().toString().matches("[\\dT-]+Z\\.zip"))
@@ -39,7 +46,8 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
 
   /// @param target a file or a folder, or null for the manager's backup folder for this broker
   /// @return the backup file
-  public Path take(Installation from, @Nullable Path target) throws IOException {
+  public Path take(Installation from, @Nullable Path target, boolean withHistory)
+      throws IOException {
     Path destination =
         target == null ? Home.createPrivate(files.backups()) : target.toAbsolutePath();
     Path file =
@@ -48,7 +56,7 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
             : destination;
     Group.require(
         Files.isDirectory(file.resolveSibling(".")), "the folder of " + file + " does not exist");
-    steps.step(from, "back up the data to " + file, () -> download(from, file));
+    steps.step(from, "back up the data to " + file, () -> download(from, file, withHistory));
     return file;
   }
 
@@ -78,15 +86,39 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
     return responding;
   }
 
-  private void download(Installation from, Path file) throws IOException {
+  /// Returns a node that is up and has a complete history, or `first` if there is no better one.
+  ///
+  /// @param first a node that responds, and accepts the manager's API key
+  public Installation preferComplete(Installation first, List<Installation> all)
+      throws IOException {
+    Map<String, JsonNode> members = first.nodes();
+    if (Histories.problem(members.get(first.name())) == null) {
+      return first;
+    }
+    for (Installation node : all) {
+      try {
+        if (Histories.problem(members.get(node.name())) == null && node.isUp()) {
+          return node;
+        }
+      } catch (IOException e) {
+        steps.dialog.report("warning: " + node.name() + ": " + e.getMessage());
+      }
+    }
+    return first;
+  }
+
+  private void download(Installation from, Path file, boolean withHistory) throws IOException {
     StoredSecrets stored = from.api().storedSecrets();
     boolean needsKey = stored.any() && !stored.keyInBackups();
     from.api()
         .download(
             needsKey ? "POST" : "GET",
-            "/api/v1/store/backup",
+            "/api/v1/store/backup" + (withHistory ? "" : "?withoutHistory=true"),
             needsKey ? new BackupRequest(secrets.backupPassphrase()) : null,
             file);
+    from.api()
+        .takeWarnings()
+        .forEach(warning -> steps.dialog.report("warning: " + from.name() + ": " + warning));
   }
 
   /// Formats the current time for use in a file name.

@@ -233,7 +233,7 @@ public final class Deployment {
     }
     if (Fleet.firstUp(old) != null) {
       fleet.ensureKey();
-      new Backups(files, steps, secrets).takeAutomatic(fleet.anyUp());
+      new Backups(files, steps, secrets).takeAutomatic(fleet.anyUp(), old);
     } else if (group.provider() != Group.Provider.LOCAL
         && old.stream().allMatch(node -> node.lastSurvey().process().equals("stopped"))) {
       throw new IOException(

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// Operates on the running nodes of one managed broker: waits for them, changes the cluster
 /// membership, and performs rolling restarts.
@@ -304,10 +305,44 @@ public final class Fleet {
         });
   }
 
-  public void leave(String name) throws IOException {
+  /// Removes a member. A node of version 1.4.0 or later refuses that if the member is reachable and
+  /// has points that no other node has.
+  ///
+  /// @param isHostReached whether the member's data is about to be deleted from its host
+  /// @param discardsHistory whether to remove the member even if points would be lost
+  public void leave(String name, boolean isHostReached, boolean discardsHistory)
+      throws IOException {
+    Map<String, JsonNode> members = members();
+    List<Installation> checking =
+        all.stream().filter(node -> !Histories.state(members.get(node.name())).isEmpty()).toList();
+    if (!discardsHistory && isHostReached && !checking.isEmpty()) {
+      requireHistoryKept(name, members, checking);
+    } else if (!discardsHistory && checking.isEmpty() && all.getFirst().isRelais) {
+      steps.dialog.report(
+          "warning: nodes before version 1.4.0 cannot tell whether they have the whole history of "
+              + name);
+    }
+    Fleet asked = checking.isEmpty() ? this : new Fleet(checking, steps, secrets, timeout);
+    String query = discardsHistory && !checking.isEmpty() ? "?discardHistory=true" : "";
     steps.step(
         name + ": drain, and leave the cluster",
-        () -> change("DELETE", "/api/v1/nodes/" + name, null));
+        () -> asked.change("DELETE", "/api/v1/nodes/" + name + query, null));
+  }
+
+  /// A stopped node cannot be compared, and the cluster would only warn. But its host still has its
+  /// history, which the removal would delete.
+  private static void requireHistoryKept(
+      String name, Map<String, JsonNode> members, List<Installation> others) throws IOException {
+    if (members
+            .getOrDefault(name, MissingNode.getInstance())
+            .path("state")
+            .asString("")
+            .equals("gone")
+        && others.stream().allMatch(node -> Histories.problem(members.get(node.name())) != null)) {
+      throw new IOException(
+          "%1$s is not running, and no other instance has a complete history. Run `relais manager start %1$s`, so that they can copy its history. To remove it anyway, and lose those points, add --discard-history"
+              .formatted(name));
+    }
   }
 
   /// Lets drained nodes accept clients again. An interrupted command can leave a node drained.
@@ -332,7 +367,9 @@ public final class Fleet {
             () -> {
               awaitAny();
               try {
-                anyUp().api().call(method, path, body);
+                ApiClient api = anyUp().api();
+                api.call(method, path, body);
+                api.takeWarnings().forEach(warning -> steps.dialog.report("warning: " + warning));
                 return true;
               } catch (ApiFailure e) {
                 refusal.set(String.valueOf(e.getMessage()));

@@ -107,6 +107,10 @@ public final class Rebuild {
     }
     String output =
         node.callOnData(backup.file(), "stage_backup", packageId(node), passphrase, keys);
+    output
+        .lines()
+        .filter(line -> line.startsWith("WARNING: the history in this backup"))
+        .forEach(line -> steps.dialog.report(line.replaceFirst("WARNING", "warning")));
     if (output.contains("encryption key is missing")) {
       steps.dialog.report(
           "warning: the stored secrets cannot be read without their key; the secrets-missing alarm will list them");
@@ -169,7 +173,22 @@ public final class Rebuild {
     steps.dialog.report(
         "%s has the newest data, from %s.".formatted(newest.name(), data.logTime()));
     data.notes().forEach(note -> steps.dialog.report("warning: " + newest.name() + ": " + note));
-    setAside(nodes.stream().filter(node -> node != newest).toList(), "before-recovery-");
+    String folder =
+        setAside(nodes.stream().filter(node -> node != newest).toList(), "before-recovery-");
+    recovered.entrySet().stream()
+        .filter(other -> other.getValue().historyPoints() > data.historyPoints())
+        .max(Comparator.comparingLong(other -> other.getValue().historyPoints()))
+        .ifPresent(
+            fuller ->
+                steps.dialog.report(
+                    "warning: the history of %s has %d points, but that of %s has %d. The fuller history is kept in %s/%s/history on its host; do not delete it. See \"Recover\" in docs/manager.md"
+                        .formatted(
+                            newest.name(),
+                            data.historyPoints(),
+                            fuller.getKey().name(),
+                            fuller.getValue().historyPoints(),
+                            fuller.getKey().data,
+                            folder)));
     replaceAuthority();
   }
 
@@ -230,7 +249,8 @@ public final class Rebuild {
     steps.each(nodes, node -> node.call("suspend_node"));
   }
 
-  private void setAside(List<Installation> targets, String prefix) throws IOException {
+  /// @return the name of the folder within each data directory
+  private String setAside(List<Installation> targets, String prefix) throws IOException {
     String folder =
         prefix + Backups.timestamp(steps) + "-" + UUID.randomUUID().toString().substring(0, 4);
     steps.each(
@@ -240,6 +260,7 @@ public final class Rebuild {
                 node,
                 "move its data to " + node.data + "/" + folder,
                 () -> node.call("set_aside", folder)));
+    return folder;
   }
 
   /// Replaces the cluster's CA, so that the nodes on lost hosts can no longer connect to the

@@ -8,8 +8,9 @@ import java.util.List;
 
 /// Describes the data that `relais cluster recover` has recovered on a node.
 ///
+/// @param historyPoints the number of points in the node's history
 /// @param notes warnings about data that may be missing
-public record RecoveredLog(Instant logTime, long position, List<String> notes) {
+public record RecoveredLog(Instant logTime, long position, long historyPoints, List<String> notes) {
   /// Sorts from oldest to newest data. Compares the timestamp of the latest change (`logTime`)
   /// before the number of changes (`position`). A former leader can have many log entries that no
   /// other node has confirmed, and still lack entries that a later leader has acknowledged.
@@ -19,9 +20,11 @@ public record RecoveredLog(Instant logTime, long position, List<String> notes) {
   static RecoveredLog parse(String output) throws IOException {
     try {
       String time = value("log time", output);
+      String points = value("history points", output);
       return new RecoveredLog(
           time.equals("never") ? Instant.EPOCH : Instant.parse(time),
           Long.parseLong(value("position", output)),
+          points.isEmpty() ? 0 : Long.parseLong(points),
           output
               .lines()
               .dropWhile(line -> !line.isEmpty())

@@ -10,6 +10,7 @@ public final class TelemetryHealth {
   public static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
   public static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
   public static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
+  public static final AlarmKind HISTORY_INCOMPLETE = AlarmKind.warning("history-incomplete");
 
   /// Raised while the time series database holds expired data that it is about to delete. The alarm
   /// clears only after three good checks, because the database reports no pending deletions after
@@ -23,6 +24,7 @@ public final class TelemetryHealth {
           POINTS_REJECTED,
           BACKLOG_HIGH,
           HISTORY_DAMAGED,
+          HISTORY_INCOMPLETE,
           DELETION_PENDING,
           ValueConditions.OUT_OF_RANGE,
           ValueConditions.MISSING);

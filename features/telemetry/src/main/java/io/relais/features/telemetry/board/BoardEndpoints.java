@@ -54,6 +54,7 @@ public final class BoardEndpoints {
   private final DocumentCollection<String> linkHashes; // hash of the link's token, by board name
   private final DocumentCollection<String> choices;
   private final BoardReader reader;
+  private final HistoryEndpoints history;
   private final AuditLog audit;
   private final DocumentStore store;
   private final Function<@Nullable Caller, TileDevices> devices;
@@ -67,6 +68,7 @@ public final class BoardEndpoints {
       long heapBytes,
       Clock clock) {
     this.devices = devices;
+    this.history = history;
     store = DocumentStore.of(broker);
     this.audit = audit;
     boards = new DocumentCollection<>(broker, "boards", Board.class);
@@ -89,10 +91,7 @@ public final class BoardEndpoints {
         .get(BOARD, Role.VIEWER, "Show a board with its values")
         .query("curves", boolean.class, CURVES_DESCRIPTION)
         .gives(BoardValues.class)
-        .handler(
-            call ->
-                reader.read(
-                    get(call.path("name")), devices.apply(call.caller()), withCurves(call)));
+        .handler(call -> read(call, get(call.path("name")), call.caller()));
     operations
         .put(BOARD, Role.OPERATOR, "Create or replace a board")
         .requiresUnscopedKey()
@@ -311,7 +310,12 @@ public final class BoardEndpoints {
     return linkHashes.all().entrySet().stream()
         .filter(link -> link.getValue().equals(hash))
         .findFirst()
-        .map(link -> reader.read(get(link.getKey()), devices.apply(null), withCurves(call)))
+        .map(link -> read(call, get(link.getKey()), null))
         .orElseThrow(() -> ApiException.unauthorized("This link is unknown or has been revoked"));
+  }
+
+  private BoardValues read(Call call, Board board, @Nullable Caller caller) {
+    history.warnAboutBoard(call, BoardReader.measurementsOf(board));
+    return reader.read(board, devices.apply(caller), withCurves(call));
   }
 }

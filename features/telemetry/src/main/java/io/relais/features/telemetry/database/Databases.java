@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The databases of a node, as the InfluxDB API uses them. A database is a data rule that gets its
 /// points from InfluxDB clients instead of from MQTT messages.
@@ -37,5 +38,7 @@ public interface Databases {
       throws IOException, InterruptedException;
 
   /// Waits until queries can read the points that were written so far.
-  void catchUp(String name) throws InterruptedException;
+  ///
+  /// @return why a query of the database may still be incomplete, or null
+  @Nullable String catchUp(String name) throws InterruptedException;
 }

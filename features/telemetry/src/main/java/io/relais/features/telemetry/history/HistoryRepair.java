@@ -1,29 +1,23 @@
 package io.relais.features.telemetry.history;
 
-import io.relais.cluster.ClusterView;
+import io.relais.api.HistoryStatus;
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Transfers;
+import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
-import io.relais.storage.StreamState;
-import io.relais.telemetry.history.Coverage;
-import io.relais.telemetry.history.Curves;
-import io.relais.telemetry.history.Damage;
+import io.relais.runtime.Retry;
+import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import io.relais.telemetry.history.History;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Collectors;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,110 +25,124 @@ import org.slf4j.LoggerFactory;
 /// Replaces this node's history (its time series database) with a copy from another node that has
 /// all of this node's points and more. This is needed if the node is new, has lost its disk, or was
 /// offline for longer than the store keeps waiting messages. The history is compared with that of
-/// every other node after startup, and whenever it gets a new gap.
+/// every other node after startup, whenever it has missed messages, and every [#SURVEY_INTERVAL].
 ///
 /// The copy does not have to be fully up to date. It only has to reach this node's read offset for
 /// each data rule, because the store still holds all later messages.
 ///
-/// Owner: the thread that writes the history. It writes nothing during a repair, so those offsets
-/// do not advance.
-public final class HistoryRepair {
+/// Owner: the `relais-history-check` thread compares, so that a slow node does not delay writes.
+/// The thread that writes the history calls [#copyIfDue]. It writes nothing during a copy, so the
+/// read offsets do not advance. Any thread may call the other methods.
+public final class HistoryRepair implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRepair.class);
-  private static final String COVERAGE = "history coverage";
-  private static final String FILES = "history";
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+  private static final Duration QUICK_CHECK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(30));
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+  private static final class NoRoom extends IOException {
+    private static final long serialVersionUID = 1;
+
+    NoRoom(long bytes) {
+      super(
+          "the disk has no room for its %d MiB; free or enlarge the disk"
+              .formatted(Math.ceilDiv(bytes, 1 << 20)));
+    }
+  }
+
   private final Clock clock;
-  private final Store store;
-  private final Transfers transfers;
   private final History history;
-  private final String follower;
   private final Lane lane;
-  private final Set<String> compared = new HashSet<>();
-  private Set<Curves.Gap> knownGaps = Set.of();
-  private final Interval checkInterval;
+  private final HistoryPeers peers;
+  private final Completeness completeness;
+  private final Worker checks = Worker.platform("history-check", this::check);
+  // Keeps a comparison that began before a copy from reporting after it.
+  private final ReentrantLock comparing = new ReentrantLock();
+  private final Interval surveys;
+  private final Retry retry;
+  private boolean hasCompared;
+  private int attempts;
 
-  /// @param follower the name under which the store keeps the read offsets of this node's time
-  ///   series database
-  public HistoryRepair(
-      Store store, Transfers transfers, History history, String follower, Clock clock) {
+  public HistoryRepair(Store store, Transfers transfers, History history, Clock clock) {
     this.clock = clock;
-    checkInterval = new Interval(clock, CHECK_INTERVAL);
-    this.store = store;
-    this.transfers = transfers;
     this.history = history;
-    this.follower = follower;
-    this.lane = store.lane(Runnable::run);
-    transfers.offer(COVERAGE, (unused, unused2, out) -> history.coverage().write(out));
-    transfers.offer(FILES, (unused, unused2, out) -> send(out));
+    lane = store.lane(Runnable::run);
+    peers = new HistoryPeers(store, transfers, history);
+    completeness = new Completeness(clock);
+    surveys = new Interval(clock, SURVEY_INTERVAL);
+    retry = new Retry(clock, BACKOFF);
   }
 
-  private void send(DataOutputStream out) throws IOException {
-    if (history.damages().stream().anyMatch(Damage::isInUse)) {
-      throw new IOException("The history of this node is damaged");
-    }
-    history.lend(
-        files -> {
-          long bytes = 0;
-          for (var file : files) {
-            bytes += Files.size(file);
-          }
-          out.writeLong(bytes);
-          Transfers.send(files, Map.of(), out);
-        });
+  // ---- comparing
+
+  public void start() {
+    checks.start();
   }
 
-  /// @return whether this node's time series database was replaced with a copy from another node
-  public boolean poll() throws IOException, InterruptedException {
-    if (!checkInterval.tryStart()) {
-      return false;
+  private Duration check() {
+    if (!completeness.isCopying()) {
+      var unused = compare(false);
     }
+    return status().state().equals(HistoryStatus.CHECKING) ? QUICK_CHECK_INTERVAL : CHECK_INTERVAL;
+  }
 
-    Coverage local = history.coverage();
-    Set<Curves.Gap> gaps =
-        local.parts().values().stream()
-            .flatMap(part -> part.gaps().stream())
-            .collect(Collectors.toSet());
-    if (!knownGaps.containsAll(gaps)) {
-      compared.clear();
-    }
-    knownGaps = gaps;
-    for (String other : others()) {
-      if (!compared.contains(other) && transfers.isKnownBy(other) && tryRepairFrom(other, local)) {
-        return true;
+  /// @param always whether to ask the other nodes even if that is not due
+  /// @return the answers of the other nodes, or null if they were not asked
+  private @Nullable Survey compare(boolean always) {
+    comparing.lock();
+    try {
+      completeness.onLocal(peers.local(), history.damaged().stream().map(Path::toString).toList());
+      if (!(surveys.tryStart() || always || completeness.wantsSurvey())) {
+        return null;
       }
+      Survey survey = peers.survey();
+      completeness.onSurvey(survey);
+      return survey;
+    } catch (IOException e) {
+      completeness.onLocalFailure(String.valueOf(e.getMessage()));
+      return null;
+    } finally {
+      comparing.unlock();
     }
-    return false;
   }
 
-  private Set<String> others() {
-    ClusterView cluster = Objects.requireNonNull(store.cluster());
-    Set<String> others = new TreeSet<>(cluster.addresses().keySet());
-    others.remove(store.node());
-    return others;
-  }
+  // ---- copying
 
-  private boolean tryRepairFrom(String other, Coverage local) throws InterruptedException {
-    Coverage remote = requestCoverage(other);
-    if (remote == null) {
+  /// @return whether this node's history was replaced with a copy from another node
+  public boolean copyIfDue() throws InterruptedException {
+    if (!hasCompared) {
+      // Compare before the first write, while an empty history can still be recognized as new.
+      hasCompared = true;
+      var unused = compare(false);
+    }
+    List<String> sources = completeness.sources();
+    if (sources.isEmpty() || !retry.isDue()) {
       return false;
     }
-    if (!remote.includes(local) || local.includes(withoutBacklog(remote, local))) {
-      compared.add(other);
+    String source = sources.get(attempts++ % sources.size());
+    try {
+      if (!awaitSource(source)) {
+        var unused = compare(true);
+        return false;
+      }
+      copyFrom(source);
+    } catch (IOException e) {
+      String reason = e.getMessage() == null ? "the connection ended" : e.getMessage();
+      LOG.warn("The history of {} could not be copied: {}. This node will retry", source, reason);
+      retry.onFailure(reason);
+      completeness.onCopyFailed(reason, e instanceof NoRoom);
       return false;
     }
-    long start = clock.nanos();
-    while (remote != null && !hasCaughtUp(remote, local)) {
-      Thread.sleep(POLL_INTERVAL);
-      remote = clock.nanos() - start < CATCH_UP_TIMEOUT.toNanos() ? requestCoverage(other) : null;
+    retry.onSuccess();
+    comparing.lock();
+    try {
+      completeness.onCopied();
+    } finally {
+      comparing.unlock();
     }
-    if (remote == null || !tryCopyFrom(other)) {
-      checkInterval.endAfter(RETRY_DELAY);
-      return false;
-    }
+    checks.wake();
     // Wait until this node has caught up with the cluster's log, because the copied data may come
     // from messages that this node's store has not received yet.
     var caughtUp = new CountDownLatch(1);
@@ -145,87 +153,82 @@ public final class HistoryRepair {
     return true;
   }
 
-  /// Asks another node which messages its time series database contains.
+  /// Waits until the source has written every message that this node has written or skipped.
   ///
-  /// @return null if that node does not respond, for example during its startup
-  private @Nullable Coverage requestCoverage(String other) {
-    try {
-      return transfers.ask(other, COVERAGE, (in, unused) -> Coverage.read(in));
-    } catch (IOException e) {
-      LOG.debug("{} did not report its history coverage: {}", other, e.toString());
-      return null;
-    }
-  }
-
-  /// Returns what the other node's time series database contains, without the measurements that
-  /// need no repair. This node lacks those measurements only because all their messages are still
-  /// waiting in its store.
-  private Coverage withoutBacklog(Coverage remote, Coverage local) {
-    Map<String, Coverage.Part> parts = new TreeMap<>(remote.parts());
-    parts
-        .entrySet()
-        .removeIf(
-            entry ->
-                !local.parts().containsKey(entry.getKey())
-                    && !local.parts().isEmpty()
-                    && offsetIn(entry.getKey(), entry.getValue().stream()) == 0);
-    return new Coverage(parts);
-  }
-
-  /// Whether the other node's time series database has reached this node's read offset for every
-  /// data rule. Otherwise, a copy would leave a gap, because the store may already have deleted the
-  /// messages before that offset.
-  private boolean hasCaughtUp(Coverage remote, Coverage local) {
-    for (Map.Entry<String, Coverage.Part> entry : remote.parts().entrySet()) {
-      Coverage.Part part = entry.getValue();
-      Coverage.Part localPart = local.parts().get(entry.getKey());
-      long written =
-          localPart != null && localPart.stream() == part.stream() ? localPart.offset() : 0;
-      if (part.offset() < Math.max(written, offsetIn(entry.getKey(), part.stream()))) {
+  /// @return false if this node lacks nothing from the source any more
+  private boolean awaitSource(String source) throws IOException, InterruptedException {
+    long start = clock.nanos();
+    while (true) {
+      NodeHistory local = peers.local();
+      NodeHistory remote = peers.ask(source);
+      if (local.includes(remote)) {
         return false;
       }
-    }
-    return true;
-  }
-
-  /// @return the offset up to which this node has written the data rule's messages to its time
-  ///   series database, or -1 if the store keeps no such offset
-  private long offsetIn(String name, long streamId) {
-    StreamState stream = store.streams().get(name);
-    StreamState.Position position =
-        stream == null || stream.id() != streamId ? null : stream.followers().get(follower);
-    return position == null ? -1 : position.offset();
-  }
-
-  private boolean tryCopyFrom(String other) {
-    LOG.info("Copying the history of {}, which is more complete than this node's history", other);
-    try {
-      history.replace(
-          into ->
-              transfers.ask(
-                  other,
-                  FILES,
-                  (in, unused) -> {
-                    requireRoom(in);
-                    Transfers.receive(in, into);
-                    return true;
-                  }));
-      LOG.info("Copied the history of {}", other);
-      return true;
-    } catch (IOException e) {
-      LOG.warn(
-          "The history of {} could not be copied: {}. This node will retry", other, e.getMessage());
-      return false;
+      if (remote.includes(local) && remote.hasCaughtUpWith(local)) {
+        return true;
+      }
+      if (clock.nanos() - start > CATCH_UP_TIMEOUT.toNanos()) {
+        throw new IOException("that node has not written the newest points yet");
+      }
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
-  private void requireRoom(DataInputStream in) throws IOException {
-    long bytes = in.readLong();
-    if (bytes == 0) {
-      throw new IOException("that node no longer has a history");
+  private void copyFrom(String source) throws IOException {
+    LOG.info("Copying the history of {}, which is more complete than this node's history", source);
+    var progress =
+        new HistoryPeers.Progress() {
+          @Override
+          public void onStart(long totalBytes) throws IOException {
+            if (!history.hasRoomFor(totalBytes)) {
+              throw new NoRoom(totalBytes);
+            }
+            completeness.onCopyStarted(source, totalBytes);
+          }
+
+          @Override
+          public void onReceived(long bytes) {
+            completeness.onReceived(bytes);
+          }
+        };
+    history.replace(into -> peers.download(source, into, progress));
+    LOG.info("Copied the history of {}", source);
+  }
+
+  // ---- for operators
+
+  public HistoryStatus status() {
+    return completeness.status();
+  }
+
+  /// See [Completeness#doubtAbout].
+  @Nullable String doubtAbout(Predicate<String> isChosen) {
+    return completeness.doubtAbout(isChosen);
+  }
+
+  /// See [io.relais.node.feature.HistoryKeeper#checkBackup].
+  public @Nullable String checkBackup() {
+    Survey survey = compare(true);
+    String doubt = completeness.doubtAbout(unused -> true);
+    if (doubt == null) {
+      return null;
     }
-    if (!history.hasRoomFor(bytes)) {
-      throw new IOException("the disk has no room for its %d MiB".formatted(bytes >> 20));
+    NodeHistory fullest = survey == null || status().source() == null ? null : survey.fullest();
+    if (fullest != null && completeness.sources().contains(fullest.node())) {
+      throw ApiException.conflict(
+          "A backup of this node would lack points, because %s. Take the backup from %s, or back up the store alone with --without-history"
+              .formatted(doubt, fullest.node()));
     }
+    return "the history in this backup may be incomplete: " + doubt;
+  }
+
+  /// See [io.relais.node.feature.HistoryKeeper#checkRemoval].
+  public @Nullable String checkRemoval(String member) {
+    return peers.survey().checkRemoval(member);
+  }
+
+  @Override
+  public void close() {
+    checks.close();
   }
 }

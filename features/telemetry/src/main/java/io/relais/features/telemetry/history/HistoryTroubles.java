@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.history;
 
+import io.relais.api.HistoryStatus;
 import io.relais.features.telemetry.alarm.TelemetryHealth;
 import io.relais.node.feature.Trouble;
 import io.relais.telemetry.history.Damage;
@@ -13,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Describes damage to the built-in time series database, and its pending deletions, to operators.
+/// Describes damage to the built-in time series database, its missing points and its pending
+/// deletions to operators.
 public final class HistoryTroubles {
   private HistoryTroubles() {}
 
@@ -44,6 +46,15 @@ public final class HistoryTroubles {
               describe(pending.getFirst()) + others));
     }
     return found;
+  }
+
+  public static List<Trouble> of(HistoryStatus status) {
+    return status.state().equals(HistoryStatus.STALLED)
+            || status.state().equals(HistoryStatus.PARTIAL)
+        ? List.of(
+            new Trouble(
+                TelemetryHealth.HISTORY_INCOMPLETE, Rule.HISTORY, String.valueOf(status.detail())))
+        : List.of();
   }
 
   public static String describe(PendingDeletion pending) {

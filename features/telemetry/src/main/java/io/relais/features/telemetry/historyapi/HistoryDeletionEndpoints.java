@@ -134,7 +134,7 @@ public record HistoryDeletionEndpoints(
     String name = requireNonNullElse(call.query("measurement"), "");
     Deletion deletion = deletion(call, name);
     requireCorrections(telemetry, store);
-    telemetry.flushHistory(name::equalsIgnoreCase, true);
+    call.warn(telemetry.flushHistory(name::equalsIgnoreCase));
     requireField(name, deletion.field());
     if (store.isShared() && !telemetry.deletesOnAllNodes(name)) {
       throw ApiException.conflict(

@@ -47,8 +47,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// The REST endpoints that read recorded time series data. Every node has a complete copy of that
-/// data, so the node that receives a request serves it.
+/// The REST endpoints that read recorded time series data. Every node has its own copy of that
+/// data, so the node that receives a request serves it, with a warning if it may lack points.
 public final class HistoryEndpoints {
   static final String TAG_DESCRIPTION =
       "Only series with this tag, like `site:lyon`. Repeat it for other tags, or for more values of the"
@@ -187,12 +187,23 @@ public final class HistoryEndpoints {
     }
   }
 
-  /// Writes the waiting messages to the time series database now, instead of at its next commit.
+  /// Writes the waiting messages to the time series database now, instead of at its next commit,
+  /// and warns the caller if points may still be missing.
   ///
   /// @param measurement the measurement to flush, or empty for all measurements
-  private void flush(String measurement) {
-    telemetry.flushHistory(
-        name -> measurement.isEmpty() || name.equalsIgnoreCase(measurement), true);
+  /// @return the warning, or null
+  private @Nullable String flush(Call call, String measurement) {
+    String warning =
+        telemetry.flushHistory(name -> measurement.isEmpty() || name.equalsIgnoreCase(measurement));
+    call.warn(warning);
+    return warning;
+  }
+
+  /// Warns the caller if the history may lack points of a board's measurements.
+  public void warnAboutBoard(Call call, Set<String> measurements) {
+    // The tile of a device names no measurement, and may read any.
+    Predicate<String> isShown = name -> measurements.contains(name) || measurements.contains("");
+    call.warn(telemetry.freshness().warning(isShown, List.of()));
   }
 
   /// Writes the waiting messages of a board's measurements to the time series database.
@@ -200,7 +211,7 @@ public final class HistoryEndpoints {
   /// @param includesUnsynced whether to include messages that the store has not synced to disk yet,
   ///   which forces a sync
   public void flushForBoard(Set<String> measurements, boolean includesUnsynced) {
-    telemetry.flushHistory(measurements::contains, includesUnsynced);
+    telemetry.flushForBoard(measurements::contains, includesUnsynced);
   }
 
   // ---- series
@@ -213,7 +224,7 @@ public final class HistoryEndpoints {
   }
 
   private Items<io.relais.api.Measurement> measurements(Call call) {
-    flush("");
+    flush(call, "");
     var all = byName();
     return Pages.of(
         all.navigableKeySet(),
@@ -239,7 +250,7 @@ public final class HistoryEndpoints {
     String requested = Objects.requireNonNullElse(call.query("measurement"), "");
     Predicate<String> containsText = call.substringFilter("filter");
     TagFilter tags = tags(call);
-    flush(requested);
+    flush(call, requested);
     List<Found> found =
         byName().tailMap(after[0]).values().stream()
             .filter(
@@ -388,14 +399,17 @@ public final class HistoryEndpoints {
 
   private Curves curves(Call call) {
     Query query = query(call, true);
-    flush(query.measurement());
-    return curves(query);
+    return curves(query, flush(call, query.measurement()));
   }
 
   public Curves curves(Query query) {
+    return curves(query, null);
+  }
+
+  private Curves curves(Query query, @Nullable String warning) {
     Instant upTo =
         // read before the query, so that the response is complete up to this time
-        telemetry.upTo(query.measurement());
+        telemetry.freshness().upTo(query.measurement());
     var found = runQuery(queries -> queries.curves(query));
     return new Curves(
         found.series().stream()
@@ -413,7 +427,8 @@ public final class HistoryEndpoints {
                         Instant.ofEpochMilli(gap.fromMillis()),
                         Instant.ofEpochMilli(gap.toMillis())))
             .toList(),
-        query.aggregate());
+        query.aggregate(),
+        warning);
   }
 
   private static String statement(Call call) {
@@ -425,9 +440,9 @@ public final class HistoryEndpoints {
   }
 
   private SqlResult sql(Call call) {
-    flush("");
+    String warning = flush(call, "");
     Rows found = runQuery(queries -> queries.sql(statement(call)));
-    return new SqlResult(found.columns(), found.rows(), found.truncated());
+    return new SqlResult(found.columns(), found.rows(), found.truncated(), warning);
   }
 
   // ---- files
@@ -439,7 +454,7 @@ public final class HistoryEndpoints {
     if (hasLocalTimes && format == ExportFormat.PARQUET) {
       throw ApiException.invalid("localTime", "applies only to CSV; Parquet has timestamps in UTC");
     }
-    flush(query.measurement());
+    flush(call, query.measurement());
     send(
         call,
         query.measurement().replaceAll("[^\\w-]", "_"),
@@ -451,7 +466,7 @@ public final class HistoryEndpoints {
   }
 
   private void exportSql(Call call) throws IOException {
-    flush("");
+    flush(call, "");
     send(call, "history", runQuery(queries -> queries.export(statement(call), format(call))));
   }
 

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Implements [Databases] with data rules. A database is a rule with `database: true`, which gets
 /// its points from InfluxDB clients instead of from MQTT messages.
@@ -106,7 +107,7 @@ public record RuleDatabases(
   }
 
   @Override
-  public void catchUp(String name) throws InterruptedException {
-    telemetry.catchUp(name);
+  public @Nullable String catchUp(String name) throws InterruptedException {
+    return telemetry.catchUp(name);
   }
 }

@@ -12,6 +12,7 @@ import io.relais.features.telemetry.database.DatabaseWrite;
 import io.relais.features.telemetry.database.WriteMemory;
 import io.relais.features.telemetry.database.WriteResult;
 import io.relais.features.telemetry.history.HistoryFeed;
+import io.relais.features.telemetry.history.HistoryFreshness;
 import io.relais.features.telemetry.history.HistoryLossCheck;
 import io.relais.features.telemetry.history.HistoryRepair;
 import io.relais.features.telemetry.history.HistoryTroubles;
@@ -94,6 +95,8 @@ public final class Telemetry implements AutoCloseable {
   private final History history;
   private final String historyAddress;
   private final Follower historyFollower;
+  private final @Nullable HistoryRepair repair;
+  private final HistoryFreshness freshness;
   private final StreamTails tails;
   private final ValueAlarms alarms;
   private final Follower alarmFollower;
@@ -131,10 +134,7 @@ public final class Telemetry implements AutoCloseable {
     historyAddress = folder == null ? "memory" : "disk";
     Transfers transfers = store.transfers();
     var lossCheck = new HistoryLossCheck(store, history, keeper.ownHistory(), clock);
-    Follower.Repair repair =
-        transfers == null
-            ? () -> false
-            : new HistoryRepair(store, transfers, history, keeper.ownHistory(), clock)::poll;
+    repair = transfers == null ? null : new HistoryRepair(store, transfers, history, clock);
     historyFollower =
         new Follower(
             new Follower.Task(
@@ -144,9 +144,10 @@ public final class Telemetry implements AutoCloseable {
             clock,
             () -> {
               lossCheck.runOnce();
-              return repair.poll();
+              return copyHistoryIfDue();
             });
     historyFollower.schedule.setWriteInterval(this::commitInterval);
+    freshness = new HistoryFreshness(store, historyFollower, repair, clock);
     tails = new StreamTails(store, keeper.ownHistory());
     alarms =
         new ValueAlarms(new StoredPast(history), store::logTimeMillis, this::alarmLagMillis, clock);
@@ -169,6 +170,10 @@ public final class Telemetry implements AutoCloseable {
             new Republisher(store, rules, throttle, clock),
             store,
             clock);
+  }
+
+  private boolean copyHistoryIfDue() throws InterruptedException {
+    return repair != null && repair.copyIfDue();
   }
 
   /// Applies new settings. When this method returns, the store is recording messages for the rules.
@@ -214,6 +219,9 @@ public final class Telemetry implements AutoCloseable {
         && (store.isShared() || !store.streams().all().isEmpty() || !rules.isEmpty())) {
       checksStarted = true;
       checks.start();
+      if (repair != null) {
+        repair.start();
+      }
     }
     checks.wake();
   }
@@ -293,9 +301,18 @@ public final class Telemetry implements AutoCloseable {
   /// finish.
   ///
   /// @param isChosen selects measurements by name
-  /// @param includesUnsynced whether to include messages that the store has not synced to disk yet.
-  ///   A caller that polls continuously passes false, so that it causes no extra syncs
-  public void flushHistory(Predicate<String> isChosen, boolean includesUnsynced) {
+  /// @return why the result of the query may be incomplete, or null
+  public @Nullable String flushHistory(Predicate<String> isChosen) {
+    List<StreamState> expected = freshness.streams(isChosen);
+    flush(List.of(historyFollower), isChosen, true);
+    return freshness.warning(isChosen, expected);
+  }
+
+  /// Like [#flushHistory], for a caller that polls continuously.
+  ///
+  /// @param includesUnsynced whether to include messages that the store has not synced to disk yet,
+  ///   which causes an extra sync
+  public void flushForBoard(Predicate<String> isChosen, boolean includesUnsynced) {
     flush(List.of(historyFollower), isChosen, includesUnsynced);
   }
 
@@ -476,8 +493,12 @@ public final class Telemetry implements AutoCloseable {
 
   /// Waits until queries can see the points that were written to a database, so that a client can
   /// read its own writes.
-  public void catchUp(String database) throws InterruptedException {
+  ///
+  /// @return why the result of a query may still be incomplete, or null
+  public @Nullable String catchUp(String database) throws InterruptedException {
+    List<StreamState> expected = Stream.ofNullable(store.streams().get(database)).toList();
     feedOf(database).catchUp(CATCH_UP_TIMEOUT);
+    return freshness.warning(database::equals, expected);
   }
 
   private HistoryFeed feedOf(String rule) {
@@ -500,20 +521,13 @@ public final class Telemetry implements AutoCloseable {
     history.lend(to);
   }
 
-  /// Returns a time such that all of the measurement's messages that arrived earlier are in the
-  /// time series database.
-  public Instant upTo(String measurement) {
-    long known = historyFollower.upToMillis(measurement);
-    if (known != 0) {
-      return Instant.ofEpochMilli(known);
-    }
-    StreamState stream = store.streams().get(measurement);
-    if (stream == null
-        || !stream.followers().containsKey(keeper.ownHistory())
-        || stream.passed() == stream.next()) {
-      return clock.instant();
-    }
-    return clock.instant().minusMillis(store.logTimeMillis() - stream.oldestMillis());
+  public HistoryFreshness freshness() {
+    return freshness;
+  }
+
+  /// @return null if the node is not in a cluster
+  public @Nullable HistoryRepair repair() {
+    return repair;
   }
 
   /// Deletes series from this node's time series database, and clears their alarms.
@@ -585,6 +599,9 @@ public final class Telemetry implements AutoCloseable {
       }
     }
     found.addAll(HistoryTroubles.of(history));
+    if (repair != null) {
+      found.addAll(HistoryTroubles.of(repair.status()));
+    }
     found.addAll(alarms.troubles());
     return found;
   }
@@ -617,6 +634,9 @@ public final class Telemetry implements AutoCloseable {
   @Override
   public synchronized void close() {
     checks.stop();
+    if (repair != null) {
+      repair.close();
+    }
     flushAll(unused -> true);
     followers().forEach(Follower::stop);
     try {

@@ -1,11 +1,12 @@
 package io.relais.features.telemetry.service;
 
+import io.relais.api.HistoryStatus;
 import io.relais.features.telemetry.stream.RuleStatus;
 import io.relais.features.telemetry.stream.SinkStatus;
 import io.relais.node.feature.Meters;
 import java.util.List;
 
-/// The metrics of rules and sinks.
+/// The metrics of rules, sinks and the history.
 public final class TelemetryMetrics {
   private TelemetryMetrics() {}
 
@@ -33,5 +34,16 @@ public final class TelemetryMetrics {
         meters.gauge("backlog.messages", "Messages waiting for a sink", sink.backlog());
       }
     }
+  }
+
+  public static void measure(HistoryStatus history, Meters meters) {
+    meters.gauge(
+        "cluster.history.complete",
+        "1 if no other node of the cluster has more history than this node, else 0",
+        history.state().equals(HistoryStatus.COMPLETE) ? 1 : 0);
+    meters.gauge(
+        "cluster.history.remaining.bytes",
+        "Bytes that the running copy of another node's history still has to receive",
+        history.totalBytes() - history.copiedBytes());
   }
 }

@@ -66,8 +66,7 @@ public final class Follower implements Worker.Task {
   // The pause while there are no rules. It is short because Sink.maintain must run several times
   // per second.
   private static final Duration WITHOUT_RULES = Duration.ofMillis(300);
-  // The pause while the sink is the built-in time series database and is not in use. It matches the
-  // check interval of HistoryRepair.
+  // The pause while the sink is the built-in time series database and is not in use.
   private static final Duration UNUSED_HISTORY = Duration.ofSeconds(2);
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
@@ -667,17 +666,18 @@ public final class Follower implements Worker.Task {
   ///
   /// @return a condition that becomes true when there is nothing more to wait for
   public BooleanSupplier request(StreamState stream) {
-    BooleanSupplier isWritten =
-        () -> {
-          Place place = places.get(stream.name());
-          return (place != null && place.stream == stream.id() && place.offset >= stream.next())
-              || storedOffset(stream.id()) >= stream.next();
-        };
-    if (!isWritten.getAsBoolean()) {
+    if (!hasWritten(stream)) {
       schedule.request(stream, stream.next());
       worker.wake();
     }
-    return () -> isWritten.getAsBoolean() || worker.isStopped() || problem() != null;
+    return () -> hasWritten(stream) || worker.isStopped() || problem() != null;
+  }
+
+  /// Whether the sink has all messages that were stored when `stream` was read.
+  public boolean hasWritten(StreamState stream) {
+    Place place = places.get(stream.name());
+    return (place != null && place.stream == stream.id() && place.offset >= stream.next())
+        || storedOffset(stream.id()) >= stream.next();
   }
 
   /// Returns the sink's read offset as saved in the store.

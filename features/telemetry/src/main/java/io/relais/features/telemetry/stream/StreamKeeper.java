@@ -68,7 +68,8 @@ public final class StreamKeeper {
     return historyOf(self);
   }
 
-  private static String historyOf(String node) {
+  /// Like [#ownHistory], for any node of a cluster.
+  public static String historyOf(String node) {
     return node.isEmpty() ? Rule.HISTORY : Rule.HISTORY + " of " + node;
   }
 

@@ -1,7 +1,9 @@
 package io.relais.plugins.history.file;
 
 import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.table.Spacers;
 import io.relais.telemetry.history.Damage;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -42,5 +44,29 @@ public final class HistoryCheck {
               : new Damage(HistoryFile.NAME, problem, true));
     }
     return damages;
+  }
+
+  public static long countPoints(Path folder, long memoryBytes) throws IOException {
+    Path file = folder.resolve(HistoryFile.NAME);
+    if (!Files.exists(file)) {
+      return 0;
+    }
+    try (Database database = Database.openToRead(file, memoryBytes)) {
+      List<String> tables = new ArrayList<>();
+      database.each(
+          "SELECT table_name FROM duckdb_tables() WHERE schema_name = 'relais' AND starts_with(table_name, 'points_')",
+          row -> tables.add(row.getString(1)));
+      long points = 0;
+      for (String table : tables) {
+        points +=
+            database.number(
+                "SELECT count(*) FROM relais.%s WHERE %s"
+                    .formatted(Database.name(table), Spacers.IS_POINT),
+                0);
+      }
+      return points;
+    } catch (SQLException e) {
+      throw new IOException(Database.problem(e), e);
+    }
   }
 }

@@ -171,7 +171,8 @@ public final class Catalog implements AutoCloseable {
         .toList();
   }
 
-  public Coverage coverage() throws SQLException {
+  /// Reads the coverage from the tables. Needs no write lock, which a backup can hold for minutes.
+  public static Coverage coverage(Database database) throws SQLException {
     Map<Integer, List<Curves.Gap>> gaps = new HashMap<>();
     database.each(
         "SELECT measurement, from_millis, to_millis FROM relais.gaps",
@@ -179,11 +180,13 @@ public final class Catalog implements AutoCloseable {
             gaps.computeIfAbsent(row.getInt(1), unused -> new ArrayList<>())
                 .add(new Curves.Gap(row.getLong(2), row.getLong(3))));
     Map<String, Coverage.Part> parts = new TreeMap<>();
-    for (MeasurementWriter writer : writers.values()) {
-      parts.put(
-          writer.measurement.name(),
-          writer.coverage(gaps.getOrDefault(writer.measurement.id, List.of())));
-    }
+    database.each(
+        "SELECT id, name, stream, stream_offset FROM relais.measurements",
+        row ->
+            parts.put(
+                row.getString(2),
+                new Coverage.Part(
+                    row.getLong(3), row.getLong(4), gaps.getOrDefault(row.getInt(1), List.of()))));
     return new Coverage(parts);
   }
 

@@ -23,8 +23,6 @@ import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
 import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Coverage;
-import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.Series;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -93,10 +91,6 @@ public final class MeasurementWriter {
 
   public long offset(long ofStream) {
     return stream == ofStream ? offset : 0;
-  }
-
-  Coverage.Part coverage(List<Curves.Gap> gaps) {
-    return new Coverage.Part(stream, offset, gaps);
   }
 
   public void setRetention(RetentionPolicy next, RetentionClock clock) throws SQLException {
