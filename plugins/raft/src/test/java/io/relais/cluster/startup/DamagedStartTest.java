@@ -14,6 +14,7 @@ import io.relais.cluster.membership.Membership;
 import io.relais.cluster.startup.Verdict.Kind;
 import io.relais.cluster.state.EntryApplier;
 import io.relais.runtime.Clock;
+import io.relais.runtime.FileFault;
 import io.relais.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ class DamagedStartTest {
 
   @BeforeEach
   void copySamples(@TempDir Path home) throws IOException {
-    cluster = new StoreCluster(SampleDirectories.copy(samples.current(), home.resolve("copy")));
+    cluster = new StoreCluster(FileFault.copy(samples.current(), home.resolve("copy")));
   }
 
   @AfterEach
@@ -169,7 +170,7 @@ class DamagedStartTest {
   void nodes_that_wait_for_a_repair_join_a_restored_node() throws IOException {
     damage("n1", Kind.DAMAGED_LOG);
     damage("n3", Kind.DAMAGED_LOG);
-    SampleDirectories.copy(cluster.data("single"), cluster.data("n2"));
+    FileFault.copy(cluster.data("single"), cluster.data("n2"));
     // An earlier start was interrupted just before it stored the new cluster's ID.
     new NodeFiles(cluster.data("n2"), ENGINES).makeFirstCheckpoint(new Position(0, 0));
 
@@ -182,7 +183,7 @@ class DamagedStartTest {
   void a_witness_keeps_its_log_if_a_backup_is_restored_while_a_member_is_silent()
       throws IOException {
     damage("n2", Kind.WITNESS);
-    SampleDirectories.copy(cluster.data("single"), cluster.data("n1"));
+    FileFault.copy(cluster.data("single"), cluster.data("n1"));
     cluster.launch("n1", ALL);
     cluster.launch("n2", ALL);
     assertNotReady("n1", "n2");

@@ -2,8 +2,8 @@ package io.relais.cluster.startup;
 
 import static io.relais.cluster.StoreCluster.ENGINES;
 import static io.relais.cluster.startup.SampleDirectories.DOCUMENTS;
-import static io.relais.cluster.startup.SampleDirectories.copy;
 import static io.relais.cluster.startup.SampleDirectories.find;
+import static io.relais.runtime.FileFault.copy;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +14,7 @@ import io.relais.cluster.peer.Roster;
 import io.relais.cluster.state.AppliedMark;
 import io.relais.cluster.state.EntryApplier;
 import io.relais.runtime.Clock;
+import io.relais.runtime.FileFault;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.Documents;
 import io.relais.storage.table.StoreException;

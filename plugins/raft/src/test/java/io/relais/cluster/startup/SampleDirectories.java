@@ -8,6 +8,7 @@ import io.relais.cluster.Store;
 import io.relais.cluster.StoreCluster;
 import io.relais.cluster.membership.Membership;
 import io.relais.cluster.state.LateEffects;
+import io.relais.runtime.FileFault;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.StoreLimits;
 import java.io.IOException;
@@ -49,7 +50,7 @@ record SampleDirectories(Path current, Path older) {
         new ClusterHints(cluster.data("n2")).writeAddresses(ADDRESSES);
         samples.runSingleNode(run == 4 ? 20 : 10);
         if (run == 2) {
-          copy(samples.current, samples.older);
+          FileFault.copy(samples.current, samples.older);
         }
       }
     }
@@ -65,7 +66,7 @@ record SampleDirectories(Path current, Path older) {
     var converted = new SampleDirectories(home.resolve("current"), home.resolve("older"));
     for (Path root : List.of(current, older)) {
       Path folder = Files.createDirectories(home.resolve(root.getFileName()));
-      var files = new MembershipFiles(copy(root.resolve(node), folder.resolve(node)));
+      var files = new MembershipFiles(FileFault.copy(root.resolve(node), folder.resolve(node)));
       Membership membership = requireNonNull(files.read());
       files.write(
           new Membership(
@@ -99,14 +100,5 @@ record SampleDirectories(Path current, Path older) {
           .sorted()
           .toList();
     }
-  }
-
-  /// Copies a file or a folder, replacing whatever is at `to`.
-  static Path copy(Path from, Path to) throws IOException {
-    DataDirectory.delete(to);
-    for (Path file : find(from, ".*")) {
-      Files.copy(file, to.resolve(from.relativize(file)));
-    }
-    return to;
   }
 }

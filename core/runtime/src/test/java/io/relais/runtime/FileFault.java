@@ -1,20 +1,19 @@
-package io.relais.cluster.startup;
+package io.relais.runtime;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.relais.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
 /// The kinds of damage that a disk or an operator can cause to a file or a folder.
-enum FileFault {
+public enum FileFault {
   MISSING,
   EMPTY,
   CUT_AT_RECORD,
@@ -25,16 +24,16 @@ enum FileFault {
 
   private static final int ROCKSDB_BLOCK_BYTES = 32 * 1024;
 
-  boolean appliesTo(Path path) throws IOException {
+  public boolean appliesTo(Path path) throws IOException {
     boolean needsBytes = this == CUT_AT_RECORD || this == CUT_IN_RECORD || this == FLIPPED_BIT;
     return !needsBytes || Files.isRegularFile(path) && Files.size(path) > 0;
   }
 
-  void apply(Path path, Path older) throws IOException {
+  public void apply(Path path, Path older) throws IOException {
     boolean isFolder = Files.isDirectory(path);
     byte[] bytes = isFolder ? new byte[0] : Files.readAllBytes(path);
     int middle = startOfMiddleRecord(path.getFileName().toString(), bytes);
-    DataDirectory.delete(path);
+    delete(path);
     switch (this) {
       case MISSING -> {}
       case EMPTY -> {
@@ -46,7 +45,7 @@ enum FileFault {
         bytes[middle] ^= 0x40;
         Files.write(path, bytes);
       }
-      case OLDER_COPY -> SampleDirectories.copy(older, path);
+      case OLDER_COPY -> copy(older, path);
       // unlike file permissions, a symlink loop also stops root
       case UNREADABLE -> Files.createSymbolicLink(path, path);
     }
@@ -58,8 +57,13 @@ enum FileFault {
     if (name.startsWith("log_")) { // a file header, then records of length, entry and checksum
       for (int at = 8; at < bytes.length && bytes[at] != 0; ) {
         starts.add(at);
-        var in = CodedInputStream.newInstance(bytes, at, bytes.length - at);
-        at += in.readRawVarint32() + in.getTotalBytesRead() + Integer.BYTES;
+        int length = 0;
+        int shift = 0;
+        do { // a Protobuf varint
+          length |= (bytes[at] & 0x7f) << shift;
+          shift += 7;
+        } while (bytes[at++] < 0);
+        at += length + Integer.BYTES;
       }
     } else if (name.matches("MANIFEST.*|.*\\.log")) { // records of checksum, length, type and data
       ByteBuffer records = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -76,5 +80,28 @@ enum FileFault {
       }
     }
     return starts.isEmpty() ? bytes.length / 2 : starts.get(starts.size() / 2);
+  }
+
+  /// Copies a file or a folder, replacing whatever is at `to`.
+  public static Path copy(Path from, Path to) throws IOException {
+    delete(to);
+    for (Path file : walk(from)) {
+      Files.copy(file, to.resolve(from.relativize(file)));
+    }
+    return to;
+  }
+
+  private static void delete(Path path) throws IOException {
+    if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path file : walk(path).reversed()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private static List<Path> walk(Path root) throws IOException {
+    try (var files = Files.walk(root)) {
+      return files.sorted().toList();
+    }
   }
 }
