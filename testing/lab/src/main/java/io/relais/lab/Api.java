@@ -39,6 +39,13 @@ final class Api {
   /// @throws IOException if the request fails
   JsonNode call(Node node, String method, String path, Map<String, ?> body)
       throws IOException, InterruptedException {
+    return call(
+        node, method, path, body.isEmpty() ? "" : JsonMapper.shared().writeValueAsString(body));
+  }
+
+  /// Like the other `call`, with the body as text.
+  JsonNode call(Node node, String method, String path, String body)
+      throws IOException, InterruptedException {
     String used = token;
     HttpResponse<String> response = send(node, method, path, body, RESPONSE_TIMEOUT);
     if (response.statusCode() == 401) {
@@ -54,7 +61,12 @@ final class Api {
     if (token.equals(refused)) {
       var account = Map.of("username", "admin", "password", PASSWORD);
       token =
-          json(send(node, "POST", "/api/v1/session", account, SIGN_IN_TIMEOUT))
+          json(send(
+                  node,
+                  "POST",
+                  "/api/v1/session",
+                  JsonMapper.shared().writeValueAsString(account),
+                  SIGN_IN_TIMEOUT))
               .path("token")
               .asString();
     }
@@ -66,17 +78,17 @@ final class Api {
 
   /// @throws IOException unless the node is ready
   void requireReady(Node node) throws IOException, InterruptedException {
-    requireSuccess(send(node, "GET", "/health/ready", Map.of(), RESPONSE_TIMEOUT));
+    requireSuccess(send(node, "GET", "/health/ready", "", RESPONSE_TIMEOUT));
   }
 
   Instant clock(Node node) throws IOException, InterruptedException {
-    HttpResponse<String> response = send(node, "GET", "/health/live", Map.of(), RESPONSE_TIMEOUT);
+    HttpResponse<String> response = send(node, "GET", "/health/live", "", RESPONSE_TIMEOUT);
     String date = response.headers().firstValue("Date").orElseThrow();
     return DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from);
   }
 
   private HttpResponse<String> send(
-      Node node, String method, String path, Map<String, ?> body, Duration timeout)
+      Node node, String method, String path, String body, Duration timeout)
       throws IOException, InterruptedException {
     return http.send(
         HttpRequest.newBuilder(
@@ -84,10 +96,7 @@ final class Api {
             .timeout(timeout)
             .header("Authorization", "Bearer " + token)
             .method(
-                method,
-                body.isEmpty()
-                    ? BodyPublishers.noBody()
-                    : BodyPublishers.ofString(JsonMapper.shared().writeValueAsString(body)))
+                method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body))
             .build(),
         BodyHandlers.ofString());
   }

@@ -66,6 +66,9 @@ public final class Checker {
   private final Map<Rule, Integer> counts = new EnumMap<>(Rule.class);
   private final Statistics statistics = new Statistics();
   private final Set<String> endangered = new TreeSet<>();
+  private final BitSet points = new BitSet(); // acknowledged
+  private BitSet duePoints = new BitSet();
+  private boolean isPointAwaited;
   private boolean isDiskFull;
   private long refusesUntilMillis;
   private long millis;
@@ -82,7 +85,16 @@ public final class Checker {
         isDiskFull = text.contains(Fault.FULL_DISK.toString());
       }
       case ENDANGERED -> endangered.add(actor);
-      case DUE -> topics.forEach(Checker::makeDue);
+      case DUE -> {
+        topics.forEach(Checker::makeDue);
+        duePoints = BitSet.valueOf(points.toLongArray());
+        isPointAwaited = !points.isEmpty();
+      }
+      case WRITTEN -> {
+        points.set(number);
+        isPointAwaited = false;
+      }
+      case STORED -> onStored(actor, Ranges.parse(text));
       case DEADLINE -> onDeadline();
       case STUCK -> violate(Rule.STUCK, 1, text);
       case STOPPED -> onStopped(actor, number, text);
@@ -204,6 +216,24 @@ public final class Checker {
     }
   }
 
+  private void onStored(String node, BitSet stored) {
+    BitSet lost = missingPoints(stored);
+    if (!lost.isEmpty()) {
+      violate(
+          Rule.POINTS_LOST,
+          lost.cardinality(),
+          "%s lacks %d points, first #%d".formatted(node, lost.cardinality(), lost.nextSetBit(0)));
+    }
+  }
+
+  /// Returns the points that were acknowledged before the last `DUE` event, and are not in
+  /// `stored`.
+  BitSet missingPoints(BitSet stored) {
+    BitSet missing = BitSet.valueOf(duePoints.toLongArray());
+    missing.andNot(stored);
+    return missing;
+  }
+
   private static void makeDue(String name, Topic topic) {
     boolean isRetained = name.startsWith(Topics.RETAINED);
     topic.isAckAwaited = !name.equals(Topics.KEPT);
@@ -235,10 +265,14 @@ public final class Checker {
   /// acknowledged before it last recovered from faults (the last `DUE` event).
   public boolean isSettled() {
     return backlog() == 0
+        && !isPointAwaited
         && topics.values().stream().noneMatch(topic -> topic.isAckAwaited || topic.isReadAwaited);
   }
 
   private void onDeadline() {
+    if (isPointAwaited) {
+      violate(Rule.STUCK, 1, "the cluster accepts no points");
+    }
     topics.forEach(
         (name, topic) -> {
           if (topic.isAckAwaited) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// The nodes of the cluster under test, and the administrative actions that an operator performs on
 /// them.
@@ -139,12 +140,48 @@ final class Cluster {
   void addNonVoters() throws IOException, InterruptedException, StuckException {
     awaitReady(voters());
     for (Node node : nodes.subList(voters().size(), nodes.size())) {
-      var member =
-          Map.of("id", node.name(), "address", peerAddress(node.number()), "voting", false);
-      retry(node + " is not added", () -> api.call(findLeader(), "POST", "/api/v1/nodes", member));
-      node.start();
-      awaitReady(List.of(node));
+      add(node, leader());
     }
+  }
+
+  /// Adds and starts a node, and waits until it is ready.
+  void add(Node node, Node through) throws IOException, InterruptedException, StuckException {
+    var member =
+        Map.of(
+            "id",
+            node.name(),
+            "address",
+            peerAddress(node.number()),
+            "voting",
+            voters().contains(node));
+    retry(node + " is not added", () -> api.call(through, "POST", "/api/v1/nodes", member));
+    node.start();
+    awaitReady(List.of(node));
+  }
+
+  /// @param onLastHistory runs whenever the removal is refused because points would be lost
+  void remove(Node node, Node through, Runnable onLastHistory)
+      throws InterruptedException, StuckException {
+    retry(
+        node + " is not removed",
+        () -> {
+          try {
+            return api.call(through, "DELETE", "/api/v1/nodes/" + node.name(), Map.of());
+          } catch (IOException e) {
+            String reason = String.valueOf(e.getMessage());
+            if (reason.contains("would be lost")) {
+              onLastHistory.run();
+            }
+            if (!reason.contains("The cluster has no node")) { // an earlier attempt has succeeded
+              throw e;
+            }
+            return MissingNode.getInstance();
+          }
+        });
+  }
+
+  Api api() {
+    return api;
   }
 
   private void recordAlarms(Node node, Set<String> raised) throws InterruptedException {

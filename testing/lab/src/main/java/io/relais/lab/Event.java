@@ -71,6 +71,11 @@ public record Event(long millis, String who, Kind kind, int number, String text)
     /// The node has acknowledged a request on a connection that may already have been taken over.
     /// The preceding [#USING] event records the request.
     USED,
+    /// The cluster has acknowledged a point. `number` is the point's number.
+    WRITTEN,
+    /// A query has read all points from a node. `number` is their count, and `text` lists their
+    /// numbers as [Ranges].
+    STORED,
     /// A node has sent something that MQTT does not allow, or that nobody published.
     GARBLED,
     /// A note for human readers. The checker ignores it.

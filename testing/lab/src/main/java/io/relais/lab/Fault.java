@@ -35,6 +35,7 @@ enum Fault {
   BIT_FLIP(true),
   SNAPSHOTS(true),
   DNS_OUTAGE(true),
+  REPLACE(true),
 
   /// Upgrades the nodes from an earlier release to this build. This happens once, in the first
   /// round of a run with `--previous`.
@@ -58,7 +59,7 @@ enum Fault {
   boolean isRolling() {
     return switch (this) {
       case ROLLING_RESTART, UPGRADE, MOVE, LOST_MAJORITY, LARGE_MESSAGE, NEW_AUTHORITY -> true;
-      case BIT_FLIP, SNAPSHOTS, DNS_OUTAGE -> true;
+      case BIT_FLIP, SNAPSHOTS, DNS_OUTAGE, REPLACE -> true;
       default -> false;
     };
   }

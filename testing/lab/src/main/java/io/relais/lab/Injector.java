@@ -99,6 +99,7 @@ final class Injector {
       case UPGRADE -> procedures.upgrade(options.previousProgram());
       case MOVE -> procedures.move(random.nextBoolean() ? victims : List.of(victim));
       case LOST_MAJORITY -> procedures.loseMajority();
+      case REPLACE -> procedures.replaceInTurn(victims);
       case NEW_AUTHORITY -> procedures.rotateCa();
       case BIT_FLIP -> sicknesses.flipBit(victim, victims.get(1));
       case SNAPSHOTS -> sicknesses.restoreSnapshots(victim);

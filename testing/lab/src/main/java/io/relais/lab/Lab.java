@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 
 /// One run of the fault lab. It starts a cluster and its clients, and then runs rounds. Each round
-/// injects faults, removes them, and waits until every acknowledged message has arrived. The load
-/// never pauses.
+/// injects faults, removes them, and waits until every acknowledged message has arrived, and every
+/// node has every acknowledged point. The load never pauses.
 ///
 /// Owner: the main thread.
 final class Lab {
@@ -35,6 +35,7 @@ final class Lab {
   private final Network network = new Network();
   private final Cluster cluster;
   private final Clients clients;
+  private final Points points;
   private volatile boolean faulty;
 
   /// @param program the `relais` command of this build
@@ -47,6 +48,7 @@ final class Lab {
     List<String> first = options.previous == null ? program : options.previousProgram();
     this.cluster = new Cluster(options, home, first, network, history);
     this.clients = new Clients(options, history, threads);
+    this.points = new Points(cluster, history);
   }
 
   /// Starts the cluster and the clients, and waits until the cluster serves all clients.
@@ -64,8 +66,14 @@ final class Lab {
     clients.startSubscribers(() -> faulty);
     awaitClients("subscribe", clients::areSubscribed);
     clients.startOthers();
+    threads.repeat("points", Points.WRITE_INTERVAL, points::writeNext);
     awaitClients(
         "publish", () -> history.query(checker -> checker.statistics().count(Kind.READ) > 0));
+    if (options.previous == null) { // an earlier release may have no databases
+      awaitClients(
+          "write points",
+          () -> history.query(checker -> checker.statistics().count(Kind.WRITTEN) > 0));
+    }
   }
 
   private void awaitClients(String action, BooleanSupplier haveSucceeded)
@@ -136,6 +144,9 @@ final class Lab {
               options.timeout(),
               () -> isOver.getAsBoolean() || history.query(Checker::backlog) < before);
       Thread.sleep(CHECK_INTERVAL);
+    }
+    if (!hasFailed()) {
+      points.check(options.timeout());
     }
     clients.setLightLoad(false);
   }

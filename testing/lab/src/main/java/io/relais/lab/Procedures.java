@@ -15,6 +15,11 @@ import java.util.List;
 final class Procedures {
   private static final int LARGE_BYTES = 15 << 20;
   private static final int THIN_MEGABITS = 20;
+
+  /// Free disk space that is enough for the default reserve and for messages, but not for the
+  /// history.
+  private static final long SMALL_DISK_BYTES = (512L + 120) << 20;
+
   private static final Duration LARGE_MAX = Duration.ofSeconds(30);
 
   private final Cluster cluster;
@@ -89,6 +94,24 @@ final class Procedures {
     leader.start();
     cluster.addNonVoters();
     return "has given all nodes but " + leader + " empty disks, and recovered the cluster from it";
+  }
+
+  /// Removes each node from the cluster, and adds it again with an empty disk. The new disks have
+  /// no room for the history until the cluster refuses a removal, so the last node has the only
+  /// copy.
+  String replaceInTurn(List<Node> nodes) throws IOException, InterruptedException, StuckException {
+    Runnable enlargeDisks = () -> nodes.forEach(node -> node.disk().heal());
+    for (Node node : nodes) {
+      Node other = nodes.get(node == nodes.getFirst() ? 1 : 0);
+      node.endanger(); // a removed node exits
+      cluster.remove(node, other, enlargeDisks);
+      Node.kill(List.of(node));
+      node.replaceDisk();
+      node.disk().free(SMALL_DISK_BYTES);
+      cluster.add(node, other);
+    }
+    enlargeDisks.run();
+    return "has replaced " + nodes + " in turn";
   }
 
   /// Replaces the cluster's CA, and then restarts the leader, so that the nodes must open new

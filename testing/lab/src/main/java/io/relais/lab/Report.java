@@ -50,8 +50,8 @@ final class Report {
         sum(Kind.REFUSED),
         sum(Kind.RECEIVED));
     line(
-        "Also %,d reconnects, %,d takeovers, %,d wills and %,d reads of retained messages.",
-        sum(Kind.CONNECTED), sum(Kind.USING), sum(Kind.DIED), sum(Kind.READ));
+        "Also %,d reconnects, %,d takeovers, %,d wills, %,d reads of retained messages and %,d points.",
+        sum(Kind.CONNECTED), sum(Kind.USING), sum(Kind.DIED), sum(Kind.READ), sum(Kind.WRITTEN));
   }
 
   private long sum(Kind kind) {

@@ -7,6 +7,7 @@ public record Violation(long millis, Rule rule, String detail) {
   /// The kinds of violation that the checker looks for.
   public enum Rule {
     LOST("acknowledged messages lost"),
+    POINTS_LOST("acknowledged points lost"),
     TWICE("QoS 2 messages delivered twice"),
     ORDER("messages out of order"),
     STALE("stale or missing retained messages"),

@@ -80,6 +80,23 @@ class CheckerTest {
   }
 
   @Test
+  void every_node_must_have_the_points_that_were_acknowledged_before_they_became_due() {
+    Checker checker =
+        after(
+            "points written 1",
+            "points written 3",
+            "lab due 1",
+            "points written 4",
+            "n1 stored 3 1-3",
+            "n2 stored 2 1-1,4-4");
+
+    assertThat(checker.violations())
+        .containsExactly(new Violation(5_000, Rule.POINTS_LOST, "n2 lacks 1 points, first #3"));
+    assertThat(broken("points written 1", "lab due 1", "lab deadline 1"))
+        .containsExactly(Rule.STUCK);
+  }
+
+  @Test
   void only_qos_1_may_arrive_twice() {
     assertThat(broken("p1 sent 1" + Q1, "s1 received 1" + Q1, "s1 received 1" + Q1)).isEmpty();
     assertThat(broken("p1 sent 1" + Q2, "s1 received 1" + Q2, "s1 received 1" + Q2))
