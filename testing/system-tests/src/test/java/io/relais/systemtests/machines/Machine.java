@@ -14,7 +14,22 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /// The hardware of each node, and the number of nodes.
-record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
+record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes, int heapMebibytes) {
+  /// A machine with the heap that docs/limits.md specifies for its memory.
+  Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
+    this(cores, mebibytes, hasSlowDisk, nodes, defaultHeap(mebibytes));
+  }
+
+  private static int defaultHeap(int mebibytes) {
+    return Math.min(mebibytes / 2, 1024);
+  }
+
+  /// Returns this machine with the memory that a history needs, and possibly the Helm chart's heap.
+  Machine forHistory(boolean hasChartHeap) {
+    int enough = Math.max(mebibytes, 1024);
+    return new Machine(cores, enough, hasSlowDisk, nodes, hasChartHeap ? 256 : defaultHeap(enough));
+  }
+
   static Machine generate(RandomGenerator random) {
     return new Machine(
         pick(random, 1, 2, 4, 4, 16, 64),
@@ -32,6 +47,9 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
         Commands.run(Commands.inRepository("dist/packaging/memory").toString(), folder.toString());
     List<String> options = new ArrayList<>(List.of(memory.strip().split(" ")));
     options.add("-XX:ActiveProcessorCount=" + cores);
+    if (heapMebibytes != defaultHeap(mebibytes)) {
+      options.add("-Xmx" + heapMebibytes + "m");
+    }
     return options;
   }
 
@@ -43,9 +61,8 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
         .collect(toMap(setting -> setting.group(1), setting -> setting.group(2)));
   }
 
-  /// Returns the heap size, as specified in docs/limits.md.
   long heapBytes() {
-    return Math.min(mebibytes / 2, 1024) * (1L << 20);
+    return heapMebibytes * (1L << 20);
   }
 
   /// The node's memory limit for messages that wait for delivery, as in docs/limits.md.

@@ -4,6 +4,8 @@ import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 
 import io.relais.storage.DataDirectory;
+import io.relais.systemtests.machines.HistoryWorkload.Shape;
+import io.relais.systemtests.machines.HistoryWorkload.Step;
 import io.relais.systemtests.machines.Workload.Kind;
 import io.relais.systemtests.machines.Workload.Messages;
 import io.relais.systemtests.machines.Workload.Subscribers;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +102,20 @@ class MachinesTest {
             new Messages(150, MEGABYTE, 1, 4, false),
             new Subscribers(50, 50, 10, Transport.TLS, MQTT_5, true, true));
     check(new Scenario(new Machine(4, 512, true, 1), workload, true));
+  }
+
+  @Test
+  void a_number_is_added_to_thousands_of_long_points_with_the_heap_of_the_helm_chart()
+      throws IOException {
+    var workload =
+        new Workload(
+            Kind.LIVE,
+            new Messages(1_000, 1_000, 1, 1, false),
+            new Subscribers(2, 0, 0, Transport.TCP, MQTT_5, false, false));
+    var history =
+        new HistoryWorkload(
+            Shape.LONG, 5_000, List.of(Step.WRITE, Step.MERGE, Step.IMPORT_NESTED, Step.QUERY));
+    check(new Scenario(new Machine(2, 1024, false, 1).forHistory(true), workload, false, history));
   }
 
   /// Returns a fixed set of seeds by default. With `relais.seed`, returns only that seed. If

@@ -1,12 +1,14 @@
 package io.relais.systemtests.machines;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
+import io.relais.api.ApiClient;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.clients.Certificates;
 import io.relais.systemtests.cluster.ProcessCluster;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +34,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -47,7 +52,22 @@ final class Nodes implements AutoCloseable {
 
   /// @param port the address of the listener that uses the subscribers' transport
   record Node(
-      ServerProcess process, InetSocketAddress tcp, InetSocketAddress port, Path unix, Api api) {
+      ServerProcess process,
+      InetSocketAddress tcp,
+      InetSocketAddress port,
+      Path unix,
+      Api api,
+      URI url,
+      AtomicReference<Api> signedIn) {
+    /// The API with an administrator's token. Only scenarios with a history workload sign in.
+    Api admin() {
+      return requireNonNull(signedIn.get());
+    }
+
+    ApiClient client() {
+      return new ApiClient(url).withToken(requireNonNull(admin().token()));
+    }
+
     ResidentMemory memory() {
       return new ResidentMemory(process.pid());
     }
@@ -123,6 +143,11 @@ final class Nodes implements AutoCloseable {
       all.add(launch(home, settings, environment));
     }
     all.forEach(node -> node.process.awaitReady());
+    if (scenario.history() != null) {
+      all.forEach(
+          node ->
+              node.signedIn.set(Api.ready(new InetSocketAddress("127.0.0.1", node.url.getPort()))));
+    }
   }
 
   /// Slows down disk syncs. Does nothing unless the machine has a slow disk.
@@ -153,6 +178,10 @@ final class Nodes implements AutoCloseable {
     if (scenario.workload().kind() == Workload.Kind.REPLAYED) {
       settings.add("streams.load.filter=load/#");
     }
+    if (scenario.history() != null) {
+      settings.add(HistoryClient.RULE);
+      environment.put("RELAIS_ADMIN_PASSWORD", Api.PASSWORD);
+    }
     List<String> options = scenario.machine().jvmOptions(folder);
     environment.put("RELAIS_JVM_OPTIONS", String.join(" ", options));
     if (LAUNCHER.isEmpty()) {
@@ -167,7 +196,14 @@ final class Nodes implements AutoCloseable {
     ServerProcess process =
         ServerProcess.start(
             "relais", command, home, environment, line -> line.contains("Relais is ready"));
-    return new Node(process, tcp, port, unix, Api.at(api, null));
+    return new Node(
+        process,
+        tcp,
+        port,
+        unix,
+        Api.at(api, null),
+        URI.create("http://127.0.0.1:" + api.getPort()),
+        new AtomicReference<>());
   }
 
   private static InetSocketAddress freeAddress() {
@@ -220,6 +256,7 @@ final class Nodes implements AutoCloseable {
       node.process.kill();
       node.process.awaitEnd(Run.STALL_MAX);
       node.api.close();
+      Optional.ofNullable(node.signedIn.get()).ifPresent(Api::close);
     }
     ReferenceCountUtil.release(trust);
   }

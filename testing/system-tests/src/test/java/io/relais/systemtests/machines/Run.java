@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -28,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a scenario, and checks the guarantees in docs/limits.md. Each client runs on its own
 /// virtual thread.
@@ -36,6 +38,10 @@ import org.awaitility.core.ConditionFactory;
 final class Run implements AutoCloseable {
   /// A run has no overall time limit, but fails if it makes no progress for this long.
   static final Duration STALL_MAX = Duration.ofSeconds(40);
+
+  /// Like [#STALL_MAX], for the history, where one request can import or merge hundreds of
+  /// megabytes.
+  static final Duration HISTORY_STALL_MAX = Duration.ofMinutes(3);
 
   private static final Duration POLL = Duration.ofMillis(100);
   private static final int CONNECTING_MAX = 50;
@@ -57,6 +63,7 @@ final class Run implements AutoCloseable {
   private final Payloads payloads;
   private final Nodes nodes;
   private final Crowd crowd;
+  private final @Nullable HistoryClient history;
   private final List<Subscriber> subscribers;
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
@@ -82,6 +89,10 @@ final class Run implements AutoCloseable {
     this.crowd =
         new Crowd(
             scenario.machine(), (clientId, options) -> client(nodes.of(0), clientId, options));
+    this.history =
+        scenario.history() == null
+            ? null
+            : new HistoryClient(scenario.history(), nodes, node -> client(node, "recorded"));
     this.subscribers =
         IntStream.range(0, workload.subscribers().count())
             .mapToObj(index -> new Subscriber(index, workload, payloads))
@@ -99,7 +110,9 @@ final class Run implements AutoCloseable {
       List<Long> heapsBefore = nodes.all().stream().map(Run::liveHeapBytes).toList();
       nodes.all().forEach(node -> spawn("the uninvolved client", () -> watch(node)));
       spawn("the memory check", this::watchMemory);
+      BooleanSupplier isHistoryDone = startHistory();
       runClients();
+      awaitProgress("the history", HISTORY_STALL_MAX, isHistoryDone);
       long dropped = dropped();
       stopClients();
       checkNothingIsLeft(heapsBefore);
@@ -115,6 +128,19 @@ final class Run implements AutoCloseable {
       e.addSuppressed(new AssertionError("the output of the nodes:\n" + nodes.output()));
       throw e;
     }
+  }
+
+  private BooleanSupplier startHistory() {
+    var isDone = new AtomicBoolean(history == null);
+    if (history != null) {
+      spawn(
+          "the history's client",
+          () -> {
+            history.run();
+            isDone.set(true);
+          });
+    }
+    return isDone::get;
   }
 
   private void runClients() {
@@ -410,10 +436,15 @@ final class Run implements AutoCloseable {
   private void checkNothingIsLeft(List<Long> heapsBefore) {
     polling()
         .untilAsserted(() -> assertThat(nodes.sum("relais_held_bytes")).as("held bytes").isZero());
+    // The history may keep an eighth of the heap for its series and their latest values.
+    long historyBytes = history == null ? 0 : scenario.machine().heapBytes() / 8;
     for (int i = 0; i < heapsBefore.size(); i++) {
       Node node = nodes.all().get(i);
       long bytesMax =
-          heapsBefore.get(i) + HEAP_GROWTH_MAX + (heapsBefore.size() > 1 ? LOG_CACHE_BYTES : 0);
+          heapsBefore.get(i)
+              + HEAP_GROWTH_MAX
+              + (heapsBefore.size() > 1 ? LOG_CACHE_BYTES : 0)
+              + historyBytes;
       polling()
           .pollInterval(Duration.ofSeconds(2))
           .untilAsserted(
@@ -441,10 +472,15 @@ final class Run implements AutoCloseable {
         + received()
         + published.get()
         + links.size()
-        + ready.get();
+        + ready.get()
+        + (history == null ? 0 : history.progress());
   }
 
   private void awaitProgress(String description, BooleanSupplier isDone) {
+    awaitProgress(description, STALL_MAX, isDone);
+  }
+
+  private void awaitProgress(String description, Duration stallMax, BooleanSupplier isDone) {
     long progress = -1;
     long progressNanos = 0;
     while (true) {
@@ -458,7 +494,7 @@ final class Run implements AutoCloseable {
       if (progress != progress()) {
         progress = progress();
         progressNanos = System.nanoTime();
-      } else if (System.nanoTime() - progressNanos > STALL_MAX.toNanos()) {
+      } else if (System.nanoTime() - progressNanos > stallMax.toNanos()) {
         throw new AssertionError(
             "no progress while waiting for %s: %d published, %d of %d received, %d dropped, %d disconnected"
                 .formatted(
