@@ -244,7 +244,7 @@ final class FakeNodes {
         .forEach(
             host ->
                 node.putAll(Map.of("state", state(host), "version", host.version() + "+2f0cfae3")));
-    if (!role.equals("single") && !node.get("state").equals("gone")) {
+    if (!role.equals("single") && !"gone".equals(node.get("state"))) {
       node.put("history", nextHistory(name));
     }
     return node;

@@ -49,7 +49,7 @@ public final class Keyring {
       return new Keyring(configured, List.of(), unused -> {});
     }
     Path file = data.resolve(DataDirectory.SECRET_KEY);
-    List<String> stored = Files.exists(file) ? SecretsConfiguration.keysIn(file) : List.of();
+    List<String> stored = Files.notExists(file) ? List.of() : SecretsConfiguration.keysIn(file);
     if (!stored.isEmpty() && keys.keyFile() != null && Files.isSameFile(file, keys.keyFile())) {
       return new Keyring(
           configured,

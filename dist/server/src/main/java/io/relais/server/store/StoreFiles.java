@@ -98,7 +98,7 @@ public final class StoreFiles {
   }
 
   private static HistoryCheck checkHistory(Path path, List<Damage> damages) throws IOException {
-    if (!Files.isDirectory(path.resolve(DataDirectory.HISTORY))) {
+    if (Files.notExists(path.resolve(DataDirectory.HISTORY))) {
       return HistoryCheck.NONE;
     }
     History.Settings history = defaultHistory();

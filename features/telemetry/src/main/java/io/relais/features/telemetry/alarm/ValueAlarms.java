@@ -195,7 +195,6 @@ public final class ValueAlarms implements Sink {
       }
       for (Measurement measurement : measurements) {
         if (measurement.name().equalsIgnoreCase(key.rule)) {
-
           var filter = new NamedFilter(key.filter);
           measurement.series().values().stream()
               .filter(series -> filter.fits(series.tags()))

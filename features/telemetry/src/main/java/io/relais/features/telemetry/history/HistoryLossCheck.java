@@ -1,12 +1,17 @@
 package io.relais.features.telemetry.history;
 
 import io.relais.cluster.Store;
+import io.relais.features.telemetry.alarm.TelemetryHealth;
+import io.relais.node.feature.Trouble;
 import io.relais.runtime.Clock;
 import io.relais.storage.StreamState;
 import io.relais.telemetry.history.History;
+import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// can no longer supply, for example because the disk lost synced data. Without this check, the gap
 /// would go unnoticed until the data rule's next message.
 ///
-/// Owner: the thread that writes the history.
+/// Owner: the thread that writes the history. Any thread may call [#troubles].
 public final class HistoryLossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryLossCheck.class);
 
@@ -23,6 +28,7 @@ public final class HistoryLossCheck {
   private final History history;
   private final String follower;
   private final Clock clock;
+  private final Set<String> lacking = new ConcurrentSkipListSet<>(); // rule names
   private boolean isDone;
 
   /// @param follower the name under which the store keeps the read offsets of this node's time
@@ -56,10 +62,23 @@ public final class HistoryLossCheck {
           "The history is missing the last {} messages of the rule {}",
           offset - historyOffset,
           stream.name());
+      lacking.add(stream.name());
       long now = clock.millis();
       history.reportLoss(
           new StreamBatch(
               stream.name(), stream.id(), offset, offset, now, now, List.of(), List.of()));
     }
+  }
+
+  /// Reports the loss until the next start. A member of a cluster has [Completeness] instead.
+  public List<Trouble> troubles() {
+    return lacking.isEmpty() || store.isShared()
+        ? List.of()
+        : List.of(
+            new Trouble(
+                TelemetryHealth.HISTORY_INCOMPLETE,
+                Rule.HISTORY,
+                "at startup, the history lacked points of %s that it had stored. Its files were removed, damaged or replaced, or a backup without the history was restored. If you need those points, check the disk and restore a backup. This alarm ends with the next restart"
+                    .formatted(Survey.listed(lacking))));
   }
 }

@@ -95,6 +95,7 @@ public final class Telemetry implements AutoCloseable {
   private final History history;
   private final String historyAddress;
   private final Follower historyFollower;
+  private final HistoryLossCheck lossCheck;
   private final @Nullable HistoryRepair repair;
   private final HistoryFreshness freshness;
   private final StreamTails tails;
@@ -133,7 +134,7 @@ public final class Telemetry implements AutoCloseable {
     history.keepOldFormatWhile(() -> store.format() < ClusterFormats.FIFTH);
     historyAddress = folder == null ? "memory" : "disk";
     Transfers transfers = store.transfers();
-    var lossCheck = new HistoryLossCheck(store, history, keeper.ownHistory(), clock);
+    lossCheck = new HistoryLossCheck(store, history, keeper.ownHistory(), clock);
     repair = transfers == null ? null : new HistoryRepair(store, transfers, history, clock);
     historyFollower =
         new Follower(
@@ -599,6 +600,7 @@ public final class Telemetry implements AutoCloseable {
       }
     }
     found.addAll(HistoryTroubles.of(history));
+    found.addAll(lossCheck.troubles());
     if (repair != null) {
       found.addAll(HistoryTroubles.of(repair.status()));
     }

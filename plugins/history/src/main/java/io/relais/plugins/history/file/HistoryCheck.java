@@ -18,7 +18,7 @@ public final class HistoryCheck {
   public static List<Damage> of(Path folder, long memoryBytes) {
     Path file = folder.resolve(HistoryFile.NAME);
     List<Damage> damages = new ArrayList<>();
-    if (!Files.exists(file)) {
+    if (Files.notExists(file)) {
       return damages;
     }
     try (Database database = Database.openToRead(file, memoryBytes)) {
@@ -48,7 +48,7 @@ public final class HistoryCheck {
 
   public static long countPoints(Path folder, long memoryBytes) throws IOException {
     Path file = folder.resolve(HistoryFile.NAME);
-    if (!Files.exists(file)) {
+    if (Files.notExists(file)) {
       return 0;
     }
     try (Database database = Database.openToRead(file, memoryBytes)) {

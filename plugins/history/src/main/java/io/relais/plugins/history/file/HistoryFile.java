@@ -92,8 +92,10 @@ public final class HistoryFile implements AutoCloseable {
     keepsOldFormat = condition;
   }
 
+  /// A file that cannot be reached counts as existing, so that reading it fails instead of finding
+  /// no points.
   public boolean exists() {
-    return database != null || folder != null && Files.exists(folder.resolve(NAME));
+    return database != null || folder != null && !Files.notExists(folder.resolve(NAME));
   }
 
   public boolean isOpen() {
@@ -159,7 +161,10 @@ public final class HistoryFile implements AutoCloseable {
 
   /// Returns the database file followed by its WAL, omitting files that do not exist.
   private static List<Path> files(Path in) {
-    return Stream.of(NAME, LOG_NAME).map(in::resolve).filter(Files::exists).toList();
+    return Stream.of(NAME, LOG_NAME)
+        .map(in::resolve)
+        .filter(file -> !Files.notExists(file))
+        .toList();
   }
 
   /// Creates an empty folder for the files that [#replaceByCopy] will use.
@@ -289,11 +294,13 @@ public final class HistoryFile implements AutoCloseable {
     if (!Files.isDirectory(folder)) {
       PrivateFiles.createFolder(folder);
     }
+    Path log = folder.resolve(LOG_NAME);
+    if (!Files.notExists(log) && !Files.isReadable(log)) { // DuckDB would open without it
+      throw new IOException(log + " cannot be read; check the disk and the permissions");
+    }
     List<Path> reachable = List.of(exports, folder.resolve(COPY));
     return LogRecovery.open(
-        () -> Database.open(folder.resolve(NAME), reachable, memoryBytes),
-        folder.resolve(LOG_NAME),
-        clock.wallMillis());
+        () -> Database.open(folder.resolve(NAME), reachable, memoryBytes), log, clock.wallMillis());
   }
 
   /// @param wasOpen whether the failure came after the database was opened

@@ -90,7 +90,6 @@ public final class DatabaseWriteCheck implements WriteCheck {
 
     Growth(CardinalityBudget room) {
       this.room = room;
-
       if (stored != null) {
         stored.columns(Column.Kind.TAG).forEach(tag -> tags.add(tag.name()));
         stored.fields().forEach(field -> fields.add(new Name(field.kind(), field.name())));

@@ -188,7 +188,6 @@ public final class MeasurementWriter {
   /// Stores the points, together with the offsets that record which messages have been processed.
   /// Must be called in a transaction.
   static void store(Database database, List<Admitted> all) throws SQLException {
-
     for (var group :
         all.stream()
             .collect(Collectors.groupingBy(admitted -> admitted.writer.measurement.tables))
@@ -219,7 +218,6 @@ public final class MeasurementWriter {
     stream = by.batch.stream();
     offset = by.batch.nextOffset();
     lastMillis = by.batch.lastMillis();
-
     return "(%s, %s, %s, %s, %s)".formatted(measurement.id, stream, offset, lastMillis, chunkRows);
   }
 
