@@ -2,8 +2,8 @@ package io.relais.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.protocol.FuzzTarget;
 import io.relais.broker.access.ByteBudget;
+import io.relais.protocol.FuzzTarget;
 import io.relais.runtime.problem.ApiException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

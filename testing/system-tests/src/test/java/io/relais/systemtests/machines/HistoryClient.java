@@ -37,6 +37,9 @@ final class HistoryClient {
   private static final int REQUEST_BYTES = 4 << 20;
   private static final int NESTED_BYTES = 190 << 20;
 
+  /// A rule accepts 200 fields, a database many more.
+  private static final int RULE_EXTRA_FIELDS_MAX = 190;
+
   private final HistoryWorkload workload;
   private final Shape shape;
   private final Nodes nodes;
@@ -79,8 +82,8 @@ final class HistoryClient {
         case IMPORT_CSV ->
             importRows(
                 node,
-                "time,id," + fields(0, "%s", ",") + "\n",
-                i -> "%s,%d,%s".formatted(time(i), i % shape.series, fields(i, "%2$s", ",")));
+                "time,id," + ruleFields(0, "%s") + "\n",
+                i -> "%s,%d,%s".formatted(time(i), i % shape.series, ruleFields(i, "%2$s")));
         case IMPORT_JSON ->
             importRows(
                 node,
@@ -114,28 +117,32 @@ final class HistoryClient {
   }
 
   /// @param format formats the name and the value of a field
-  private String fields(int point, String format, String separator) {
+  private String fields(int point, String format, int extraFields) {
     var all = new StringBuilder(format.formatted("n", point));
-    for (int i = 0; i < shape.extraFields; i++) {
-      all.append(separator).append(format.formatted("f" + i, point % 97 + i));
+    for (int i = 0; i < extraFields; i++) {
+      all.append(',').append(format.formatted("f" + i, point % 97 + i));
     }
     if (shape.textBytes > 0) {
       var random = new SplittableRandom(point);
       var text = new StringBuilder("\"");
       random.ints(shape.textBytes, 'a', 'z' + 1).forEach(text::appendCodePoint);
-      all.append(separator).append(format.formatted("text", text.append('"')));
+      all.append(',').append(format.formatted("text", text.append('"')));
     }
     progress.incrementAndGet();
     return all.toString();
   }
 
+  private String ruleFields(int point, String format) {
+    return fields(point, format, Math.min(shape.extraFields, RULE_EXTRA_FIELDS_MAX));
+  }
+
   private String members(int point) {
-    return fields(point, "\"%s\":%s", ",");
+    return ruleFields(point, "\"%s\":%s");
   }
 
   private String line(int point) {
     return "p,id=%d %s %d"
-        .formatted(point % shape.series, fields(point, "%s=%s", ","), nanos(point));
+        .formatted(point % shape.series, fields(point, "%s=%s", shape.extraFields), nanos(point));
   }
 
   private static String lines(int from, int count, IntFunction<String> line) {

@@ -1,6 +1,5 @@
 package io.relais.features.telemetry.board;
 
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Alarm;
@@ -15,6 +14,7 @@ import io.relais.spi.Point;
 import io.relais.telemetry.history.Query;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
