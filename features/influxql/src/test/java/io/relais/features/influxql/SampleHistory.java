@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// In-memory time series database with a few points in the first minutes of 2024, which tests query
@@ -63,7 +64,7 @@ final class SampleHistory implements AutoCloseable {
         }
 
         @Override
-        public String catchUp(String name) {
+        public @Nullable String catchUp(String name) {
           return null;
         }
       };
