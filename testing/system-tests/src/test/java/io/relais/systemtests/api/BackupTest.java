@@ -169,6 +169,20 @@ class BackupTest {
   }
 
   @Test
+  void a_backup_fails_if_the_open_history_has_disappeared(@TempDir Path data) throws IOException {
+    try (EmbeddedRelais relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais)) {
+      api.post("/query?q=CREATE+DATABASE+home", "").is(200);
+      api.post("/write?db=home", "m n=1").is(204);
+      api.get("/query?db=home&q=SELECT+n+FROM+m").is(200);
+
+      Files.move(data.resolve("history/history.duckdb"), data.resolve("history/moved"));
+
+      assertThat(api.get("/api/v1/store/backup").is(500).text("detail")).contains("was moved");
+    }
+  }
+
+  @Test
   void a_restore_reports_what_the_history_of_a_backup_lacks() throws IOException {
     Path data = folder.resolve("data");
     EmbeddedRelais.start("store=disk", "data=" + data).close();

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.relais.api.ApiClient;
 import io.relais.systemtests.api.Api;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -104,7 +105,9 @@ class HistoryCopyTest {
   private Socket beginBackup() throws IOException {
     var socket = new Socket();
     socket.setReceiveBufferSize(16 << 10);
-    socket.connect(new InetSocketAddress("127.0.0.1", URI.create(cluster.url("old")).getPort()));
+    socket.connect(
+        new InetSocketAddress(
+            InetAddress.getLoopbackAddress(), URI.create(cluster.url("old")).getPort()));
     socket
         .getOutputStream()
         .write(

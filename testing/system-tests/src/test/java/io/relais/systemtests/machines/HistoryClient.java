@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
 import io.relais.server.store.BackupEnding;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.machines.HistoryWorkload.Shape;
@@ -240,11 +241,18 @@ final class HistoryClient {
     awaitAllPoints(node);
     try (ApiClient client = node.client()) {
       for (String format : List.of("csv", "parquet")) {
-        client.downloadTo(
-            "GET",
-            "/api/v1/history/export?measurement=home&from=-1d&format=" + format,
-            null,
-            OutputStream.nullOutputStream());
+        try {
+          client.downloadTo(
+              "GET",
+              "/api/v1/history/export?measurement=home&from=-1d&format=" + format,
+              null,
+              OutputStream.nullOutputStream());
+        } catch (ApiFailure refused) { // docs/telemetry.md states this limit for long strings
+          assertThat(shape.textBytes)
+              .as("the length of the strings, after %s", refused)
+              .isPositive();
+          assertThat(refused).hasMessageContaining("telemetry.history.memory-bytes");
+        }
         progress.incrementAndGet();
       }
     }

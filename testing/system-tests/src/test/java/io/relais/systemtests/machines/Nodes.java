@@ -146,7 +146,10 @@ final class Nodes implements AutoCloseable {
     if (scenario.history() != null) {
       all.forEach(
           node ->
-              node.signedIn.set(Api.ready(new InetSocketAddress("127.0.0.1", node.url.getPort()))));
+              node.signedIn.set(
+                  Api.ready(
+                      new InetSocketAddress(
+                          InetAddress.getLoopbackAddress(), node.url.getPort()))));
     }
   }
 

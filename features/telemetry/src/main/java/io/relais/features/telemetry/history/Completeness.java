@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,11 @@ final class Completeness {
   private Set<Object> losses = Set.of();
   private boolean isCompared;
   private Set<String> silent = Set.of();
+  private final Set<String> compared =
+      new HashSet<>(); // the members that have answered since the last loss
+  private final Set<String> unreachable =
+      new TreeSet<>(); // the other members, if this history has losses
+  private int partialSurveys; // in a row
   private long progressNanos;
   private @Nullable String copySource;
   private long copiedBytes;
@@ -80,9 +86,11 @@ final class Completeness {
       progressNanos = clock.nanos();
     }
     isCompared = false;
+    compared.clear();
   }
 
-  /// Must follow [#onLocal]. A member that had more is remembered while it cannot be reached.
+  /// Must follow [#onLocal]. A member that had more is remembered while it cannot be reached. A
+  /// restart forgets that, so a history with losses is in doubt until every member has answered.
   synchronized void onSurvey(Survey survey) {
     NodeHistory own = local;
     if (own == null) {
@@ -98,7 +106,18 @@ final class Completeness {
     fuller.keySet().retainAll(survey.members());
     survey.answers().forEach(answer -> compare(own, answer, true));
     silent = survey.silent();
-    isCompared |= survey.hasQuorum() && silent.isEmpty();
+    survey.answers().forEach(answer -> compared.add(answer.node()));
+    unreachable.clear();
+    if (!losses.isEmpty()) {
+      survey.unreachable().stream()
+          .filter(member -> !compared.contains(member))
+          .forEach(unreachable::add);
+    }
+    isCompared |= survey.hasQuorum() && silent.isEmpty() && unreachable.isEmpty();
+    partialSurveys =
+        fuller.isEmpty() || fuller.values().stream().anyMatch(Fuller::canReplace)
+            ? 0
+            : partialSurveys + 1;
     if (fuller.isEmpty()) {
       forgetCopy();
     }
@@ -119,7 +138,12 @@ final class Completeness {
   /// Whether the other members should be asked now, without waiting for the next regular
   /// comparison.
   synchronized boolean wantsSurvey() {
-    return !isCompared || fuller.values().stream().anyMatch(Fuller::canReplace);
+    return !isCompared || !fuller.isEmpty();
+  }
+
+  /// Whether the next comparison will probably end the state `checking`.
+  synchronized boolean isAboutToKnow() {
+    return unreachable.isEmpty() && status().state().equals(HistoryStatus.CHECKING);
   }
 
   /// Returns the members whose history can replace this node's history.
@@ -196,7 +220,9 @@ final class Completeness {
       return copying(source.history.node());
     }
     if (!fuller.isEmpty()) {
-      return partial(fuller.values().iterator().next());
+      // Nodes answer at slightly different times, so one comparison can mislead while they note
+      // gaps.
+      return partialSurveys > 1 ? partial(fuller.values().iterator().next()) : checking();
     }
     if (local.isDamaged()) {
       return new HistoryStatus(
@@ -213,6 +239,15 @@ final class Completeness {
   }
 
   private HistoryStatus checking() {
+    if (local != null && !unreachable.isEmpty()) { // `node-gone` is the alarm for that
+      return new HistoryStatus(
+          HistoryStatus.CHECKING,
+          null,
+          0,
+          0,
+          "this node has missed points, and cannot compare its history with unreachable members (%s)"
+              .formatted(Survey.listed(unreachable)));
+    }
     String reason =
         local == null && problem != null
             ? ": " + problem
@@ -240,7 +275,7 @@ final class Completeness {
     Fuller from = fuller.get(source);
     String reason =
         from != null && !from.hasAnswered
-            ? "that node does not answer"
+            ? source + " is unreachable"
             : problem == null ? "the copy does not advance" : problem;
     return new HistoryStatus(
         HistoryStatus.STALLED,
@@ -256,11 +291,11 @@ final class Completeness {
         other.history.node(),
         0,
         0,
-        "%s has points of %s that this node lacks, but its history cannot be copied, because it %s"
+        "%1$s has points of %2$s that this node lacks, but the history of %1$s %3$s, so it cannot be copied"
             .formatted(
                 other.history.node(),
                 Survey.listed(other.lacking),
-                other.history.isDamaged() ? "is damaged" : "lacks points that this node has"));
+                other.history.isDamaged() ? "is damaged" : "lacks other points"));
   }
 
   private boolean isStalled() {

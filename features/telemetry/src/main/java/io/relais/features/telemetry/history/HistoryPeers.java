@@ -131,7 +131,9 @@ final class HistoryPeers {
             silent.add(member);
           }
         });
-    return new Survey(members, answers, silent, cluster.hasQuorum());
+    Set<String> unreachable = new TreeSet<>(members);
+    unreachable.removeIf(member -> pending.containsKey(member) || !runsRules(member));
+    return new Survey(members, answers, silent, unreachable, cluster.hasQuorum());
   }
 
   /// An embedded member may run without data rules. It has no history, and never answers.
@@ -156,7 +158,7 @@ final class HistoryPeers {
         (in, unused) -> {
           long bytes = in.readLong();
           if (bytes == 0) {
-            throw new IOException("that node no longer has a history");
+            throw new IOException(other + " no longer has a history");
           }
           progress.onStart(bytes);
           Transfers.receive(new DataInputStream(observed(in, progress)), into);

@@ -47,7 +47,7 @@ public final class HistoryRepair implements AutoCloseable {
 
     NoRoom(long bytes) {
       super(
-          "the disk has no room for its %d MiB; free or enlarge the disk"
+          "the copy needs %d MiB of disk space, plus 128 MiB and limits.disk-reserve-bytes; free up space or enlarge the disk"
               .formatted(Math.ceilDiv(bytes, 1 << 20)));
     }
   }
@@ -85,7 +85,7 @@ public final class HistoryRepair implements AutoCloseable {
     if (!completeness.isCopying()) {
       var unused = compare(false);
     }
-    return status().state().equals(HistoryStatus.CHECKING) ? QUICK_CHECK_INTERVAL : CHECK_INTERVAL;
+    return completeness.isAboutToKnow() ? QUICK_CHECK_INTERVAL : CHECK_INTERVAL;
   }
 
   /// @param always whether to ask the other nodes even if that is not due
@@ -168,7 +168,7 @@ public final class HistoryRepair implements AutoCloseable {
         return true;
       }
       if (clock.nanos() - start > CATCH_UP_TIMEOUT.toNanos()) {
-        throw new IOException("that node has not written the newest points yet");
+        throw new IOException(source + " has not written the newest points yet");
       }
       Thread.sleep(POLL_INTERVAL);
     }

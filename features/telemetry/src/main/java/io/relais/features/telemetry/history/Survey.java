@@ -10,8 +10,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param members all members, including this node
 /// @param silent the members that are reachable and run data rules, but did not answer
+/// @param unreachable the members that run data rules, and were not asked
 record Survey(
-    Set<String> members, List<NodeHistory> answers, Set<String> silent, boolean hasQuorum) {
+    Set<String> members,
+    List<NodeHistory> answers,
+    Set<String> silent,
+    Set<String> unreachable,
+    boolean hasQuorum) {
   private static final String OVERRIDE =
       "To remove it anyway, and lose those points, use --discard-history (discardHistory in the API)";
   private static final int NAMES_MAX = 5;
@@ -43,7 +48,7 @@ record Survey(
             .orElse(leaving.coverage().parts().keySet());
     if (!lost.isEmpty()) {
       throw ApiException.conflict(
-          "No other reachable node has the whole history of %s: points of %s would be lost. Wait until 'relais ctl cluster status' shows the history of another node as complete. %s"
+          "No other reachable node has the whole history of %s: points of %s would be lost. Remove it once 'relais ctl cluster status' shows the history of another node as complete. %s"
               .formatted(member, listed(lost), OVERRIDE));
     }
     return null;

@@ -1,6 +1,7 @@
 package io.relais.features.telemetry.imports;
 
 import io.relais.telemetry.rule.JsonPayload;
+import io.relais.telemetry.rule.Texts;
 import io.relais.telemetry.rule.Trees;
 import io.relais.telemetry.rule.Unreadable;
 import java.io.FilterReader;
@@ -129,6 +130,10 @@ final class JsonRows {
         while (nextToken() != JsonToken.END_ARRAY) {
           taker.take(row(series, Trees.members(value())));
         }
+      } else if (!key.matches("|results|statement_id|series|values|partial|messages|level|text")) {
+        throw FileText.invalid(
+            "The key '%s' is not part of an InfluxDB result. If the rows are below the key results, extract them with: jq -c '.results[]' FILE."
+                .formatted(Texts.cut(key, 40)));
       }
     }
   }

@@ -89,23 +89,43 @@ class CompletenessTest {
 
     compare(fresh("b"));
 
-    assertThat(completeness.status().detail()).endsWith("history of a: that node does not answer");
+    assertThat(completeness.status().detail()).endsWith("history of a: a is unreachable");
     assertThat(completeness.sources()).isEmpty();
-    completeness.onSurvey(new Survey(Set.of("b"), List.of(), Set.of(), true));
+    completeness.onSurvey(new Survey(Set.of("b"), List.of(), Set.of(), Set.of(), true));
+    assertThat(state()).isEqualTo("complete");
+  }
+
+  @Test
+  void after_a_restart_a_history_with_losses_waits_for_an_unreachable_member() {
+    var withoutA =
+        new Survey(Set.of("a", "b", "c"), List.of(fresh("c")), Set.of(), Set.of("a"), true);
+    completeness.onLocal(fresh("b"), List.of());
+    completeness.onSurvey(withoutA);
+    clock.advance(LONG);
+
+    assertThat(state()).isEqualTo("checking");
+    assertThat(completeness.doubtAbout("plant"::equals)).contains("unreachable members (a)");
+
+    compare(fresh("b"), fresh("a"));
+    completeness.onSurvey(withoutA);
+
     assertThat(state()).isEqualTo("complete");
   }
 
   @Test
   void a_history_is_not_replaced_by_one_that_lacks_other_points_or_is_damaged() {
     compare(withGap("b", 0, 10), withGap("a", 20, 30), damaged(whole("c")));
+    assertThat(state()).isEqualTo("checking");
+    compare(withGap("b", 0, 10), withGap("a", 20, 30), damaged(whole("c")));
 
     assertThat(state()).isEqualTo("partial");
+    assertThat(completeness.wantsSurvey()).isTrue();
     assertThat(completeness.sources()).isEmpty();
   }
 
   @Test
   void a_member_that_does_not_answer_leaves_only_a_history_with_losses_in_doubt() {
-    var unanswered = new Survey(Set.of("a", "b"), List.of(), Set.of("a"), true);
+    var unanswered = new Survey(Set.of("a", "b"), List.of(), Set.of("a"), Set.of(), true);
     completeness.onLocal(whole("b"), List.of());
     completeness.onSurvey(unanswered);
     assertThat(state()).isEqualTo("complete");

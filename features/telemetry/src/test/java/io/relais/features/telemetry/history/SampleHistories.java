@@ -40,6 +40,6 @@ final class SampleHistories {
   }
 
   static Survey survey(NodeHistory... answers) {
-    return new Survey(Set.of("a", "b", "c"), List.of(answers), Set.of(), true);
+    return new Survey(Set.of("a", "b", "c"), List.of(answers), Set.of(), Set.of(), true);
   }
 }

@@ -39,7 +39,7 @@ class SurveyTest {
 
   @Test
   void a_running_node_that_does_not_answer_is_kept() {
-    var survey = new Survey(Set.of("a", "b"), List.of(whole("b")), Set.of("a"), true);
+    var survey = new Survey(Set.of("a", "b"), List.of(whole("b")), Set.of("a"), Set.of(), true);
 
     assertThatThrownBy(() -> survey.checkRemoval("a"))
         .hasMessageContaining("did not report its history");

@@ -90,6 +90,14 @@ class FilePointsTest {
   }
 
   @Test
+  void json_rows_below_the_key_results_are_not_taken_for_an_empty_influxdb_result() {
+    byte[] json = "{\"results\": [{\"time\": \"2026-03-01\", \"v\": 1}]}".getBytes(UTF_8);
+
+    assertThatThrownBy(() -> open(json, "").check(_ -> {}))
+        .hasMessageContaining("jq -c '.results[]'");
+  }
+
+  @Test
   void the_limit_on_a_json_row_does_not_apply_to_the_file() throws Exception {
     String row = "{\"time\": \"2026-03-01\", \"log\": \"" + "x".repeat(900_000) + "\"}";
     String json = "[" + String.join(",", Collections.nCopies(6, row)) + "]";

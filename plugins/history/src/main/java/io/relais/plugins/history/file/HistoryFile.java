@@ -145,6 +145,10 @@ public final class HistoryFile implements AutoCloseable {
   public void lend(Backup.Reader to) throws IOException {
     writing.lock();
     try {
+      if (folder != null && database != null && Files.notExists(folder.resolve(NAME))) {
+        throw new IOException(
+            folder.resolve(NAME) + " was moved or deleted while the node was running");
+      }
       boolean mustClose = folder != null && database != null && !PrivateFiles.isPosix(folder);
       if (mustClose) {
         closeCatalog();

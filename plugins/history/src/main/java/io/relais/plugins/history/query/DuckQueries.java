@@ -448,12 +448,19 @@ public final class DuckQueries implements Queries {
         case SQLException failure when Failures.isUnreadableBlock(Database.problem(failure)) ->
             throw new IOException(Database.problem(failure), failure);
         case SQLException failure ->
-            throw new QueryException(exceeded == null ? Database.problem(failure) : exceeded);
+            throw new QueryException(exceeded == null ? describe(failure) : exceeded);
         case QueryException failure -> throw failure;
         case IOException failure -> throw failure;
         case null, default -> throw new IllegalStateException("A query of the history failed", e);
       }
     }
+  }
+
+  private static String describe(SQLException failure) {
+    String problem = Database.problem(failure);
+    return problem.startsWith("Out of Memory")
+        ? problem + ": " + DuckSnapshot.OUT_OF_MEMORY
+        : problem;
   }
 
   private static IOException busy() {

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the query thread, within its transaction. Limits: the number of values that the budget of
 /// each [Scan] allows.
 final class DuckSnapshot implements Snapshot {
+  static final String OUT_OF_MEMORY =
+      "the running queries need more memory than telemetry.history.memory-bytes allows; select a shorter time range or fewer series, or raise that setting";
+
   /// Wraps a DuckDB error so that it can pass through code that does not declare `SQLException`.
   private static final class UncheckedSqlException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -71,8 +74,7 @@ final class DuckSnapshot implements Snapshot {
     } catch (UncheckedSqlException e) {
       var failure = (SQLException) requireNonNull(e.getCause());
       if (Database.problem(failure).startsWith("Out of Memory")) {
-        throw new QueryException(
-            "the running queries need more memory than telemetry.history.memory-bytes allows; select a shorter time range or fewer series, or raise that setting");
+        throw new QueryException(OUT_OF_MEMORY);
       }
       throw failure;
     }
