@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,8 +49,7 @@ class DamagedFilesTest {
       suuussu secret.key
       """;
 
-  private static final int POINTS = 20;
-
+  private static int points;
   private static Path sample;
   private static Path older;
   private static Api signedIn;
@@ -64,8 +64,8 @@ class DamagedFilesTest {
     return EmbeddedRelais.start("store=disk", "data=" + data);
   }
 
-  /// Leaves half of the points in the database file and half in its write-ahead log, as after a
-  /// kill. The store has deleted all their messages.
+  /// Leaves some points in the database file and others in its write-ahead log, as after a kill.
+  /// The store has deleted all their messages.
   @BeforeAll
   static void createSample(@TempDir Path home) throws IOException {
     sample = home.resolve("sample");
@@ -78,16 +78,34 @@ class DamagedFilesTest {
               "/api/v1/channels/phone",
               json("{'type': 'ntfy', 'url': 'http://127.0.0.1:1', 'to': 'me', 'secret': 'token'}"))
           .is(204);
-      write(signedIn, 0, POINTS / 2);
-      FileFault.copy(sample.resolve("history"), older.resolve("history"));
+      writeAndCopy(signedIn, older.resolve("history"));
+    }
+    // DuckDB treats a write-ahead log that is only one checkpoint old as already applied.
+    try (EmbeddedRelais relais = start(sample)) {
+      write(signedIn.on(relais), points, points + 1);
+      points++;
     }
     Files.writeString(older.resolve("secret.key"), "an-earlier-key-".repeat(3));
     Path open = home.resolve("open");
     try (EmbeddedRelais relais = start(sample)) {
-      write(signedIn.on(relais), POINTS / 2, POINTS);
-      FileFault.copy(sample.resolve("history"), open);
+      writeAndCopy(signedIn.on(relais), open);
     }
     FileFault.copy(open, sample.resolve("history"));
+  }
+
+  /// Copies the open history with ten points in its write-ahead log. Repeats if the checkpoint that
+  /// follows each start has moved points to the database file in the meantime.
+  private static void writeAndCopy(Api api, Path copy) throws IOException {
+    Path database = sample.resolve("history/history.duckdb");
+    write(api, points, points + 1); // creates the file
+    points++;
+    byte[] before;
+    do {
+      before = Files.readAllBytes(database);
+      write(api, points, points + 10);
+      points += 10;
+      FileFault.copy(database.getParent(), copy);
+    } while (!Arrays.equals(before, Files.readAllBytes(database)));
   }
 
   private static void write(Api api, int from, int to) {
@@ -130,7 +148,7 @@ class DamagedFilesTest {
   void without_a_fault_the_node_has_all_points_and_no_alarm() throws IOException {
     try (EmbeddedRelais relais = start(FileFault.copy(sample, data))) {
       Api api = signedIn.on(relais);
-      write(api, POINTS, POINTS + 1);
+      write(api, points, points + 1);
       assertThat(query(api).get("gaps")).isEmpty();
       assertThat(alarms(api)).noneMatch(alarm -> alarm.matches("(history|secrets)-.*"));
     }
@@ -177,10 +195,7 @@ class DamagedFilesTest {
       if (failsBackups) {
         assertThat(api.get("/api/v1/store/backup").is(500).text("detail")).contains("history");
       }
-      soon(
-          () ->
-              assertThat(api.get("/api/v1/sinks").body())
-                  .contains(data.resolve("history").toString()));
+      soon(() -> assertThat(api.get("/api/v1/sinks").body()).contains("\"failing\":true"));
     }
     assertThat(StoreFiles.check(data).isSound()).isFalse();
     FileFault.copy(sample.resolve(name), data.resolve(name));
@@ -189,7 +204,7 @@ class DamagedFilesTest {
 
   private void expectAllPoints() {
     try (EmbeddedRelais relais = start(data)) {
-      write(signedIn.on(relais), POINTS, POINTS + 1);
+      write(signedIn.on(relais), points, points + 1);
     }
   }
 
