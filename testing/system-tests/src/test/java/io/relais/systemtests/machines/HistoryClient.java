@@ -76,6 +76,7 @@ final class HistoryClient {
           written += workload.points();
         }
         case MERGE -> {
+          awaitAllPoints(node);
           write(deleted, written, i -> "p,id=%d m=%d %d".formatted(i % shape.series, i, nanos(i)));
           merged = written;
         }
@@ -125,7 +126,8 @@ final class HistoryClient {
     }
     if (shape.textBytes > 0) {
       var random = new SplittableRandom(point);
-      var text = new StringBuilder("\"");
+      // One character beyond Latin-1 doubles the size of a string in the heap.
+      var text = new StringBuilder("\"€");
       random.ints(shape.textBytes, 'a', 'z' + 1).forEach(text::appendCodePoint);
       all.append(',').append(format.formatted("text", text.append('"')));
     }
