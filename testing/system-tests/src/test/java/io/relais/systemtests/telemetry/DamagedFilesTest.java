@@ -130,7 +130,7 @@ class DamagedFilesTest {
       for (FileFault fault : FileFault.values()) {
         char outcome = row.charAt(fault.ordinal());
         if (outcome != '-') {
-          cases.add(Arguments.of(row.split(" ")[1], fault, outcome));
+          cases.add(Arguments.of(row.split(" ", 2)[1], fault, outcome));
         }
       }
     }
