@@ -3,6 +3,7 @@ package io.relais.connectors;
 import io.relais.server.config.BridgeConfiguration;
 import java.io.IOException;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of a bridge, or of a source that imports messages from a system such as Kafka.
 /// Implementations are value objects: a running connector keeps running if its new settings equal
@@ -48,6 +49,12 @@ public interface Connector {
   /// Returns the remote server of a bridge. A source has only an [#address].
   default Remote remote() {
     throw new UnsupportedOperationException("Only a bridge has this; use address()");
+  }
+
+  /// Returns the topic on this broker whose retained message says whether a bridge is connected, or
+  /// null if there is none. It matches [Connectors#STATE_FILTER].
+  default @Nullable String localStateTopic(String name) {
+    return null;
   }
 
   /// Performs any setup that is needed before clients publish. Must not wait for the remote server.

@@ -2,14 +2,18 @@ package io.relais.connectors;
 
 import io.relais.broker.Administration;
 import io.relais.broker.Broker;
+import io.relais.broker.Messages;
 import io.relais.cluster.Store;
 import io.relais.runtime.Clock;
 import io.relais.storage.Command;
 import io.relais.storage.KeptSession;
+import io.relais.storage.Message;
+import io.relais.storage.State.RetainedPage;
 import io.relais.telemetry.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +27,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: its lock guards changes. Any thread may read.
 public final class Connectors implements AutoCloseable {
+  /// The topics on which bridges report their state, as in Mosquitto.
+  public static final String STATE_FILTER = "$SYS/broker/connection/+/state";
+
   private static final Logger LOG = LoggerFactory.getLogger(Connectors.class);
 
   private final Broker broker;
@@ -60,12 +67,17 @@ public final class Connectors implements AutoCloseable {
           thread.start();
         }
       }
-      for (String name :
-          broker.administration().store().documents().all(BridgeRecord.COLLECTION).keySet()) {
+      List<String> stored =
+          List.copyOf(
+              broker.administration().store().documents().all(BridgeRecord.COLLECTION).keySet());
+      for (String name : stored) {
         var id = new Connector.Id(Connector.Kind.BRIDGE, name);
         if (!desired.containsKey(id)) {
           removeBridge(name, before.contains(id));
         }
+      }
+      if (!stored.isEmpty() && broker.administration().store().leads()) {
+        clearUnusedStates(desired);
       }
       for (Connector.Id id : before) {
         if (id.kind() == Connector.Kind.SOURCE && !desired.containsKey(id)) {
@@ -104,6 +116,26 @@ public final class Connectors implements AutoCloseable {
           name,
           session.clientId());
     }
+  }
+
+  /// Deletes the retained states of bridges that were removed or have another client ID now. A
+  /// bridge of another broker publishes its state as a client, so that state is kept.
+  private void clearUnusedStates(Map<Connector.Id, Connector> desired)
+      throws IOException, InterruptedException {
+    Set<@Nullable String> used = new HashSet<>();
+    desired.forEach((id, connector) -> used.add(connector.localStateTopic(id.name())));
+    Messages messages = broker.administration().messages();
+    String after = null;
+    do {
+      RetainedPage page =
+          BridgeRecord.await(messages.retained(STATE_FILTER, after, Command.RETAINED_PAGE));
+      for (Message state : page.messages()) {
+        if (state.publisher() == null && !used.contains(state.topic())) {
+          BridgeRecord.await(messages.publish(Message.of(state.topic(), new byte[0], 1, true)));
+        }
+      }
+      after = page.next();
+    } while (after != null);
   }
 
   private void stop(List<ConnectorThread> ending) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.relais.plugins.bridge;
 
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorThread;
+import io.relais.connectors.Connectors;
 import io.relais.connectors.Remote;
 import io.relais.connectors.ServerUrl;
 import io.relais.protocol.Packet;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A bridge to another MQTT broker. It is a client with a persistent session on both brokers, and
@@ -67,6 +69,12 @@ public record Bridge(
   @Override
   public String address() {
     return remote.url().toString();
+  }
+
+  @Override
+  public String localStateTopic(String name) {
+    return Connectors.STATE_FILTER.replace(
+        "+", Objects.requireNonNullElse(clientId, name).replaceAll("[/+#]", "_"));
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.relais.broker.Administration;
 import io.relais.connectors.ConnectorThread;
 import io.relais.storage.Message;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,8 +23,7 @@ final class LocalState {
   static void publishState(Bridge bridge, ConnectorThread thread, boolean isConnected)
       throws InterruptedException {
     Administration broker = thread.broker().administration();
-    String name = Objects.requireNonNullElse(bridge.clientId(), thread.name());
-    String topic = "$SYS/broker/connection/" + name.replaceAll("[/+#]", "_") + "/state";
+    String topic = bridge.localStateTopic(thread.name());
     byte[] state = {(byte) (isConnected ? '1' : '0')};
     try {
       if (broker.store().leads()

@@ -326,6 +326,32 @@ class ClientHabitsTest {
   }
 
   @Test
+  void a_removed_bridge_leaves_no_state_behind() {
+    String filter = "$SYS/broker/connection/+/state";
+    try (var far = EmbeddedRelais.start();
+        var near = EmbeddedRelais.start()) {
+      Api api = Api.ready(near);
+      MqttSocket watcher =
+          near.clients().connected(MQTT_5).timeout(Duration.ofSeconds(30)).subscribe(filter, 0);
+      String change = "{'changes': {'bridges.up': %s}}";
+      api.send(
+              "PATCH",
+              "/api/v1/configuration",
+              Api.json(
+                  change.formatted(
+                      "{'url': 'mqtt://127.0.0.1:%d', 'topics': [{'filter': 'a'}]}"
+                          .formatted(far.tcp().getPort()))))
+          .is(200);
+      awaitState(watcher, "1");
+
+      api.send("PATCH", "/api/v1/configuration", Api.json(change.formatted("null"))).is(200);
+
+      assertThat(near.administration().messages().retained(filter, null, 10).join().messages())
+          .isEmpty();
+    }
+  }
+
+  @Test
   void both_brokers_retain_the_state_of_a_bridge() {
     String topic = "$SYS/broker/connection/up/state";
     var far = EmbeddedRelais.start();
