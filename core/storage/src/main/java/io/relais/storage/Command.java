@@ -1,6 +1,7 @@
 package io.relais.storage;
 
 import io.relais.protocol.SubscriptionFilter;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -199,7 +200,24 @@ public sealed interface Command {
 
   /// Returns QoS 1 and 2 messages to a shared subscription, because they were not sent to the
   /// chosen subscriber. They go to the front of the shared subscription's queue, if it has one.
-  record PutBack(SubscriptionFilter filter, List<Message> messages) implements Command {}
+  record PutBack(SubscriptionFilter filter, List<Message> messages) implements Command {
+    /// Returns the commands that put back any number of messages, in the order in which to submit
+    /// them. The newest messages come first, because each part goes in front of the previous part.
+    public static List<PutBack> inParts(SubscriptionFilter filter, List<Message> messages) {
+      List<PutBack> parts = new ArrayList<>();
+      Parts.of(messages.reversed(), Message::bytes)
+          .forEach(part -> parts.add(new PutBack(filter, part.reversed())));
+      if (!parts.isEmpty() && parts.getLast().isContinued()) {
+        parts.add(new PutBack(filter, List.of()));
+      }
+      return parts;
+    }
+
+    /// Whether another part follows. Only the last part is not full, and it may be empty.
+    public boolean isContinued() {
+      return messages.stream().mapToLong(Message::bytes).sum() >= Parts.FULL_BYTES;
+    }
+  }
 
   /// Deletes the queue of a shared subscription that has no subscriber with a persistent session
   /// left. When the last such subscriber leaves, the other connected subscribers still get the

@@ -19,6 +19,11 @@ public interface Effects {
   /// subscriber.
   void offered(SubscriptionFilter filter, QueueEntry entry);
 
+  /// A [Command.PutBack] is returning messages to the queue of a shared subscription.
+  ///
+  /// @param isContinued whether earlier messages will follow, which must be delivered first
+  default void putBack(SubscriptionFilter filter, boolean isContinued) {}
+
   /// A queue has been created for a shared subscription.
   ///
   /// @param queue the ID of the queue. If the queue is deleted and later created again, it gets a

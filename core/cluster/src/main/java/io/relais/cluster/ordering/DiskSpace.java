@@ -3,7 +3,6 @@ package io.relais.cluster.ordering;
 import io.relais.cluster.Lane;
 import io.relais.cluster.ordering.Requests.Submission;
 import io.relais.protocol.ReasonCode;
-import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Outcome;
 import io.relais.storage.table.Tables;
@@ -57,38 +56,26 @@ public final class DiskSpace {
   /// @param isFullElsewhere whether the disk of another node is nearly full, which matters because
   ///   all nodes store the same messages
   boolean hasRoomFor(Submission submission, boolean isFullElsewhere) {
-    int bytes = submission.bytes();
-    if (bytes == 0) {
-      return true;
+    long bytes = submission.bytes();
+    taken += bytes;
+    return switch (submission.cost.onFullDisk()) {
+      case ACCEPTED -> true;
+      case USES_HALF_OF_RESERVE -> usable - taken >= reserveBytes / 2;
+      case REFUSED -> hasRoomForMessage(submission, isFullElsewhere);
+    };
+  }
+
+  private boolean hasRoomForMessage(Submission submission, boolean isFullElsewhere) {
+    if (!full && usable - taken < reserveBytes) {
+      markFull();
     }
-    if (submission.command instanceof Command.Claim
-        || submission.command instanceof Command.KeepBirth) {
-      return tryTakeForWill(bytes);
-    }
-    boolean hasRoom = tryTake(bytes) && !isFullElsewhere;
+    boolean hasRoom = !full && !isFullElsewhere;
     Lane.Series series = submission.series;
     if (series == null) {
       return hasRoom;
     }
     series.isRefused |= !hasRoom;
     return !series.isRefused;
-  }
-
-  private boolean tryTake(int bytes) {
-    taken += bytes;
-    if (!full && usable - taken < reserveBytes) {
-      markFull();
-    }
-    return !full;
-  }
-
-  /// Counts the bytes of a will or of a Sparkplug birth message, and returns whether they fit.
-  /// Unlike other messages, both may use half of the disk reserve. Wills may, because a client with
-  /// a will must still be able to connect and drain its queue. Birth messages may, because a
-  /// device's later data cannot be interpreted without them.
-  private boolean tryTakeForWill(int bytes) {
-    taken += bytes;
-    return usable - taken >= reserveBytes / 2;
   }
 
   /// Checks the free disk space periodically. Called between batches of commands.

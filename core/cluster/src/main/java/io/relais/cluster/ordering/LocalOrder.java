@@ -174,8 +174,7 @@ public final class LocalOrder implements Order {
   }
 
   private static boolean canWaitForInterval(Request request) {
-    return request instanceof Submission submission
-        && SyncSchedule.canWaitForInterval(submission.command);
+    return request instanceof Submission submission && submission.cost.canWaitForInterval();
   }
 
   /// Applies requests until the batch is large enough for a write. The remaining requests stay for

@@ -621,7 +621,10 @@ public final class ReplicatedOrder implements Order {
     ByteWriter entry = beginEntry();
     List<Request> included = new ArrayList<>(gathered.size());
     boolean isFullElsewhere = isDiskFullElsewhere();
-    while (!gathered.isEmpty() && entry.length() < NodeState.BATCH_BYTES) {
+    // A large command gets an entry of its own, so that other commands cannot make it too large.
+    while (!gathered.isEmpty()
+        && entry.length() < NodeState.BATCH_BYTES
+        && (included.isEmpty() || gathered.element().bytes() < NodeState.BATCH_BYTES)) {
       Request next = gathered.remove();
       if (next instanceof Submission submission) {
         submission.refused = !add(submission, entry, isFullElsewhere);

@@ -1,6 +1,7 @@
 package io.relais.cluster.ordering;
 
 import io.relais.cluster.Lane;
+import io.relais.cluster.state.CommandCost;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.KeptState;
@@ -242,13 +243,14 @@ public final class Requests {
     abstract void respond();
 
     /// Returns the approximate size of this request's message in memory.
-    int bytes() {
+    long bytes() {
       return 0;
     }
   }
 
   static final class Submission extends Request {
     final Command command;
+    final CommandCost cost;
     private final Consumer<Outcome> listener;
     private final boolean awaited;
 
@@ -268,6 +270,7 @@ public final class Requests {
         LoopLane lane, Command command, Consumer<Outcome> listener, boolean awaited) {
       super(lane);
       this.command = command;
+      this.cost = CommandCost.of(command);
       this.listener = listener;
       this.awaited = awaited;
     }
@@ -305,21 +308,8 @@ public final class Requests {
     }
 
     @Override
-    int bytes() {
-      return switch (command) {
-        case Command.Append append -> append.message().bytes();
-        case Command.RecordMessage recorded -> recorded.message().bytes();
-        case Command.AdvanceReplay replay ->
-            replay.messages().stream().mapToInt(replayed -> replayed.message().bytes()).sum();
-        case Command.Republish republish ->
-            republish.messages().stream().mapToInt(Message::bytes).sum();
-        case Command.AddToStream added -> added.message().bytes();
-        case Command.QueueFor queueFor -> queueFor.message().bytes();
-        case Command.KeepBirth birth -> birth.certificate().bytes() + birth.metrics().length();
-        case Command.Delay delay -> delay.message().bytes();
-        case Command.Claim claim -> claim.will() == null ? 0 : claim.will().message().bytes();
-        default -> 0;
-      };
+    long bytes() {
+      return cost.bytes();
     }
   }
 

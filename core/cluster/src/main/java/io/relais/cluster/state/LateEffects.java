@@ -48,6 +48,13 @@ public final class LateEffects implements Effects {
   }
 
   @Override
+  public void putBack(SubscriptionFilter filter, boolean isContinued) {
+    if (target != null) {
+      target.putBack(filter, isContinued);
+    }
+  }
+
+  @Override
   public void sharedQueueBegan(SubscriptionFilter filter, long queue) {
     if (target != null) {
       target.sharedQueueBegan(filter, queue);

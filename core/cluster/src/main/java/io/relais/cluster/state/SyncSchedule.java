@@ -1,6 +1,5 @@
 package io.relais.cluster.state;
 
-import io.relais.storage.Command;
 import java.time.Duration;
 
 /// Decides when a single node syncs writes for which no client is waiting. Every sync wears out
@@ -19,19 +18,6 @@ public final class SyncSchedule {
   private boolean hasUnsyncedWrites;
   private long outcomesDueMillis = NEVER;
   private long lingerEndMillis = NEVER;
-
-  /// Whether nothing depends on this command being on disk, so that its outcome can be sent as soon
-  /// as the command is written.
-  public static boolean canWaitForInterval(Command command) {
-    return switch (command) {
-      case Command.Append append -> append.message().qos() == 0;
-      case Command.RecordMessage unused -> true;
-      case Command.Followed unused -> true;
-      case Command.TrimStreams unused -> true;
-      case Command.TrimReplayStreams unused -> true;
-      default -> false;
-    };
-  }
 
   public void setInterval(Duration interval) {
     this.interval = interval;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.cluster.Lane;
 import io.relais.cluster.ordering.Requests.Request;
 import io.relais.cluster.ordering.Requests.Submission;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.table.HeapTables;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DiskSpaceTest {
+  private static final Message MESSAGE = Message.of("a", new byte[1], 1, false);
+
   private final DiskSpace space = new DiskSpace(new HeapTables(), 0);
 
   @Test
@@ -27,11 +31,24 @@ class DiskSpaceTest {
     assertThat(space.hasRoomFor(message(null), false)).isTrue();
   }
 
+  @Test
+  void messages_that_return_to_their_queue_count_but_are_accepted_on_a_full_disk()
+      throws MalformedPacket {
+    Submission putBack =
+        submit(new Command.PutBack(SubscriptionFilter.parse("$share/g/a"), List.of(MESSAGE)), null);
+
+    assertThat(putBack.bytes()).isEqualTo(MESSAGE.bytes());
+    assertThat(space.hasRoomFor(putBack, true)).isTrue();
+  }
+
   private static Submission message(Lane.@Nullable Series series) {
+    return submit(new Command.Append(MESSAGE, null, 0, 0, List.of()), series);
+  }
+
+  private static Submission submit(Command command, Lane.@Nullable Series series) {
     var requests = new Requests();
     Lane lane = requests.lane(Runnable::run);
-    Message message = Message.of("a", new byte[1], 1, false);
-    lane.submit(new Command.Append(message, null, 0, 0, List.of()), series, _ -> {}, _ -> {});
+    lane.submit(command, series, _ -> {}, _ -> {});
     lane.flush();
     List<Request> arrived = new ArrayList<>();
     requests.gather(arrived, Long.MAX_VALUE);
