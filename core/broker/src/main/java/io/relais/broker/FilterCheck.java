@@ -74,9 +74,13 @@ public final class FilterCheck {
     if (filter.group() != null && Topics.problemWithFilter(filter.text()) != null) {
       return invalid("the rewritten filter is too long");
     }
-    var passed = new Passed(filter, Math.min(qos, settings.mqtt().maxQos())); // [MQTT-3.2.2-10]
+    SubscriptionFilter resolved = configuredQueues.resolve(requested, filter);
+    if (resolved.kind() != filter.kind() && store.format() < ClusterFormats.SEVENTH) {
+      return NOT_FINALIZED; // older nodes would treat the other consumers as an ordinary group
+    }
+    var passed = new Passed(resolved, Math.min(qos, settings.mqtt().maxQos())); // [MQTT-3.2.2-10]
     boolean isFinalized = store.format() >= ClusterFormats.SECOND;
-    return switch (filter.kind()) {
+    return switch (resolved.kind()) {
       case PLAIN, SHARED, EXCLUSIVE -> passed;
       case QUEUE ->
           isFinalized ? checkQueue(passed, noLocal, !filter.equals(requested)) : NOT_FINALIZED;

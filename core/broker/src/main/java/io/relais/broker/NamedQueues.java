@@ -14,6 +14,7 @@ import io.relais.storage.KeptQueue;
 import io.relais.storage.KeptState;
 import io.relais.storage.Outcome;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /// The queues of `$queue` filters, for operators and the configuration.
@@ -42,7 +43,12 @@ public final class NamedQueues {
   /// Creates the configured queues. A queue that is no longer configured is kept, with its
   /// messages.
   public CompletableFuture<Void> configure(List<SubscriptionFilter> queues) {
-    configuredQueues.set(queues);
+    return configure(queues, Set.of());
+  }
+
+  /// @param shared the names of the queues that `$share` subscriptions consume too
+  public CompletableFuture<Void> configure(List<SubscriptionFilter> queues, Set<String> shared) {
+    configuredQueues.set(queues, shared);
     return CompletableFuture.allOf(
         queues.stream()
             .filter(queue -> !store.durable().hasQueue(queue))

@@ -140,6 +140,11 @@ final class NodeEffects implements Effects {
   }
 
   @Override
+  public void putBack(SubscriptionFilter filter, boolean isContinued) {
+    dispatchers.putBack(filter, isContinued);
+  }
+
+  @Override
   public void sharedQueueBegan(SubscriptionFilter filter, long queue) {
     dispatchers.begin(filter, queue);
   }

@@ -2,6 +2,7 @@ package io.relais.storage;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /// Applies one [Command.Evict], which drops queued messages of a tenant's offline sessions. It
 /// never touches retained or delayed messages, or the queues of `$share` and `$queue`
@@ -54,7 +55,7 @@ final class Eviction {
     // only those that were sent.
     session.queue.dropsFrom = Queue.UNKNOWN;
     while (needsMore(c)) {
-      QueueEntry oldest = queues.dropOldest(session.queue, 0, session.sentBelow);
+      QueueEntry oldest = queues.dropOldest(session.queue, 0, session.sentBelow, Set.of());
       if (oldest == null) {
         break;
       }

@@ -29,7 +29,7 @@ public final class Keys {
   public static final char PACKET_ID = 'f';
   public static final char GROUP = 'g'; // shared filter -> its queue
   public static final char ORIGIN =
-      'o'; // queue ID, sequence -> the shared subscription that the queue entry came from
+      'o'; // queue ID, sequence -> the shared subscription or replay that the entry came from
   // ID of a session's queue, packet ID -> no value; marks an inbound QoS 2 message that awaits
   // PUBREL
   public static final char RECEIVED = 'i';

@@ -6,6 +6,7 @@ import io.relais.storage.DurableSubscriptions.Match;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the store's apply thread.
 final class Messages {
+  private final Progress progress;
   private final Usage usage;
   private final MessagePool pool;
   private final Queues queues;
@@ -30,6 +32,7 @@ final class Messages {
 
   /// @param memoryRelief runs after each dropped entry, to limit the memory that one command uses
   Messages(
+      Progress progress,
       Usage usage,
       MessagePool pool,
       Queues queues,
@@ -41,6 +44,7 @@ final class Messages {
       WillTopics willTopics,
       Effects effects,
       Runnable memoryRelief) {
+    this.progress = progress;
     this.usage = usage;
     this.pool = pool;
     this.queues = queues;
@@ -251,7 +255,8 @@ final class Messages {
   /// queue is dropped.
   ///
   /// @return false if there is no room now, so the replay must try this message again later
-  boolean queueReplayed(StoredSession session, Message message, int[] ids) {
+  boolean queueReplayed(
+      StoredSession session, SubscriptionFilter replay, Message message, int[] ids) {
     boolean isFull = isFull(session.queue, message);
     // The message is too large even for an empty queue, so drop it.
     if (isFull && session.queue.count() == 0) {
@@ -260,6 +265,9 @@ final class Messages {
     }
     if (isFull || !usage.hasRoomFor(message)) {
       return false;
+    }
+    if (sparesEntries() && session.queue.count() >= session.window) {
+      sessions.setOrigin(session, session.queue.next(), replay);
     }
     enqueue(session, message, 0, message.qos(), false, ids);
     return true;
@@ -391,7 +399,14 @@ final class Messages {
     return makeRoom(session.clientId, session.queue, session.window, message, session);
   }
 
-  /// Drops the oldest entries that are not in flight, until there is room for a message.
+  /// Whether a full queue keeps the entries that have an origin. They were safe in a shared queue
+  /// or a stream, and other subscriptions must not push them out.
+  private boolean sparesEntries() {
+    return progress.format() >= ClusterFormats.SEVENTH;
+  }
+
+  /// Drops the oldest entries that are neither in flight nor spared, until there is room for a
+  /// message.
   ///
   /// @param owner the owner of the queue, for reports about dropped messages
   /// @param session the session of the queue, or null if the queue belongs to a shared subscription
@@ -402,13 +417,14 @@ final class Messages {
     // can be more of them than the client's in-flight limit (`window`), because an earlier
     // connection may have had a higher limit.
     long sentBelow = session == null ? 0 : session.sentBelow;
+    Set<Long> spared = session != null && sparesEntries() ? session.handedOut().keySet() : Set.of();
     while (true) {
       boolean isFull = isFull(queue, message);
       if (!isFull && usage.hasRoomFor(message)) {
         return true;
       }
       DropReason reason = isFull ? DropReason.QUEUE_FULL : DropReason.STORE_FULL;
-      QueueEntry oldest = queues.dropOldest(queue, window, sentBelow);
+      QueueEntry oldest = queues.dropOldest(queue, window, sentBelow, spared);
       if (oldest == null) {
         effects.dropped(owner, message, reason);
         return false;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -320,8 +321,9 @@ public final class Queues {
   ///
   /// @param window how many entries at the head may be in flight
   /// @param from the lowest sequence that may be removed
+  /// @param spared the sequences of further entries that must stay
   /// @return the removed entry, or null if no entry can be removed
-  @Nullable QueueEntry dropOldest(Queue queue, int window, long from) {
+  @Nullable QueueEntry dropOldest(Queue queue, int window, long from, Set<Long> spared) {
     if (queue.count() <= window) {
       return null;
     }
@@ -332,13 +334,26 @@ public final class Queues {
       }
       queue.dropsFrom = Math.max(from, endOfWindow(queue, window));
     }
-    QueueEntry oldest = firstFrom(queue, queue.dropsFrom);
+    QueueEntry oldest = firstFrom(queue, queue.dropsFrom, spared);
     if (oldest == null || !removeAny(queue, oldest.sequence())) {
       queue.dropsFrom = Queue.UNKNOWN;
       return null;
     }
     queue.dropsFrom = oldest.sequence() + 1;
     return oldest;
+  }
+
+  private @Nullable QueueEntry firstFrom(Queue queue, long from, Set<Long> spared) {
+    for (long sequence = queue.firstFrom(from); ; ) {
+      while (spared.contains(sequence)) {
+        sequence = queue.firstFrom(sequence + 1);
+      }
+      QueueEntry first = firstFrom(queue, sequence);
+      if (first == null || !spared.contains(first.sequence())) {
+        return first;
+      }
+      sequence = first.sequence();
+    }
   }
 
   private @Nullable QueueEntry firstFrom(Queue queue, long from) {

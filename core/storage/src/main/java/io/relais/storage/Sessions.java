@@ -218,6 +218,8 @@ final class Sessions {
   /// will not be returned to that subscription's queue.
   void forgetOrigin(StoredSession session, long sequence) {
     if (session.keep(sequence)) {
+      session.queue.dropsFrom = Queue.UNKNOWN; // the entry is not spared any more
+
       Keys.pair(batch.key, Keys.ORIGIN, session.queue.id, sequence);
       batch.deleteOnce();
     }

@@ -307,9 +307,10 @@ final class SharedQueues {
     long sentBelow = queues.sentBelow(session);
     // Each entry goes to the front, so start with the newest one to keep their order.
     for (var handedOut : List.copyOf(session.handedOut().descendingMap().entrySet())) {
-      SharedQueue group = subscriptions.queue(handedOut.getValue());
+      SubscriptionFilter origin = handedOut.getValue();
+      SharedQueue group = origin.isShared() ? subscriptions.queue(origin) : null;
       if (group == null) {
-        continue; // the shared subscription has no queue to return the entry to
+        continue; // there is no queue to return the entry to
       }
       long sequence = handedOut.getKey();
       if (ends && group.isNamed()
@@ -359,6 +360,7 @@ final class SharedQueues {
   Outcome putBack(Command.PutBack c) {
     SharedQueue group = subscriptions.queue(c.filter());
     if (group != null) {
+      effects.putBack(group.filter, c.isContinued());
       // Each message goes to the front of the queue, so reverse them to keep their order.
       for (Message message : c.messages().reversed()) {
         QueueEntry entry = inFront(group, message);

@@ -68,6 +68,7 @@ public final class State implements KeptState, AutoCloseable {
     replayStreams = new Streams(batch, progress, durable, true);
     messages =
         new Messages(
+            progress,
             usage,
             pool,
             queues,

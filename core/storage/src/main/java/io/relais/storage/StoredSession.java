@@ -156,8 +156,9 @@ public final class StoredSession {
     return true;
   }
 
-  /// The queue entries that came from a shared subscription and may be returned to it. The key is
-  /// the entry's sequence number, and the value is the filter of the shared subscription.
+  /// The queue entries that came from a shared subscription and may be returned to it, and those of
+  /// a replay that were added behind the window. The key is the entry's sequence number, and the
+  /// value is the filter of the subscription.
   NavigableMap<Long, SubscriptionFilter> handedOut() {
     return handedOut;
   }

@@ -201,7 +201,7 @@ final class Subscriptions {
     int[] ids = subscription.id() == 0 ? QueueEntry.NO_IDS : new int[] {subscription.id()};
     ReplayPosition next = c.next();
     for (Command.Replayed replayed : c.messages()) {
-      if (!messages.queueReplayed(session, replayed.message(), ids)) {
+      if (!messages.queueReplayed(session, c.filter(), replayed.message(), ids)) {
         next = next.at(replayed.offset());
         break;
       }

@@ -316,7 +316,11 @@ public final class Connection extends ChannelInboundHandlerAdapter
       case Packet.Unsubscribe unsubscribe -> {
         var request =
             new UnsubscribeRequest(
-                session, unsubscribe, services.remote(), services.rules().rewrites().now());
+                session,
+                unsubscribe,
+                services.remote(),
+                services.rules().rewrites().now(),
+                services.configuredQueues());
         reader.pause(PauseReason.ANSWER);
         request.run(unsuback -> respondAndResume(List.of(unsuback)));
       }

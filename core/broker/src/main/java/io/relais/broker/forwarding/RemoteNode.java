@@ -104,6 +104,11 @@ public final class RemoteNode implements RemoteSubscriber {
   }
 
   @Override
+  public boolean isBehind() {
+    return bus.isBehind(name);
+  }
+
+  @Override
   public void send(byte[] frame) {
     bus.send(name, frame, true);
   }

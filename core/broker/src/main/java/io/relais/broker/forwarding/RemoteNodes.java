@@ -384,6 +384,11 @@ public final class RemoteNodes implements Bus.Receiver {
     }
   }
 
+  /// Returns the format that all nodes use.
+  public int clusterFormat() {
+    return store.format();
+  }
+
   /// Reports to the other nodes that this node has received all shared subscription messages
   /// assigned to it, up to this Raft log position.
   public void reportReached(long position) {
@@ -404,7 +409,7 @@ public final class RemoteNodes implements Bus.Receiver {
         .execute(
             () -> {
               if (message.qos() == 1) {
-                to.chooseAgain(message, entry.group());
+                to.redeliver(message, entry.group());
               } else {
                 loop.dropped(DropReason.NO_MEMBER, null, message, message.qos());
               }

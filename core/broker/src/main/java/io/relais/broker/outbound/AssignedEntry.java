@@ -7,7 +7,6 @@ import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// An entry in the queue of a shared subscription that is assigned to one subscriber, the `member`.
@@ -54,19 +53,23 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     // before acknowledging them in the session's queue, so that a crash in between does not lose
     // them.
     List<Message> messages = entries.stream().map(assigned -> assigned.entry.message()).toList();
-    var putBack = new Command.PutBack(first.member.stored.filter(), messages);
-    Consumer<Outcome> onStored =
-        outcome -> {
-          // the shared subscription no longer has a queue, so give the messages directly to its
-          // other subscribers
-          if (!first.isNamed() && !outcome.equals(new Outcome.Found(true))) {
-            messages.forEach(
-                message ->
-                    GroupMember.of(first.member).passOnWithoutQueue(message, putBack.filter()));
-          }
-        };
-    first.member.session().loop().lane().submit(putBack, onStored);
-    entries.forEach(assigned -> assigned.ticket().acknowledge());
+    int end = entries.size();
+    for (Command.PutBack part : Command.PutBack.inParts(first.member.stored.filter(), messages)) {
+      List<AssignedEntry> ofPart = entries.subList(end - part.messages().size(), end);
+      end -= ofPart.size();
+      GroupMember.of(first.member)
+          .putBack(part, outcome -> ofPart.forEach(assigned -> assigned.onPutBack(outcome)));
+    }
+  }
+
+  private void onPutBack(Outcome outcome) {
+    // After a refusal, the entry stays in the session's queue, and returns when the session ends.
+    if (outcome instanceof Outcome.Found(boolean hasQueue)) {
+      if (!hasQueue && !isNamed()) {
+        GroupMember.of(member).passOnWithoutQueue(entry.message(), member.stored.filter());
+      }
+      ticket().acknowledge();
+    }
   }
 
   Ticket ticket() {

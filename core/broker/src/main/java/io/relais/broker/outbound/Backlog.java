@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// yet, because these messages are in no queue.
 ///
 /// Owner: the session's loop. Limits: the message and byte limits in [BrokerSettings], and the
-/// node's [MessageMemory]. If there is no room, the oldest messages are dropped.
+/// node's [MessageMemory]. If there is no room, the oldest QoS 0 messages are dropped, and then the
+/// oldest others. Messages from the store are spared, because their sources limit them.
 final class Backlog implements MessageMemory.Backlog {
   private static final long ENTRY_BYTES = 48;
 
@@ -39,6 +40,9 @@ final class Backlog implements MessageMemory.Backlog {
   ///   message came through a normal subscription
   /// @param given the entry in a shared subscription's queue that the message came from, or null
   /// @param sinceMillis when the message started to wait, on the store's clock
+  /// @param behind the end of the waiting QoS 1 and 2 messages when this message arrived
+  /// @param position see [Turns.Line]
+  /// @param isSpared whether the message was safe in the store before its source added it
   record Waiting(
       Message message,
       int qos,
@@ -46,7 +50,10 @@ final class Backlog implements MessageMemory.Backlog {
       int[] ids,
       @Nullable Subscription member,
       @Nullable AssignedEntry given,
-      long sinceMillis) {
+      long sinceMillis,
+      long behind,
+      long position,
+      boolean isSpared) {
 
     private long bytes() {
       return message.bytes() + ENTRY_BYTES;
@@ -55,7 +62,8 @@ final class Backlog implements MessageMemory.Backlog {
     private Waiting with(Message equal) {
       return equal == message
           ? this
-          : new Waiting(equal, qos, retain, ids, member, given, sinceMillis);
+          : new Waiting(
+              equal, qos, retain, ids, member, given, sinceMillis, behind, position, isSpared);
     }
   }
 
@@ -67,6 +75,7 @@ final class Backlog implements MessageMemory.Backlog {
   private ArrayDeque<Waiting> qos1And2Queue = new ArrayDeque<>(0);
   private Map<Long, Waiting> unacknowledged = NONE_KEPT; // keyed by sequence
   private long bytes;
+  private long qos0EndPosition;
   private long endPosition;
   private boolean isRegistered;
 
@@ -91,15 +100,15 @@ final class Backlog implements MessageMemory.Backlog {
     return of(qos).isEmpty();
   }
 
-  /// Returns the position of the oldest QoS 1 or 2 message. Positions number the QoS 1 and 2
-  /// messages in order of arrival.
-  long firstPosition() {
-    return endPosition - qos1And2Queue.size();
+  /// Returns the position of the oldest message with this QoS. See [Turns.Line].
+  long firstPosition(int qos) {
+    Waiting oldest = oldest(qos);
+    return oldest == null ? endPosition(qos) : oldest.position;
   }
 
-  /// The position that the next QoS 1 or 2 message gets.
-  long endPosition() {
-    return endPosition;
+  /// The position that the next message with this QoS gets.
+  long endPosition(int qos) {
+    return qos == 0 ? qos0EndPosition : endPosition;
   }
 
   private ArrayDeque<Waiting> of(int qos) {
@@ -109,36 +118,47 @@ final class Backlog implements MessageMemory.Backlog {
   /// @param extraSlots how many messages may wait in excess of the limit
   /// @return false if the message was dropped, because there is no room for it
   boolean add(Waiting waiting, int extraSlots) {
-    while (size() - extraSlots >= settings.limits().queueMessages() || !hasBytesFor(waiting)) {
-      if (!dropOldest(isEmpty(waiting.qos) ? 0 : waiting.qos)) {
+    while (!waiting.isSpared
+        && (size() - extraSlots >= settings.limits().queueMessages() || !hasBytesFor(waiting))) {
+      if (waiting.bytes() > settings.limits().queueBytes()
+          || !(dropOldest(0) || (waiting.qos > 0 && dropOldest(1)))) {
         countDrop(waiting, DropReason.QUEUE_FULL);
         return false;
       }
     }
     Waiting held = hold(waiting);
-    if (!memory.makeRoomFor(held.message)) {
-      release(held);
-      countDrop(waiting, DropReason.QUEUE_FULL);
-      return false;
+    while (!memory.makeRoomFor(held.message)) {
+      if (held.qos == 0 || !dropOldest(0)) {
+        release(held);
+        countDrop(waiting, DropReason.QUEUE_FULL);
+        return false;
+      }
     }
     of(held.qos).add(held);
     if (held.qos > 0) {
       endPosition++;
+    } else {
+      qos0EndPosition++;
     }
     return true;
   }
 
-  /// @return false if no message with this QoS is waiting
+  /// @return false if no message with this QoS is waiting, or all are spared
   private boolean dropOldest(int qos) {
-    if (isEmpty(qos)) {
-      return false;
+    for (Iterator<Waiting> line = of(qos).iterator(); line.hasNext(); ) {
+      Waiting oldest = line.next();
+      if (!oldest.isSpared) {
+        line.remove();
+        release(oldest);
+        countOverflow(oldest);
+        return true;
+      }
     }
-    Waiting oldest = remove(qos);
-    if (oldest.given != null) {
-      oldest.given.onNotSent();
-    }
-    countDrop(oldest, qos == 0 ? DropReason.SLOW_CONSUMER : DropReason.QUEUE_FULL);
-    return true;
+    return false;
+  }
+
+  private void countOverflow(Waiting dropped) {
+    countDrop(dropped, dropped.qos == 0 ? DropReason.SLOW_CONSUMER : DropReason.QUEUE_FULL);
   }
 
   @Override
@@ -147,9 +167,9 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   /// Frees memory until at most `bytesMax` bytes remain. Drops the copies kept for redelivery
-  /// first, then QoS 0 messages, then QoS 1 and 2 messages. A message from the queue of a shared
-  /// subscription is not dropped but returned to that queue. Any such messages directly behind it
-  /// are returned too, so that they keep their order.
+  /// first, then QoS 0 messages, then QoS 1 and 2 messages, and spared messages last. A message
+  /// from the queue of a shared subscription is not dropped but returned to that queue. Any such
+  /// messages directly behind it are returned too, so that they keep their order.
   @Override
   public void cutTo(long bytesMax) {
     for (Iterator<Waiting> copies = unacknowledged.values().iterator();
@@ -158,9 +178,8 @@ final class Backlog implements MessageMemory.Backlog {
       copies.remove();
     }
     while (bytes > bytesMax) {
-      int qos = isEmpty(0) ? 1 : 0;
-      if (!returnAssigned(qos)) {
-        dropOldest(qos);
+      if (!dropOldest(0) && !returnAssigned(0) && !returnAssigned(1) && !dropOldest(1)) {
+        countOverflow(remove(isEmpty(0) ? 1 : 0));
       }
     }
   }
@@ -225,15 +244,18 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   /// Keeps a message that was sent through a shared subscription, so that it can be redelivered to
-  /// another subscriber. If the backlog is full, the message is not kept, and is lost if this
-  /// client leaves.
+  /// another subscriber. If the backlog is full and has no QoS 0 messages, the message is not kept,
+  /// and is lost if this client leaves.
   void keep(long sequence, Waiting sent) {
-    if (hasBytesFor(sent) && !memory.isFull()) {
-      if (unacknowledged == NONE_KEPT) {
-        unacknowledged = new LinkedHashMap<>();
+    while (!hasBytesFor(sent) || memory.isFull()) {
+      if (!dropOldest(0)) {
+        return;
       }
-      unacknowledged.put(sequence, hold(sent));
     }
+    if (unacknowledged == NONE_KEPT) {
+      unacknowledged = new LinkedHashMap<>();
+    }
+    unacknowledged.put(sequence, hold(sent));
   }
 
   void onAcknowledged(long sequence) {

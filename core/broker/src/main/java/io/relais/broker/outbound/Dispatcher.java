@@ -16,6 +16,7 @@ import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import io.relais.storage.Parts;
 import io.relais.storage.QueueEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Distributes the messages in the queue of a shared subscription. Each queue entry goes to one
 /// connected member (subscriber) that has room for it. The load-balancing policy chooses the
-/// member.
+/// member. If no member has room, an entry goes to a member whose line has reached this queue (see
+/// [Turns]).
 ///
 /// If the member has a persistent session, a command moves the entry into that session's queue. If
 /// the member leaves without acknowledging a QoS 1 message, the entry returns to the shared queue.
@@ -54,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// When a member leaves, its loop and the store return its entries one by one. The dispatcher
 /// distributes nothing until all of them are back, so they keep their order and stay ahead of later
-/// entries.
+/// entries. The same applies, on every node, while a [Command.PutBack] arrives in parts.
 ///
 /// The dispatcher caches some entries in memory. Every entry with a sequence number below `next` is
 /// cached, assigned to a member, or finished. While `behind` is set, the store has more entries,
@@ -62,10 +64,10 @@ import org.jspecify.annotations.Nullable;
 /// read them again later.
 ///
 /// Owner: the dispatcher's loop. The methods in the section *any thread* may be called from any
-/// thread. Limits: a member gets only as many entries as its [GroupMember#credit()] allows. The
-/// cache holds at most [#CACHE_ENTRIES_MAX] entries and [#CACHE_BYTES_MAX] bytes, and nothing if no
-/// member is connected or the node's read-ahead budget is full. The wait for a leaving member's
-/// entries lasts at most [#RETURN_MILLIS_MAX].
+/// thread. Limits: a member gets only as many entries as its [GroupMember#credit()] or its turn
+/// allows. The cache holds at most [#CACHE_ENTRIES_MAX] entries and [#CACHE_BYTES_MAX] bytes, and
+/// nothing if no member is connected or the node's read-ahead budget is full. The wait for a
+/// leaving member's entries lasts at most [#RETURN_MILLIS_MAX].
 final class Dispatcher {
   private static final long NONE = Long.MAX_VALUE;
   private static final int NOT_EVICTED = -1;
@@ -147,6 +149,11 @@ final class Dispatcher {
   /// have been returned to the queue.
   private final Map<GroupMember, Departure> leaving = new HashMap<>();
 
+  /// The subscribers that had no room for a waiting entry, and whose next turn may be used.
+  private final Set<Subscription> awaitingTurn = new HashSet<>();
+
+  private long putBackDeadlineMillis; // 0 unless more parts of a `Command.PutBack` will follow
+
   // The queue entries that one call of `run` has assigned to subscribers. `submit` then handles
   // them together.
   private final List<AssignedEntry> assigning = new ArrayList<>();
@@ -204,6 +211,15 @@ final class Dispatcher {
             evictFrom(deniedFrom);
           }
           deniedFrom = NONE;
+        });
+  }
+
+  /// Called for each part of a [Command.PutBack].
+  void onPutBack(boolean isContinued) {
+    post(
+        () -> {
+          loop.updateTime();
+          putBackDeadlineMillis = isContinued ? loop.nowMillis() + RETURN_MILLIS_MAX : 0;
         });
   }
 
@@ -299,6 +315,7 @@ final class Dispatcher {
   }
 
   private void awaitEntriesOf(GroupMember member) {
+    awaitingTurn.removeIf(waiting -> GroupMember.of(waiting) == member);
     Subscription subscription = served.remove(member);
     if (subscription != null) {
       loop.updateTime();
@@ -416,7 +433,10 @@ final class Dispatcher {
       evictAll();
       return;
     }
-    if (!leaving.isEmpty()) {
+    if (loop.nowMillis() >= putBackDeadlineMillis) {
+      putBackDeadlineMillis = 0;
+    }
+    if (awaitsReturns()) {
       scheduleRecheck();
       return;
     }
@@ -425,6 +445,7 @@ final class Dispatcher {
     // A subscriber can gain room at any time, but once it has been skipped for a queue entry, it
     // must not get a later entry in this scan.
     Set<Subscription> skipped = new HashSet<>();
+    Set<Subscription> withoutTurn = new HashSet<>();
     Iterator<QueueEntry> waiting = cache.values().iterator();
     while (waiting.hasNext()) {
       QueueEntry entry = waiting.next();
@@ -442,6 +463,11 @@ final class Dispatcher {
                 message.publisher(),
                 message.topic(),
                 remembering(skipped, canTake(scarceBytes)));
+        if (member != null) {
+          awaitingTurn.remove(member);
+        } else if (scarceBytes == 0) {
+          member = chooseByTurn(group, eligible, message, withoutTurn);
+        }
         if (member != null) {
           give(member, entry);
         } else if (named && eligible.length == 0) {
@@ -465,10 +491,45 @@ final class Dispatcher {
     }
     if (!hasWaitingEntries()) {
       starved = false;
+      if (!behind) {
+        awaitingTurn.clear();
+      }
     }
     chargeCache(); // before reading, so that no entries are read only to be evicted
     read();
     scheduleRecheck();
+  }
+
+  private boolean awaitsReturns() {
+    return !leaving.isEmpty() || putBackDeadlineMillis != 0;
+  }
+
+  /// Returns the member's turn if it has room for another entry. A turn from before the entries had
+  /// to wait does not count, because the member may have hung since.
+  private Turns.@Nullable Turn turnOf(Subscription member) {
+    Turns.Place place = GroupMember.of(member).placeOf(filter);
+    if (member.isAnswered && awaitingTurn.add(member)) {
+      place.discardTurn();
+    }
+    Turns.Turn turn = member.isAnswered ? place.turn() : null;
+    return turn != null && turn.hasRoom() ? turn : null;
+  }
+
+  /// Chooses a member that is behind, and charges the message to its turn.
+  private @Nullable Subscription chooseByTurn(
+      SharedGroup group, Subscription[] eligible, Message message, Set<Subscription> skipped) {
+    Subscription member =
+        group.choose(
+            eligible,
+            message.publisher(),
+            message.topic(),
+            remembering(skipped, candidate -> turnOf(candidate) != null));
+    Turns.Turn turn = member == null ? null : turnOf(member);
+    if (turn != null) {
+      // Take only this member's share, because another member may have room sooner.
+      turn.take(group.size(), message.bytes());
+    }
+    return member;
   }
 
   private static Predicate<Subscription> remembering(
@@ -484,7 +545,8 @@ final class Dispatcher {
 
   private void checkEvicted(SharedGroup group) {
     int scarceBytes = scarceBytes(evictedPayloadBytes);
-    if (Arrays.stream(group.members()).anyMatch(canTake(scarceBytes))) {
+    if (Arrays.stream(group.members())
+        .anyMatch(canTake(scarceBytes).or(member -> scarceBytes == 0 && turnOf(member) != null))) {
       evictedPayloadBytes = NOT_EVICTED;
     } else if (scarceBytes > 0) {
       loop.budgets().messages().onRoomWanted(loop.nowMillis());
@@ -520,9 +582,9 @@ final class Dispatcher {
   /// all members can.
   private static Subscription[] accepting(Subscription[] members, Message message) {
     for (Subscription member : members) {
-      if (!GroupMember.of(member).accepts(message, member.ids)) {
+      if (!member.subscriber.accepts(message, 1, member.ids)) {
         return Arrays.stream(members)
-            .filter(candidate -> GroupMember.of(candidate).accepts(message, candidate.ids))
+            .filter(candidate -> candidate.subscriber.accepts(message, 1, candidate.ids))
             .toArray(Subscription[]::new);
       }
     }
@@ -532,7 +594,7 @@ final class Dispatcher {
   /// Schedules a recheck while entries are waiting, so delivery does not depend on a single
   /// wake-up.
   private void scheduleRecheck() {
-    if (!hasWaitingEntries() && othersFrom == NONE && leaving.isEmpty() || isRecheckScheduled) {
+    if (!hasWaitingEntries() && othersFrom == NONE && !awaitsReturns() || isRecheckScheduled) {
       return;
     }
     isRecheckScheduled = true;
@@ -617,24 +679,28 @@ final class Dispatcher {
               });
     }
     if (!assigning.isEmpty()) {
-      List<AssignedEntry> assigned = List.copyOf(assigning);
+      Parts.of(assigning, assigned -> assigned.member().session().clientId().length())
+          .forEach(this::assign);
       assigning.clear();
-      List<Command.Assignment> entries = new ArrayList<>(assigned.size());
-      for (AssignedEntry assignedEntry : assigned) {
-        SessionStatus session = assignedEntry.member().session();
-        long epoch = session.isPersistent() ? 0 : session.epoch();
-        entries.add(
-            new Command.Assignment(assignedEntry.entry().sequence(), session.clientId(), epoch));
-      }
-      loop.lane()
-          .submit(
-              new Command.AssignShared(filter, queue, entries),
-              outcome -> {
-                if (outcome instanceof Outcome.SharedAssigned(List<Long> sequences)) {
-                  onAssigned(assigned, sequences);
-                }
-              });
     }
+  }
+
+  private void assign(List<AssignedEntry> assigned) {
+    List<Command.Assignment> entries = new ArrayList<>(assigned.size());
+    for (AssignedEntry assignedEntry : assigned) {
+      SessionStatus session = assignedEntry.member().session();
+      long epoch = session.isPersistent() ? 0 : session.epoch();
+      entries.add(
+          new Command.Assignment(assignedEntry.entry().sequence(), session.clientId(), epoch));
+    }
+    loop.lane()
+        .submit(
+            new Command.AssignShared(filter, queue, entries),
+            outcome -> {
+              if (outcome instanceof Outcome.SharedAssigned(List<Long> sequences)) {
+                onAssigned(assigned, sequences);
+              }
+            });
   }
 
   private void onRemoved(List<AssignedEntry> entries, List<Boolean> existed) {
@@ -687,6 +753,7 @@ final class Dispatcher {
       } else {
         receiver.offerAssigned(assignedEntry);
       }
+      receiver.onAdded(filter);
     }
     // The subscribers now count these messages as in flight or waiting, so stop counting them as in
     // transit.
@@ -723,7 +790,10 @@ final class Dispatcher {
         (to, members) ->
             to.eventLoop()
                 .execute(
-                    () -> post(() -> members.forEach(subscription -> subscription.inTransit--))));
+                    () -> {
+                      members.forEach(member -> GroupMember.of(member).onAdded(filter));
+                      post(() -> members.forEach(subscription -> subscription.inTransit--));
+                    }));
     wake();
   }
 

@@ -8,8 +8,10 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.QueueEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
   private final Map<SubscriptionFilter, Dispatcher> byFilter = new ConcurrentHashMap<>();
   // the queue entries that the store's current batch of commands has added, per dispatcher
   private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>();
+  // the dispatchers whose `Command.PutBack` the current batch has completed
+  private final Set<Dispatcher> completed = new HashSet<>();
   private final List<Loop> loops;
   private final SubscriptionTree tree;
   private final boolean clustered;
@@ -69,12 +73,27 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
+  /// See [io.relais.storage.Effects#putBack].
+  public void putBack(SubscriptionFilter filter, boolean isContinued) {
+    Dispatcher dispatcher = byFilter.get(filter);
+    if (dispatcher != null && isContinued) {
+      completed.remove(dispatcher);
+      dispatcher.onPutBack(true);
+    } else if (dispatcher != null) {
+      completed.add(dispatcher);
+    }
+  }
+
   /// Passes the new queue entries to their dispatchers. Called after the store has applied a batch
   /// of commands.
   public void flush(LoopBackpressure inflow) {
     if (!offered.isEmpty()) {
       offered.forEach((dispatcher, entries) -> dispatcher.onOffered(entries, inflow));
       offered.clear();
+    }
+    if (!completed.isEmpty()) {
+      completed.forEach(dispatcher -> dispatcher.onPutBack(false));
+      completed.clear();
     }
   }
 

@@ -11,12 +11,16 @@ import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Subscription;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
 import io.relais.storage.Message;
+import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A session in its role as a member of shared subscriptions. It receives their messages, and
@@ -24,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// and waiting messages) to the [Dispatcher] of each shared subscription.
 ///
 /// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()],
-/// [#takesAtOnce], [#accepts] and [#onQueueDeleted]. Limits: [#WAITING_MAX] and
+/// [#takesAtOnce], [#placeOf] and [#onQueueDeleted]. Limits: [#WAITING_MAX] and
 /// [#WAITING_BYTES_MAX]. While the node is short of memory, messages wait in the shared
 /// subscription's queue instead.
 public final class GroupMember {
@@ -33,6 +37,9 @@ public final class GroupMember {
   private static final int WAITING_MAX = 256;
 
   private static final long WAITING_BYTES_MAX = 1 << 20;
+
+  /// @param place the place of the shared subscription's queue in this client's line
+  private record Group(SubscriptionFilter filter, Turns.Place place) {}
 
   private final Outbound outbound;
   private final ConnectionControl connection;
@@ -46,8 +53,10 @@ public final class GroupMember {
   private volatile int credit;
   private volatile boolean isBusy;
   // the shared subscriptions that the session has joined, including those that it has since left
-  private List<SubscriptionFilter> groups = List.of();
+  private volatile List<Group> groups = List.of();
   private boolean hasEnded;
+  private int pendingPutBacks;
+  private @Nullable Runnable afterPutBacks;
 
   // Messages and queue entries of shared subscriptions that this client cannot take, collected
   // until a task returns them together. The store puts each returned batch at the front of the
@@ -83,14 +92,6 @@ public final class GroupMember {
 
   // ---- messages
 
-  /// Whether the client may receive a QoS 1 or 2 message, and the message is not too large for it.
-  /// May be called from any thread.
-  ///
-  /// @param ids the subscription identifiers that the PUBLISH would carry
-  boolean accepts(Message message, int[] ids) {
-    return !outbound.holdsBack(message.topic()) && outbound.writer().fits(message, ids);
-  }
-
   /// Sends a message to this session as the chosen member of a shared subscription. If the session
   /// has ended, another member is chosen. If the session is persistent and would receive the
   /// message at QoS 1 or 2, the message goes into the shared subscription's queue instead. That
@@ -106,7 +107,8 @@ public final class GroupMember {
     }
     int qos = Math.min(delivery.qos(), member.qos);
     boolean retain = member.retainAsPublished && delivery.retain();
-    return outbound.sendOrWait(delivery, persistent ? 0 : qos, retain, member.ids, member, null);
+    return outbound.sendOrWait(
+        delivery, persistent ? 0 : qos, retain, member.ids, member, null, false);
   }
 
   private void passOnLater(Message message, SubscriptionFilter filter) {
@@ -141,7 +143,7 @@ public final class GroupMember {
     Delivery delivery = outbound.deliveryOf(entry.message());
     int qos = Math.min(entry.qos(), member.qos);
     if (mustReturn(assigned)
-        || outbound.sendOrWait(delivery, qos, retain, member.ids, member, assigned)
+        || outbound.sendOrWait(delivery, qos, retain, member.ids, member, assigned, true)
             == DeliveryOutcome.DROPPED) {
       // Update this client's load before returning the message to the queue, so that the message is
       // not immediately assigned to this client again.
@@ -178,6 +180,31 @@ public final class GroupMember {
     }
   }
 
+  /// Submits a command that copies entries of the session's queue back to their shared queue.
+  void putBack(Command.PutBack command, Consumer<Outcome> done) {
+    pendingPutBacks++;
+    loop.lane()
+        .submit(
+            command,
+            outcome -> {
+              done.accept(outcome);
+              if (--pendingPutBacks == 0 && afterPutBacks != null) {
+                queue.flush();
+                afterPutBacks.run();
+              }
+            });
+  }
+
+  /// Runs the release of an ended session once the originals of all copied entries are deleted.
+  /// Otherwise, the store would return these entries a second time.
+  public void afterPutBacks(Runnable release) {
+    if (pendingPutBacks == 0) {
+      release.run();
+    } else {
+      afterPutBacks = release;
+    }
+  }
+
   void onSent(long sequence, AssignedEntry entry) {
     if (tickets == null) {
       tickets = new LinkedHashMap<>();
@@ -203,7 +230,7 @@ public final class GroupMember {
     // Set `credit` to 0 first, because a dispatcher on another loop can still find this client in
     // the shared subscription, and must not assign it more messages.
     credit = 0;
-    groups.forEach(filter -> dispatchers.onLeaving(filter, this));
+    groups.forEach(group -> dispatchers.onLeaving(group.filter, this));
     if (returning != null) {
       returning
           .values()
@@ -222,14 +249,14 @@ public final class GroupMember {
   /// Called when the session has ended and the store has returned the session's messages to the
   /// queues of their shared subscriptions.
   public void onReleased() {
-    groups.forEach(filter -> dispatchers.onReleased(filter, this));
+    groups.forEach(group -> dispatchers.onReleased(group.filter, this));
   }
 
   /// Gives a message to another member of a shared subscription, if that subscription no longer has
   /// a queue that the message could return to.
   void passOnWithoutQueue(Message message, SubscriptionFilter filter) {
     if (!distributor.router().hasQueue(filter)) {
-      loop.eventLoop().execute(() -> distributor.chooseAgain(message, filter));
+      loop.eventLoop().execute(() -> distributor.redeliver(message, filter));
     }
   }
 
@@ -281,17 +308,37 @@ public final class GroupMember {
 
   /// Keeps [#load()] up to date from now on, because the session has joined a shared subscription.
   public void startReportingLoad(SubscriptionFilter filter) {
-    if (groups.isEmpty()) {
-      groups = new ArrayList<>(1);
-    }
-    if (!groups.contains(filter)) {
-      groups.add(filter);
+    if (groups.stream().noneMatch(group -> group.filter.equals(filter))) {
+      groups =
+          Stream.concat(groups.stream(), Stream.of(new Group(filter, outbound.turns().newPlace())))
+              .toList();
     }
     updateLoad();
   }
 
+  /// Returns the place of a shared subscription that the session has joined. May be called from any
+  /// thread.
+  Turns.Place placeOf(SubscriptionFilter filter) {
+    for (Group group : groups) {
+      if (group.filter.equals(filter)) {
+        return group.place;
+      }
+    }
+    throw new IllegalStateException("The session has not joined " + filter.text());
+  }
+
+  /// Moves the place of a shared subscription's queue behind the messages that it has just added.
+  void onAdded(SubscriptionFilter filter) {
+    Turns.Place place = placeOf(filter);
+    place.leave();
+    if (isBusy) {
+      place.await(1);
+    }
+  }
+
   void updateLoad() {
-    if (groups.isEmpty() || hasEnded) {
+    List<Group> joined = groups;
+    if (joined.isEmpty() || hasEnded) {
       return;
     }
     int inFlight = outbound.flow().inFlightMessages();
@@ -303,8 +350,11 @@ public final class GroupMember {
         isBusy && outbound.waitingBytes() >= waitingBytesMax
             ? 0
             : Math.min(outbound.flow().windowMax() - load, WAITING_MAX - waiting);
-    for (int i = 0; i < groups.size(); i++) {
-      dispatchers.onLoad(groups.get(i));
+    for (int i = 0; i < joined.size(); i++) {
+      if (isBusy) {
+        joined.get(i).place.await(1);
+      }
+      dispatchers.onLoad(joined.get(i).filter);
     }
   }
 }

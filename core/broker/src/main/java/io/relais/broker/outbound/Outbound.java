@@ -20,6 +20,7 @@ import io.relais.broker.trace.Timeline;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
@@ -38,12 +39,12 @@ import org.jspecify.annotations.Nullable;
 /// Persistent sessions get only QoS 0 messages through *offer*, because their QoS 1 and 2 messages
 /// come from their queue.
 ///
-/// [FlowControl] decides whether the window has room, [SubscriberAcks] frees window slots, and
-/// [GroupMember] handles shared subscriptions.
+/// [Turns] decides which waiting message is next, [FlowControl] decides whether the window has
+/// room, [SubscriberAcks] frees window slots, and [GroupMember] handles shared subscriptions.
 ///
-/// Owner: the session's loop. Any thread may call [#load()] and [#holdsBack]. Limits: the client's
-/// Receive Maximum, and the limits of the types named above.
-public final class Outbound implements Subscriber, MessageMemory.Sender {
+/// Owner: the session's loop. Any thread may call [#load()], [#accepts] and [#holdsBack]. Limits:
+/// the client's Receive Maximum, and the limits of the types named above.
+public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.Line {
 
   private final SessionStatus session;
   private final ConnectionControl connection;
@@ -63,6 +64,9 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   private long nextSequence; // non-persistent sessions only
 
   private final Backlog backlog;
+  private final Turns turns = new Turns(this);
+  private final BrokerSettings settings;
+  private final RemoteNodes remote;
   private final QueueSender queue; // persistent sessions only
   private final RetainedSender retained;
   private final SendTimer timer;
@@ -92,6 +96,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
       SlowSubscribers slow) {
     this.session = session;
     this.connection = connection;
+    this.settings = settings;
+    this.remote = remote;
     this.distributor = distributor;
     this.loop = session.loop();
     this.out = connection.outbox();
@@ -171,6 +177,10 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   PublishWriter writer() {
     return writer;
+  }
+
+  Turns turns() {
+    return turns;
   }
 
   public ReadRights rights() {
@@ -264,7 +274,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     if (delivery.retain()) {
       retained.onNewer(delivery.topic());
     }
-    return sendOrWait(delivery, persistent ? 0 : qos, retain, ids, null, null);
+    return sendOrWait(delivery, persistent ? 0 : qos, retain, ids, null, null, false);
   }
 
   @Override
@@ -297,15 +307,15 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
       queue.onQueued(entry);
     } else {
       Delivery delivery = deliveryOf(message);
-      sendOrWait(delivery, 0, entry.retain(), entry.subscriptionIds(), null, null);
+      sendOrWait(delivery, 0, entry.retain(), entry.subscriptionIds(), null, null, false);
     }
   }
 
   /// Sends a retained message or a `$SYS` value for a new subscription.
-  void sendRetained(Message message, int qos, int[] ids) {
+  void sendRetained(Message message, int qos, int[] ids, boolean isSpared) {
     Delivery delivery = distributor.delivery();
     delivery.begin(message, loop.nowMillis());
-    sendOrWait(delivery, persistent ? 0 : qos, true, ids, null, null);
+    sendOrWait(delivery, persistent ? 0 : qos, true, ids, null, null, isSpared);
     delivery.end();
   }
 
@@ -318,16 +328,23 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     wakeReplays = wake;
   }
 
-  /// Whether a `$replay` subscription with this QoS may send more stored messages.
-  boolean isReadyForReplay(int qos) {
-    return isReadyFor(qos) && (qos == 0 || !queue.isFarAhead());
+  /// See [QueueSender#isFarAhead].
+  boolean isFarAhead(long addedBelow) {
+    return queue.isFarAhead(addedBelow);
   }
 
   /// Whether a message of this QoS would be sent at once.
   boolean isReadyFor(int qos) {
-    return !isBlocked()
-        && backlog.isEmpty(qos)
-        && (qos == 0 || queue.waiting() == 0 && flow.hasRoom());
+    return !isBlocked() && isNext(qos) && (qos == 0 || queue.waiting() == 0);
+  }
+
+  /// Whether a new message with this QoS would wait neither for the window nor for other messages.
+  private boolean isNext(int qos) {
+    if (backlog.bytes() == 0 && (!persistent || queue.waiting() == 0)) {
+      return qos == 0 || flow.hasRoom(); // the client keeps up, so there is no line to ask
+    }
+    return backlog.isEmpty(0)
+        && (qos == 0 ? !turns.mustWait(endOfWaiting(1)) : backlog.isEmpty(qos) && flow.hasRoom());
   }
 
   /// Whether sending is blocked by the socket or by a lack of memory, so that reading messages from
@@ -368,7 +385,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   /// Sends a stored message for a `$replay` subscription directly, bypassing the session's queue.
   void sendReplayed(Message message, int[] ids) {
-    sendOrWait(deliveryOf(message), message.qos(), false, ids, null, null);
+    sendOrWait(deliveryOf(message), message.qos(), false, ids, null, null, true);
   }
 
   /// Sends a message that is meant only for this session, bypassing the session's queue.
@@ -386,28 +403,24 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   ///
   /// @param member the shared subscription member that was chosen for the message, or null
   /// @param from the entry in a shared subscription's queue that the message came from, or null
+  /// @param isSpared see [Waiting#isSpared]
   DeliveryOutcome sendOrWait(
       Delivery delivery,
       int qos,
       boolean retain,
       int[] ids,
       @Nullable Subscription member,
-      @Nullable AssignedEntry from) {
+      @Nullable AssignedEntry from,
+      boolean isSpared) {
     if (holdsBack(delivery.topic())) {
       delivery.countDrop(loop, DropReason.NOT_AUTHORIZED, clientId);
       return DeliveryOutcome.DROPPED;
     }
-    if (qos == 0 && delivery.retain() && firstWaiting() < endOfWaiting()) {
-      retained.onOvertaking(delivery.message());
-    }
-    if (backlog.isEmpty(0)
-        && backlog.isEmpty(qos)
-        && !out.isBlocked()
-        && (qos == 0 || flow.hasRoom())
-        && hasMemoryFor(delivery)) {
-      return qos == 0
-          ? writer.send(delivery, 0, retain, false, 0, ids)
-          : sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
+    if (isNext(qos) && !out.isBlocked() && hasMemoryFor(delivery)) {
+      if (qos > 0) {
+        return sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
+      }
+      return sendQos0(delivery, retain, ids, endOfWaiting(1));
     }
     long now = loop.nowMillis();
     // `InFlightPacer` may leave slots of the in-flight window unused. That alone must not cause
@@ -415,12 +428,31 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     int extraSlots =
         !backlog.isAtLimit() || persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
     if (!backlog.add(
-        new Waiting(delivery.message(), qos, retain, ids, member, from, now), extraSlots)) {
+        new Waiting(
+            delivery.message(),
+            qos,
+            retain,
+            ids,
+            member,
+            from,
+            now,
+            endOfWaiting(1),
+            backlog.endPosition(qos),
+            isSpared),
+        extraSlots)) {
       return DeliveryOutcome.DROPPED;
     }
     timer.onLag();
     groupMember.updateLoad();
     return DeliveryOutcome.QUEUED;
+  }
+
+  /// @param behind see [Waiting#behind]
+  private DeliveryOutcome sendQos0(Delivery delivery, boolean retain, int[] ids, long behind) {
+    if (delivery.retain() && firstWaiting(1) < behind) {
+      retained.onOvertaking(delivery.message(), behind);
+    }
+    return writer.send(delivery, 0, retain, false, 0, ids);
   }
 
   /// Sends waiting messages, as long as the window and the socket have room.
@@ -429,67 +461,71 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     if (!session.isOpen()) {
       return;
     }
-    if (backlog.size() > 0) {
-      drainBacklog();
+    turns.grant();
+    drainQos0();
+    while (canSendOldest()) {
+      sendOldest();
+      drainQos0();
     }
     queue.drain();
     retained.onDrained();
-    if (!isBlocked() && backlog.isEmpty(1) && queue.waiting() == 0) {
-      retained.resumeSending();
-    }
+    retained.resumeSending();
     if (wakeReplays != null) {
       wakeReplays.run();
     }
     groupMember.updateLoad();
   }
 
-  private void drainBacklog() {
-    Delivery delivery = distributor.delivery();
-    while (canSendOldest(0)) {
-      Waiting next = backlog.remove(0);
-      Message message = next.message();
+  /// Sends the QoS 0 messages that are next in the line.
+  void drainQos0() {
+    for (Waiting next;
+        (next = backlog.oldest(0)) != null
+            && !out.isBlocked()
+            && !turns.mustWait(next.behind())
+            && hasMemoryFor(next.message()); ) {
+      Message message = backlog.remove(0).message();
       if (!dropIfExpired(message) && !dropIfHeldBack(message, 0)) {
+        Delivery delivery = distributor.delivery();
         delivery.begin(message, loop.nowMillis());
-        writer.send(delivery, 0, next.retain(), false, 0, next.ids());
+        sendQos0(delivery, next.retain(), next.ids(), next.behind());
         delivery.end();
         timer.reportIfSlow(next.sinceMillis(), message.topic());
       }
     }
-    while (canSendOldest(1)) {
-      long position = backlog.firstPosition();
-      Waiting next = backlog.remove(1);
-      Message message = next.message();
-      DeliveryOutcome outcome = DeliveryOutcome.DROPPED;
-      if (!groupMember.mustReturn(next.given())
-          && !retained.isOutdatedSnapshot(message, position)
-          && !dropIfExpired(message)
-          && !dropIfHeldBack(message, next.qos())) {
-        delivery.begin(message, loop.nowMillis());
-        outcome =
-            sendInWindow(
-                delivery,
-                next.qos(),
-                next.retain(),
-                next.ids(),
-                next.member(),
-                next.given(),
-                next.sinceMillis());
-        delivery.end();
-      }
-      if (outcome == DeliveryOutcome.SENT) {
-        retained.repeatNewer(message, position, next.retain(), next.ids());
-      } else if (next.given() != null) {
-        next.given().onNotSent();
-      }
-    }
   }
 
-  private boolean canSendOldest(int qos) {
-    Waiting oldest = backlog.oldest(qos);
-    return oldest != null
-        && (qos == 0 || backlog.isEmpty(0) && flow.hasRoom())
-        && !out.isBlocked()
-        && hasMemoryFor(oldest.message());
+  /// Whether the oldest QoS 1 or 2 message of the backlog can be sent.
+  private boolean canSendOldest() {
+    return !backlog.isEmpty(1) && !hasQos0Ahead() && !out.isBlocked() && canAdvance();
+  }
+
+  private void sendOldest() {
+    long position = backlog.firstPosition(1);
+    Waiting next = backlog.remove(1);
+    Message message = next.message();
+    DeliveryOutcome outcome = DeliveryOutcome.DROPPED;
+    if (!groupMember.mustReturn(next.given())
+        && !retained.isOutdatedSnapshot(message, position)
+        && !dropIfExpired(message)
+        && !dropIfHeldBack(message, next.qos())) {
+      Delivery delivery = distributor.delivery();
+      delivery.begin(message, loop.nowMillis());
+      outcome =
+          sendInWindow(
+              delivery,
+              next.qos(),
+              next.retain(),
+              next.ids(),
+              next.member(),
+              next.given(),
+              next.sinceMillis());
+      delivery.end();
+    }
+    if (outcome == DeliveryOutcome.SENT) {
+      retained.repeatNewer(message, position, next.retain(), next.ids());
+    } else if (next.given() != null) {
+      next.given().onNotSent();
+    }
   }
 
   /// Counts the message as dropped and returns true if it has expired. [MQTT-3.3.2-5]
@@ -515,6 +551,11 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   /// rules.
   public boolean holdsBack(String topic) {
     return rights.holdsBack(topic);
+  }
+
+  @Override
+  public boolean accepts(Message message, int qos, int[] ids) {
+    return !holdsBack(message.topic()) && writer.fits(message, qos, ids);
   }
 
   // ---- messages in flight
@@ -547,7 +588,9 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
         // keep a copy for another member of the shared subscription, except at QoS 2, where
         // redelivery to another member is forbidden [MQTT-4.8.2-5]
         backlog.keep(
-            sequence, new Waiting(delivery.message(), qos, retain, ids, member, null, sinceMillis));
+            sequence,
+            new Waiting(
+                delivery.message(), qos, retain, ids, member, null, sinceMillis, 0, 0, false));
       }
       groupMember.updateLoad();
     }
@@ -566,6 +609,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
       backlog.onAcknowledged(sequence);
       groupMember.onAcknowledged(sequence);
     }
+    turns.grant();
     groupMember.updateLoad();
     if (backlog.size() > 0 || queue.waiting() > 0 || !retained.isDone() || wakeReplays != null) {
       drain();
@@ -574,21 +618,47 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   // ---- waiting messages
 
-  /// The position of the first waiting QoS 1 or 2 message: its sequence in the queue of a
-  /// persistent session, or its position in the backlog of a transient session. [RetainedOrder]
-  /// uses these positions.
-  long firstWaiting() {
-    return persistent ? queue.next() : backlog.firstPosition();
+  /// The position of a persistent session's QoS 1 or 2 message is its sequence in the queue.
+  @Override
+  public long firstWaiting(int qos) {
+    return persistent && qos > 0 ? queue.next() : backlog.firstPosition(qos);
   }
 
-  /// One past the position of the last waiting QoS 1 or 2 message.
-  long endOfWaiting() {
-    return persistent ? queue.next() + queue.waiting() : backlog.endPosition();
+  @Override
+  public long endOfWaiting(int qos) {
+    return persistent && qos > 0 ? queue.next() + queue.waiting() : backlog.endPosition(qos);
   }
 
-  /// Whether QoS 0 messages are waiting for the socket. Later messages must not overtake them.
-  boolean hasWaitingQos0() {
-    return !backlog.isEmpty(0);
+  @Override
+  public boolean canTake(int qos) {
+    // Older nodes would drop the messages of a turn from a persistent session's full queue.
+    boolean isSafe = !persistent || remote.clusterFormat() >= ClusterFormats.SEVENTH;
+    return !isBlocked() && !budgets.messages().isFull() && (qos == 0 || (flow.hasRoom() && isSafe));
+  }
+
+  @Override
+  public boolean canAdvance() {
+    if (persistent) {
+      return !waitsForMemory && queue.canAdvance();
+    }
+    Waiting oldest = backlog.oldest(1);
+    return oldest != null && flow.hasRoom() && hasMemoryFor(oldest.message());
+  }
+
+  @Override
+  public int messagesMax() {
+    return settings.limits().queueMessages();
+  }
+
+  @Override
+  public long bytesMax() {
+    return budgets.messages().hasPlenty() ? settings.limits().queueBytes() : 0;
+  }
+
+  /// Whether a waiting QoS 0 message has arrived before the first waiting QoS 1 or 2 message.
+  boolean hasQos0Ahead() {
+    Waiting oldest = backlog.oldest(0);
+    return oldest != null && oldest.behind() <= firstWaiting(1);
   }
 
   /// The number of messages that wait in memory. Does not include the queue in the store.

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the session's loop. Any thread may call [#fits].
 final class PublishWriter {
-  private static final int ALIAS_CHARS_MAX = 1_024;
+  /// Zephyr disconnects if a longer topic comes with an alias, unless it is built with a larger
+  /// buffer.
+  private static final int ALIAS_BYTES_MAX = 64;
 
   /// The maximum number of subscription identifiers for which [#sendToFurtherIds] sends separate
   /// copies.
@@ -66,27 +68,23 @@ final class PublishWriter {
             settings.limits().outboundTopicAliases());
   }
 
-  /// Whether a QoS 1 or 2 message fits within the client's Maximum Packet Size.
-  boolean fits(Message message, int[] ids) {
+  /// Whether a message fits within the client's Maximum Packet Size.
+  boolean fits(Message message, int qos, int[] ids) {
     return !v5
-        || packetBytes(message, ids) <= packetBytesMax
+        || packetBytes(message, qos, ids) <= packetBytesMax
         || tenant != null
-            && packetBytes(MountedMessages.unmounted(message, tenant.settings().mount()), ids)
+            && packetBytes(MountedMessages.unmounted(message, tenant.settings().mount()), qos, ids)
                 <= packetBytesMax;
   }
 
-  /// Returns the size of an MQTT 5 PUBLISH that has a packet ID. If the client uses topic aliases,
-  /// assumes that the packet introduces an alias.
-  private int packetBytes(Message message, int[] ids) {
-    int properties =
-        message.properties().length
-            + (message.expiresAtMillis() == 0 ? 0 : 5)
-            + (aliasesMax == 0 ? 0 : 3);
+  /// Returns the size of an MQTT 5 PUBLISH without a topic alias.
+  private static int packetBytes(Message message, int qos, int[] ids) {
+    int properties = message.properties().length + (message.expiresAtMillis() == 0 ? 0 : 5);
     for (int id : ids) {
       properties += 1 + PacketEncoder.variableSize(id);
     }
     int remaining =
-        4
+        (qos == 0 ? 2 : 4)
             + message.topicBytes().length
             + PacketEncoder.variableSize(properties)
             + properties
@@ -104,13 +102,17 @@ final class PublishWriter {
     Delivery seen = tenant == null ? delivery : delivery.unmounted(tenant.settings().mount());
     int written;
     if (v5 && (ids.length > 0 || aliasesMax > 0)) {
-      int alias = alias(delivery.topic());
+      int alias = alias(delivery.topic(), seen.topicLength());
       written =
           seen.writeCustomized(
               out, qos, retain, dup, packetId, ids, Math.abs(alias), alias > 0, packetBytesMax);
       if (written < 0 && alias < 0 && aliases != null) {
         // the PUBLISH was too large to send, so the client has not learned the new alias
         aliases.remove(delivery.topic());
+      }
+      if (written < 0 && alias != 0) { // the alias takes three bytes
+        written =
+            seen.writeCustomized(out, qos, retain, dup, packetId, ids, 0, false, packetBytesMax);
       }
     } else {
       written = seen.write(out, v5, qos, retain, dup, packetId, packetBytesMax);
@@ -154,8 +156,8 @@ final class PublishWriter {
   /// Returns the topic alias for a message: positive if the client already knows the alias,
   /// negative if this message introduces it, and 0 if there is none. Aliases go to the first topics
   /// that are sent, except for long topics. [MQTT-3.1.2-26]
-  private int alias(String topic) {
-    if (aliasesMax == 0 || topic.length() > ALIAS_CHARS_MAX) {
+  private int alias(String topic, int sentBytes) {
+    if (aliasesMax == 0 || sentBytes > ALIAS_BYTES_MAX) {
       return 0;
     }
     Map<String, Integer> table = aliases;

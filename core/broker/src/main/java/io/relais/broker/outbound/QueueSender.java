@@ -48,9 +48,11 @@ final class QueueSender implements Loop.Buffered {
   private long wokenEpoch;
   private long wokenSequence;
   private boolean busy; // waiting for a page, a new packet ID or an authorization decision
+  private boolean isReading; // busy because of a page
   private int awaitedId; // the next entry needs this packet ID to be free; 0 if none
   private long inheritedBelow; // entries below this sequence were queued before this connection
   private long aheadBytes; // size of the entries in flight
+  private long acknowledgedBelow; // one past the newest entry that the client has finished with
   // the in-flight window's records of the messages in `done`. Their packet IDs are freed once the
   // store confirms the acknowledgements
   private List<Sent> finished = List.of();
@@ -115,9 +117,12 @@ final class QueueSender implements Loop.Buffered {
 
   /// Whether so many bytes are in flight that `$replay` subscriptions must pause. Such a
   /// subscription copies stored messages into the session's queue, and must leave room there for
-  /// other messages.
-  boolean isFarAhead() {
-    return aheadBytes >= aheadBytesMax;
+  /// other messages. The pause ends when the client has acknowledged the replay's own messages,
+  /// because other subscriptions can keep that many bytes in flight for ever.
+  ///
+  /// @param addedBelow the end of the queue after the replay's last messages
+  boolean isFarAhead(long addedBelow) {
+    return aheadBytes >= aheadBytesMax && acknowledgedBelow < addedBelow;
   }
 
   // ---- new entries
@@ -152,30 +157,37 @@ final class QueueSender implements Loop.Buffered {
     int maxEntries = Math.min(PAGE_ENTRIES, outbound.flow().roomInWindow());
     if (maxEntries > 0) {
       busy = true;
+      isReading = true;
       long known = knownEnd;
       loop.lane()
           .readQueue(session.clientId(), next, maxEntries, PAGE_BYTES, page -> onPage(page, known));
     }
   }
 
-  /// Whether an entry is waiting, and the window and the socket have room for it.
-  private boolean canSend() {
+  /// Whether the next entry waits neither for the window nor for a packet ID or a decision.
+  boolean canAdvance() {
     return next < knownEnd
+        && (!busy || isReading)
         && (awaitedId == 0 || window.get(awaitedId) == null)
-        && outbound.flow().hasRoom()
-        && !outbound.isBlocked()
-        && !outbound.hasWaitingQos0();
+        && outbound.flow().hasRoom();
+  }
+
+  /// Whether an entry is next in the line, and the window and the socket have room for it.
+  private boolean canSend() {
+    return canAdvance() && !outbound.isBlocked() && !outbound.hasQos0Ahead();
   }
 
   /// @param known the end of the queue when the page was requested
   private void onPage(List<QueueEntry> page, long known) {
     busy = false;
+    isReading = false;
     if (!session.isOpen()) {
       return;
     }
     for (QueueEntry entry : page) {
       // this skips any gap in the sequences, which belongs to entries that the store has dropped
       next = entry.sequence();
+      outbound.drainQos0();
       if (!canSend() || !send(entry)) {
         break;
       }
@@ -301,6 +313,7 @@ final class QueueSender implements Loop.Buffered {
   /// Records that the client has finished with a queue entry. The store is notified at the end of
   /// the event loop iteration.
   void acknowledge(long sequence) {
+    acknowledgedBelow = Math.max(acknowledgedBelow, sequence + 1);
     if (doneCount == 0) {
       loop.markAcknowledging(this);
     }

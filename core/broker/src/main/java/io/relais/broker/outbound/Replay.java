@@ -20,6 +20,7 @@ import io.relais.storage.table.ByteWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A `$replay` subscription of a connected client. The replay reads a stream (a stored message log)
 /// as fast as the client receives the messages. New messages also come through the stream, so there
@@ -29,7 +30,8 @@ import java.util.List;
 /// messages to the queue and stores the replay's position.
 ///
 /// Owner: the session's loop. Limits: each call of [#step] scans at most [#STEP_ENTRIES] messages
-/// and sends about [Replays#PAGE_BYTES] bytes. No messages are kept between these calls.
+/// and sends about [Replays#PAGE_BYTES] bytes. Messages wait in memory only if other sources keep
+/// the client busy (see [Turns]).
 public final class Replay {
   private static final int STEP_ENTRIES = 256;
 
@@ -49,6 +51,7 @@ public final class Replay {
   private final Replays replays;
   private final Loop loop;
   private final SubscriptionFilter filter;
+  private final Turns.Place placeInLine;
   private Subscription subscriber;
   private ReplayPosition position = NO_POSITION;
   // the topic filter of the stream being replayed, as last verified to cover all topics of this
@@ -56,6 +59,8 @@ public final class Replay {
   private String covering = "";
   private long storedOffset;
   private boolean storing;
+  private Turns.@Nullable Turn turn; // a turn that has begun, and can last for several steps
+  private long addedBelow; // the end of the session's queue after this replay last added to it
   private boolean waitsForRoom; // the store was full, so the replay pauses until the next tick
 
   // The range of offsets that is still to be searched for the first message at or after the
@@ -71,6 +76,7 @@ public final class Replay {
     this.session = subscriber.session();
     this.loop = session.loop();
     this.filter = subscriber.stored.filter();
+    this.placeInLine = outbound.turns().newPlace();
   }
 
   /// Replaces the subscription when the client subscribes again. Only the options change.
@@ -81,6 +87,10 @@ public final class Replay {
   public void continueAt(ReplayPosition stored) {
     position = stored;
     storedOffset = stored.offset();
+  }
+
+  void end() {
+    placeInLine.close();
   }
 
   long stream() {
@@ -119,8 +129,22 @@ public final class Replay {
       return false;
     }
     StreamState stream = streams.withId(position.stream());
-    return (stream == null || hasMore(stream) || !hasTopics(stream))
-        && outbound.isReadyForReplay(subscriber.qos);
+    if (stream != null && !hasMore(stream) && hasTopics(stream)) {
+      placeInLine.leave();
+      turn = null;
+      return false;
+    }
+    if (turn != null) {
+      return true;
+    }
+    if (subscriber.qos > 0 && outbound.isFarAhead(addedBelow)) {
+      return false;
+    }
+    if (outbound.isReadyFor(subscriber.qos) || placeInLine.turn() != null) {
+      return true;
+    }
+    placeInLine.await(subscriber.qos);
+    return false;
   }
 
   private boolean hasMore(StreamState stream) {
@@ -200,20 +224,33 @@ public final class Replay {
     List<Command.Replayed> forQueue = new ArrayList<>();
     long bytes = 0;
     int seen = 0;
+    // A turn is needed only if other sources are in the way.
+    if (turn == null && !outbound.isReadyFor(subscriber.qos)) {
+      turn = placeInLine.turn();
+    }
     while (seen < Math.min(entries.size(), STEP_ENTRIES)
         && bytes < Replays.PAGE_BYTES
-        && outbound.isReadyForReplay(subscriber.qos)
+        && (turn == null ? outbound.isReadyFor(subscriber.qos) : turn.hasRoom())
         && hasMemoryFor(entries.get(seen).message())) {
       StreamBlock.Entry entry = entries.get(seen++);
       if (isWanted(entry.message())) {
         Message message = labelled(entry);
         bytes += message.bytes();
+        if (turn != null) {
+          turn.take(1, message.bytes());
+        }
         if (session.isPersistent() && subscriber.qos > 0) {
           forQueue.add(new Command.Replayed(entry.offset(), message));
         } else {
           outbound.sendReplayed(message, subscriber.ids);
         }
       }
+    }
+    if (bytes > 0) {
+      placeInLine.leave();
+    }
+    if (turn != null && !turn.hasRoom()) {
+      turn = null;
     }
     if (seen > 0) {
       advance(forQueue, position.offset() + seen, bytes > 0);
@@ -278,6 +315,9 @@ public final class Replay {
         new Command.AdvanceReplay(session.clientId(), session.epoch(), filter, forQueue, next),
         outcome -> {
           storing = false;
+          if (!forQueue.isEmpty()) {
+            addedBelow = outbound.endOfWaiting(1);
+          }
           long before = position.offset();
           if (outcome instanceof Outcome.ReplayAdvanced(ReplayPosition reached)) {
             continueAt(reached);

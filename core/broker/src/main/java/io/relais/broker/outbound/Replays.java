@@ -64,6 +64,7 @@ public final class Replays {
   }
 
   public void remove(Replay replay) {
+    replay.end();
     all.remove(replay);
     ready.remove(replay);
     if (all.isEmpty()) {

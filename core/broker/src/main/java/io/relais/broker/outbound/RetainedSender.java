@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// the client.
 ///
 /// While the node has plenty of memory, a page for a slow client waits in the [Backlog]. Otherwise,
-/// the rest of the page is discarded, and read again when the client is ready.
+/// the rest of the page is discarded, and read again when the client is ready or at the next turn
+/// (see [Turns]).
 ///
 /// Owner: the session's loop. Limits: one page of [Command#RETAINED_PAGE] messages, and one entry
 /// for each waiting subscription.
@@ -85,6 +86,8 @@ public final class RetainedSender {
   private Set<String> overtaken = Set.of();
 
   private @Nullable RetainedOrder order; // null while empty, as it is for most sessions
+  private Turns.@Nullable Place place; // null unless a page has waited for the client
+  private Turns.@Nullable Turn turn; // the turn in which the current page is read
 
   RetainedSender(
       SessionStatus session, Outbound outbound, RemoteNodes remote, ByteBudget newerBudget) {
@@ -155,14 +158,34 @@ public final class RetainedSender {
         scans.add(new Scan(subscription, after.isEmpty() ? null : after, Part.ALL, isSubscribed));
       }
     }
-    resumeSending();
-  }
-
-  /// Resumes sending once the client has caught up.
-  void resumeSending() {
-    if (!reading && !scans.isEmpty() && (awaitedQos < 0 || outbound.isReadyFor(awaitedQos))) {
+    if (!reading && !scans.isEmpty()) {
       readPage();
     }
+  }
+
+  /// Resumes sending once the client has caught up, or at this source's turn.
+  void resumeSending() {
+    if (scans.isEmpty() && place != null) {
+      place.close();
+      place = null;
+    }
+    if (reading || scans.isEmpty()) {
+      return;
+    }
+    turn = place == null ? null : place.turn();
+    boolean hasCaughtUp =
+        outbound.isReadyFor(0)
+            && outbound.laggingMessages() == 0
+            && (awaitedQos < 0 || outbound.isReadyFor(awaitedQos));
+    if (hasCaughtUp || turn != null) {
+      readPage();
+      return;
+    }
+    if (place == null) {
+      place = outbound.turns().newPlace();
+    }
+    Scan next = scans.element();
+    place.await(next.part == Part.QOS_0 ? 0 : next.subscription.qos());
   }
 
   public void stop(SubscriptionFilter filter) {
@@ -172,6 +195,9 @@ public final class RetainedSender {
   private void readPage() {
     reading = true;
     awaitedQos = -1;
+    if (place != null) {
+      place.leave();
+    }
     // clear the set, because this read will already return the newer messages of these topics
     overtaken = Set.of();
     boolean isQueued = isQueued(scans.element());
@@ -286,6 +312,7 @@ public final class RetainedSender {
 
   private void continueWith(List<Scan> unfinished) {
     reading = false;
+    turn = null;
     putBack(unfinished);
     outbound.drain(); // other subscriptions may be waiting for their retained messages
   }
@@ -304,41 +331,63 @@ public final class RetainedSender {
       if (overtaken.contains(message.topic()) || scan.part == Part.QOS_0 && qos > 0) {
         continue;
       }
-      if (!loop.budgets().messages().hasPlenty()
-          && !(outbound.isReadyFor(qos) && outbound.hasMemoryFor(message))) {
+      if (!maySend(message, qos)) {
         awaitedQos = qos;
         pageMessages = Math.min(Command.RETAINED_PAGE, 2 * i + 2);
         return i == 0 ? scan : scan.from(messages.get(i - 1).topic(), scan.part);
       }
-      send(message, scan.subscription);
+      send(message, scan.subscription, true);
     }
     return null;
   }
 
-  /// Sends one retained message or `$SYS` value.
+  private boolean maySend(Message message, int qos) {
+    if (outbound.waitingBytes() < outbound.bytesMax() / 2
+        && !outbound.turns().isNearLimit(outbound.waitingMessages())) {
+      return true;
+    }
+    if (outbound.isReadyFor(qos)) {
+      turn = null; // no other source is in the way
+      return outbound.hasMemoryFor(message);
+    }
+    if (turn == null || !turn.hasRoom() || !outbound.hasMemoryFor(message)) {
+      return false;
+    }
+    turn.take(1, message.bytes());
+    return true;
+  }
+
+  /// Sends one `$SYS` value, or another retained message that is not read from the store.
   public void send(Message message, StoredSubscription subscription) {
+    send(message, subscription, false);
+  }
+
+  private void send(Message message, StoredSubscription subscription, boolean isSpared) {
     if (subscription.noLocal() && session.clientId().equals(message.publisher())) {
       return;
     }
     int qos = Math.min(message.qos(), subscription.qos());
     int[] ids = subscription.id() == 0 ? QueueEntry.NO_IDS : new int[] {subscription.id()};
-    long end = outbound.endOfWaiting();
-    outbound.sendRetained(message, qos, ids);
-    onSnapshots(end, outbound.endOfWaiting());
+    long end = outbound.endOfWaiting(1);
+    outbound.sendRetained(message, qos, ids, isSpared);
+    onSnapshots(end, outbound.endOfWaiting(1));
   }
 
   // ---- ordering of retained values
 
   private void onSnapshots(long first, long end) {
-    if (end > Math.max(first, outbound.firstWaiting()) && session.isOpen()) {
+    if (end > Math.max(first, outbound.firstWaiting(1)) && session.isOpen()) {
       order().onSnapshots(first, end);
     }
   }
 
-  /// Called when a retained message is sent with QoS 0 while QoS 1 or 2 messages are waiting.
-  void onOvertaking(Message message) {
+  /// Called when a retained message is sent with QoS 0 while earlier QoS 1 or 2 messages are
+  /// waiting.
+  ///
+  /// @param end one past the position of the last of these messages
+  void onOvertaking(Message message, long end) {
     if (session.isOpen()) {
-      order().onOvertaking(message, outbound.endOfWaiting());
+      order().onOvertaking(message, end);
     }
   }
 
@@ -367,7 +416,7 @@ public final class RetainedSender {
   /// Called after waiting messages may have been sent. Discards what [RetainedOrder] remembers
   /// about messages that are no longer waiting.
   void onDrained() {
-    forgetBefore(outbound.firstWaiting());
+    forgetBefore(outbound.firstWaiting(1));
   }
 
   private void forgetBefore(long position) {

@@ -248,6 +248,10 @@ public final class Delivery {
     return topic;
   }
 
+  public int topicLength() {
+    return topicLength;
+  }
+
   public boolean retain() {
     return retain;
   }

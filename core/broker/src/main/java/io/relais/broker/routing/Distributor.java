@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,9 @@ public final class Distributor implements Loop.HandOffs {
   private final ArrayList<Subscriber> touched = new ArrayList<>();
   private final ArrayDeque<RemoteSubscriber> sentTo = new ArrayDeque<>();
   private Runnable afterFlush = () -> {};
+  private final Redeliveries returned =
+      new Redeliveries(
+          () -> sentTo.stream().anyMatch(RemoteSubscriber::isBehind), this::afterPause);
   private final ArrayDeque<HandOff> posted = new ArrayDeque<>();
   private final Object postingLock = new Object();
   private final EarlyRetained earlyRetained = new EarlyRetained();
@@ -276,8 +280,7 @@ public final class Distributor implements Loop.HandOffs {
   /// member.
   public void distributeToMember(SubscriptionFilter filter, Route route) {
     SharedGroup group = router.group(filter);
-    Subscription member =
-        group == null ? null : group.choose(delivery.publisher(), delivery.topic());
+    Subscription member = group == null ? null : memberOf(group);
     if (member != null) {
       distributeToMember(member, route);
       return;
@@ -406,11 +409,30 @@ public final class Distributor implements Loop.HandOffs {
   /// @return the chosen member, or null if the shared subscription has no members left, in which
   ///   case the message is counted as dropped
   private @Nullable Subscription choose(SharedGroup group) {
-    Subscription member = group.choose(delivery.publisher(), delivery.topic());
+    Subscription member = memberOf(group);
     if (member == null) {
       noMember(group.filter);
     }
     return member;
+  }
+
+  /// Chooses a member for the current message. A named queue prefers the consumers that can receive
+  /// it.
+  private @Nullable Subscription memberOf(SharedGroup group) {
+    Subscription member = group.choose(delivery.publisher(), delivery.topic());
+    if (member == null || group.filter.kind() != SubscriptionFilter.Kind.QUEUE || accepts(member)) {
+      return member;
+    }
+    Subscription[] accepting =
+        Arrays.stream(group.members()).filter(this::accepts).toArray(Subscription[]::new);
+    Subscription other =
+        group.choose(accepting, delivery.publisher(), delivery.topic(), unused -> true);
+    return other == null ? member : other;
+  }
+
+  private boolean accepts(Subscription member) {
+    return member.subscriber.accepts(
+        delivery.message(), Math.min(delivery.qos(), member.qos), member.ids);
   }
 
   private void sendToChosenNodes(ChosenMembers chosen) {
@@ -504,23 +526,50 @@ public final class Distributor implements Loop.HandOffs {
   /// get them. If the shared subscription has a queue, the QoS 1 and 2 messages go into that queue.
   public void passOn(List<Message> messages, SubscriptionFilter filter) {
     assert loop.inEventLoop();
-    if (!router.hasQueue(filter)) {
-      messages.forEach(message -> chooseAgain(message, filter));
-      return;
+    boolean hasQueue = router.hasQueue(filter);
+    List<Message> forQueue = new ArrayList<>();
+    for (Message message : messages) {
+      if (hasQueue && message.qos() > 0) {
+        forQueue.add(message); // the queue's dispatcher drops it if it has expired
+      } else {
+        redeliver(message, filter);
+      }
     }
-    List<Message> forQueue = messages.stream().filter(message -> message.qos() > 0).toList();
-    messages.stream()
-        .filter(message -> message.qos() == 0)
-        .forEach(message -> chooseAgain(message, filter));
-    if (!forQueue.isEmpty()) {
+    List<Command.PutBack> parts = Command.PutBack.inParts(filter, forQueue);
+    ArrayDeque<Message> withoutQueue = new ArrayDeque<>(0);
+    for (Command.PutBack part : parts) {
+      boolean isLast = !part.isContinued();
       loop.lane()
           .submit(
-              new Command.PutBack(filter, forQueue),
+              part,
               outcome -> {
-                if (!(outcome instanceof Outcome.Found(boolean found)) || !found) {
-                  forQueue.forEach(message -> chooseAgain(message, filter));
+                if (outcome instanceof Outcome.Refused refused) {
+                  part.messages()
+                      .forEach(
+                          message ->
+                              loop.dropped(refused.cause(), filter.text(), message, message.qos()));
+                } else if (!outcome.equals(new Outcome.Found(true))) {
+                  part.messages().reversed().forEach(withoutQueue::addFirst);
+                }
+                if (isLast) {
+                  withoutQueue.forEach(message -> redeliver(message, filter));
                 }
               });
+    }
+  }
+
+  /// Like [#chooseAgain], for a message that has waited, and may therefore have expired.
+  /// [MQTT-3.3.2-5]
+  public void redeliver(Message message, SubscriptionFilter filter) {
+    returned.add(() -> redeliverNow(message, filter));
+  }
+
+  private void redeliverNow(Message message, SubscriptionFilter filter) {
+    loop.updateTime();
+    if (message.isExpired(loop.nowMillis())) {
+      loop.dropped(DropReason.EXPIRED, filter.text(), message, message.qos());
+    } else {
+      chooseAgain(message, filter);
     }
   }
 
@@ -545,6 +594,10 @@ public final class Distributor implements Loop.HandOffs {
     delivery.begin(message, loop.nowMillis());
     distributeToMember(filter, route);
     delivery.end();
+  }
+
+  private void afterPause(Runnable task) {
+    var unused = loop.eventLoop().schedule(task, Redeliveries.PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   // ---- this loop

@@ -22,6 +22,11 @@ public interface RemoteSubscriber {
 
   void flush(Loop loop, long logPosition);
 
+  /// Whether the link is so far behind that it may soon drop messages.
+  default boolean isBehind() {
+    return false;
+  }
+
   /// Sends an encoded frame over the direct link to the other node, without a delivery guarantee.
   /// May be called from any thread.
   void send(byte[] frame);

@@ -1,6 +1,7 @@
 package io.relais.broker.routing;
 
 import io.relais.broker.client.SessionStatus;
+import io.relais.storage.Message;
 
 /// A connected session, as the destination of routed messages.
 ///
@@ -30,4 +31,10 @@ public interface Subscriber {
 
   /// The number of waiting and unacknowledged messages, if the session has a shared subscription.
   int load();
+
+  /// Whether the client may receive a message, and the message is not too large for it. May be
+  /// called from any thread.
+  ///
+  /// @param ids the subscription identifiers that the PUBLISH would carry
+  boolean accepts(Message message, int qos, int[] ids);
 }

@@ -377,7 +377,12 @@ public final class Session {
           outbound.groupMember().onReleased();
           ended.run();
         };
-    inbound.end(() -> release(claimed, effectiveParting, newExpirySeconds, released));
+    inbound.end(
+        () ->
+            outbound
+                .groupMember()
+                .afterPutBacks(
+                    () -> release(claimed, effectiveParting, newExpirySeconds, released)));
   }
 
   private void release(

@@ -22,6 +22,7 @@ import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import io.relais.storage.Parts;
 import io.relais.storage.State.RetainedPage;
 import io.relais.storage.StoredSubscription;
 import java.util.ArrayList;
@@ -226,8 +227,14 @@ public final class SessionSubscriptions {
               if (session.isOpen() && outcome instanceof Outcome.Subscribed subscribed) {
                 finishAdding(
                     requested, policyVersion, subscribed.reasons(), subscribed.existed(), done);
+              } else if (session.isOpen() && isTooLarge(outcome)) {
+                done.accept(Collections.nCopies(requested.size(), ReasonCode.QUOTA_EXCEEDED));
               }
             });
+  }
+
+  private static boolean isTooLarge(Outcome outcome) {
+    return outcome instanceof Outcome.Refused refused && refused.cause() == DropReason.TOO_LARGE;
   }
 
   private void openQueue(SubscriptionFilter filter, Consumer<Outcome> done) {
@@ -412,15 +419,7 @@ public final class SessionSubscriptions {
   void remove(List<SubscriptionFilter> filters, Consumer<List<Boolean>> done) {
     assert loop.inEventLoop();
     if (session.isPersistent()) {
-      loop.lane()
-          .submit(
-              new Command.Unsubscribe(session.clientId(), session.epoch(), filters),
-              outcome -> {
-                if (session.isOpen() && outcome instanceof Outcome.Unsubscribed ended) {
-                  filters.forEach(this::forget);
-                  done.accept(ended.existed());
-                }
-              });
+      removeFromPersistent(filters, done);
       return;
     }
     List<Boolean> existed = new ArrayList<>(filters.size());
@@ -437,6 +436,28 @@ public final class SessionSubscriptions {
       dropExclusives(dropped, () -> {});
     }
     done.accept(existed);
+  }
+
+  private void removeFromPersistent(
+      List<SubscriptionFilter> filters, Consumer<List<Boolean>> done) {
+    List<Boolean> existed = new ArrayList<>(filters.size());
+    for (List<SubscriptionFilter> part :
+        filters.isEmpty()
+            ? List.of(filters)
+            : Parts.of(filters, filter -> filter.text().length())) {
+      loop.lane()
+          .submit(
+              new Command.Unsubscribe(session.clientId(), session.epoch(), part),
+              outcome -> {
+                if (session.isOpen() && outcome instanceof Outcome.Unsubscribed ended) {
+                  part.forEach(this::forget);
+                  existed.addAll(ended.existed());
+                  if (existed.size() == filters.size()) {
+                    done.accept(existed);
+                  }
+                }
+              });
+    }
   }
 
   /// Ends a subscription at an operator's request. The client is not notified, because MQTT has no

@@ -231,6 +231,7 @@ public final class SubscribeRequest {
             reasonCodes -> {
               for (int i = 0; i < reasonCodes.size(); i++) {
                 candidateResults.get(i).reason = reasonCodes.get(i);
+                endReplacedGroup(candidateResults.get(i), candidates.get(i).filter());
                 if (reasonCodes.get(i) == ReasonCode.QUOTA_EXCEEDED) {
                   refuse(
                       candidateResults.get(i),
@@ -245,6 +246,20 @@ public final class SubscribeRequest {
               }
               done.accept(subacks());
             });
+  }
+
+  /// Ends an ordinary shared subscription that a named queue has replaced, because the session
+  /// would otherwise get each message twice.
+  private void endReplacedGroup(Result result, SubscriptionFilter granted) {
+    if (granted.kind() == SubscriptionFilter.Kind.QUEUE
+        && !result.reason.isError()
+        && result.requested.filter().startsWith("$share/")) {
+      var group =
+          new SubscriptionFilter(SubscriptionFilter.Kind.SHARED, granted.group(), granted.filter());
+      if (session.subscriptions().has(group)) {
+        session.subscriptions().remove(List.of(group), unused -> {});
+      }
+    }
   }
 
   private String describeQuotaRefusal(SubscriptionFilter filter) {

@@ -26,7 +26,11 @@ public final class UnsubscribeRequest {
 
   /// @throws MalformedPacket if the standard requires closing the connection
   public UnsubscribeRequest(
-      Session session, Packet.Unsubscribe unsubscribe, RemoteNodes remote, Rewrites rewrites)
+      Session session,
+      Packet.Unsubscribe unsubscribe,
+      RemoteNodes remote,
+      Rewrites rewrites,
+      ConfiguredQueues queues)
       throws MalformedPacket {
     this.session = session;
     this.remote = remote;
@@ -34,15 +38,20 @@ public final class UnsubscribeRequest {
     for (String text : unsubscribe.filters()) {
       SubscriptionFilter filter = SubscribeRequest.parse(text);
       switch (rewrites.ofFilter(filter, session.client())) {
-        case Rewrites.Outcome.Same() -> add(filter);
-        case Rewrites.Outcome.Other(String other, int unused) -> add(Rewrites.with(filter, other));
+        case Rewrites.Outcome.Same() -> add(filter, queues.resolve(filter, filter));
+        case Rewrites.Outcome.Other(String other, int unused) -> {
+          SubscriptionFilter rewritten = Rewrites.with(filter, other);
+          add(rewritten, queues.resolve(filter, rewritten));
+        }
         case Rewrites.Outcome.Refused unused -> reasons.add(ReasonCode.TOPIC_FILTER_INVALID);
       }
     }
   }
 
-  private void add(SubscriptionFilter filter) {
-    filters.add(filter);
+  /// @param resolved differs from `filter` if that stands for a named queue. The session may still
+  ///   have an ordinary shared subscription from before the queue was configured that way
+  private void add(SubscriptionFilter filter, SubscriptionFilter resolved) {
+    filters.add(session.subscriptions().has(filter) ? filter : resolved);
     reasons.add(ReasonCode.SUCCESS);
   }
 

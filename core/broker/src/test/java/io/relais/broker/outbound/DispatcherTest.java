@@ -15,6 +15,7 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
+import io.relais.storage.DropReason;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
 import java.util.ArrayList;
@@ -177,6 +178,47 @@ class DispatcherTest {
     member.outbound.drain();
     received.addAll(member.payloads());
     assertThat(received).containsExactly(image, "later");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {GROUP, NAMED})
+  void a_member_that_stays_behind_gets_entries_in_its_turn_but_a_hung_member_gets_none(
+      String filter) throws MalformedPacket {
+    node.close();
+    node = new OneLoop(new OneLoop.Options(100, true, 1_000, 0));
+    var member = node.connect("member", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(1));
+    Subscription plain = member.subscribe("t", 1);
+    member.subscribe(filter, 1);
+    Runnable publish =
+        () -> member.outbound.offer(node.deliveryOf(OneLoop.message("plain", 1, 0)), plain);
+    IntStream.range(0, 5).forEach(_ -> publish.run());
+    enqueue(1, "job 1", "job 2");
+    begin(filter);
+    node.advanceTime(10_000);
+    node.runTasks();
+    assertThat(member.outbound.waitingMessages()).isEqualTo(4);
+
+    for (int packetId = 1; packetId < 15; packetId++) {
+      publish.run();
+      member.outbound.acks().onPuback(packetId);
+      settle();
+    }
+
+    assertThat(member.payloads()).containsSubsequence("job 1", "job 2");
+  }
+
+  @Test
+  void nothing_is_distributed_between_the_parts_of_a_put_back() throws MalformedPacket {
+    var member = node.connect("member");
+    member.subscribe(NAMED, 1);
+    begin(NAMED);
+
+    node.dispatchers.putBack(SubscriptionFilter.parse(NAMED), true);
+    offer(5, "b");
+    node.dispatchers.putBack(SubscriptionFilter.parse(NAMED), false);
+    offer(4, "a");
+
+    assertThat(member.payloads()).containsExactly("a", "b");
   }
 
   @Test
@@ -360,6 +402,11 @@ class DispatcherTest {
     node.runTasks();
 
     assertThat(putBack()).containsExactly("a", "b");
+
+    node.lane.answer(new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TOO_LARGE, ""));
+    node.runTasks();
+
+    assertThat(node.lane.commands()).as("the originals are not deleted").isEmpty();
   }
 
   /// Simulates the store adding a message to the queue of the [#NAMED] filter.

@@ -92,6 +92,46 @@ class OutboundTest {
   }
 
   @Test
+  void a_full_backlog_drops_qos_0_first() throws MalformedPacket {
+    var client = connect(Properties.NONE);
+    Subscription subscription = client.subscribe("t", 1);
+    client.connection.setBlocked(true);
+
+    offer(subscription, "alarm 1", 1);
+    offer(subscription, "reading", 0);
+    offer(subscription, "alarm 2", 1);
+    offer(subscription, "reading", 0);
+    client.connection.setBlocked(false);
+    client.outbound.drain();
+
+    assertThat(client.payloads()).containsExactly("alarm 1", "alarm 2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void messages_that_wait_for_the_socket_keep_their_order_across_qos_levels(boolean persistent)
+      throws MalformedPacket {
+    var client = node.connect("subscriber", ProtocolVersion.MQTT_5, persistent, Properties.NONE);
+    Subscription subscription = client.subscribe("t", 1);
+    QueueEntry first = OneLoop.entry(0, OneLoop.message("a", 1, 0));
+    client.connection.setBlocked(true);
+
+    if (persistent) {
+      client.outbound.onQueued(0, first);
+    } else {
+      offer(subscription, first.message());
+    }
+    offer(subscription, "b", 0);
+    client.connection.setBlocked(false);
+    client.outbound.drain();
+    if (persistent) {
+      node.lane.answerRead(List.of(first));
+    }
+
+    assertThat(client.payloads()).containsExactly("a", "b");
+  }
+
+  @Test
   void all_backlogs_share_a_quarter_of_the_memory_of_the_broker() throws MalformedPacket {
     try (var small = new OneLoop(null, 40_000)) {
       Subscription first =

@@ -42,15 +42,33 @@ class PublishWriterTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"36, true, SENT", "37, false, DROPPED"})
+  @CsvSource({"36, true, SENT", "39, true, SENT", "40, false, DROPPED"})
   void the_packet_size_check_is_exact_to_the_byte(
       int payloadBytes, boolean fits, DeliveryOutcome outcome) {
     var client = withOneAliasAnd50Bytes();
     PublishWriter writer = client.outbound.writer();
     Message message = message("t", payloadBytes);
 
-    assertThat(writer.fits(message, new int[] {128})).isEqualTo(fits);
+    assertThat(writer.fits(message, 1, new int[] {128})).isEqualTo(fits);
     assertThat(send(client, message, 128)).isEqualTo(outcome);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"32, true", "33, false"})
+  void a_topic_of_more_than_64_bytes_gets_no_alias(int chars, boolean hasAlias)
+      throws MalformedPacket {
+    var client =
+        node.connect(
+            "zephyr",
+            ProtocolVersion.MQTT_5,
+            false,
+            Properties.builder().add(Property.TOPIC_ALIAS_MAXIMUM, 5).build());
+
+    send(client, message("é".repeat(chars), 1));
+
+    assertThat(
+            ((Packet.Publish) client.received().getFirst()).properties().has(Property.TOPIC_ALIAS))
+        .isEqualTo(hasAlias);
   }
 
   @Test

@@ -54,6 +54,11 @@ public interface Bus {
   /// @return false if there is no link, or if the frame was dropped
   boolean send(String node, byte[] frame, boolean mayDrop);
 
+  /// Whether so many frames wait for a node that further ones may soon be dropped.
+  default boolean isBehind(String node) {
+    return false;
+  }
+
   /// Sends a request to another node, and returns the response. May be called from any thread, and
   /// may block for a few seconds.
   ///

@@ -238,6 +238,13 @@ final class LinkBus implements Bus {
     return true;
   }
 
+  @Override
+  public boolean isBehind(String node) {
+    RemoteNode other = others.get(node);
+    SendQueue waiting = other == null ? null : other.open;
+    return waiting != null && waiting.bytes.get() > WAITING_BYTES_MAX / 4;
+  }
+
   private static void close(Link link) {
     try {
       link.plain.close();

@@ -1,11 +1,15 @@
 package io.relais.node.settings;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.broker.Administration;
 import io.relais.broker.ReplayStreams;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.server.config.Configuration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +34,8 @@ public final class QueuesAndStreams {
             (name, queue) ->
                 queues.add(
                     new SubscriptionFilter(SubscriptionFilter.Kind.QUEUE, name, queue.filter())));
+    Set<String> shared = new HashSet<>(configuration.queues().keySet());
+    shared.removeIf(name -> !requireNonNull(configuration.queues().get(name)).share());
     List<ReplayStreams.Wanted> streams = new ArrayList<>();
     configuration
         .streams()
@@ -38,7 +44,7 @@ public final class QueuesAndStreams {
                 streams.add(new ReplayStreams.Wanted(name, stream.filter(), stream.retention())));
     try {
       CompletableFuture.allOf(
-              broker.queues().configure(queues),
+              broker.queues().configure(queues, shared),
               broker.streams().configure(streams, configuration.limits().streamBytes()))
           .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException unused) {

@@ -8,7 +8,19 @@ import io.relais.spi.Violations;
 /// subscription.
 
 public record QueueConfiguration(
-    @Key("Topic filter. The queue stores matching QoS 1 and 2 messages.") String filter) {
+    @Key("Topic filter. The queue stores matching QoS 1 and 2 messages.") String filter,
+    @Key(
+            value =
+                "Lets clients also consume the queue by subscribing to `$share/NAME/FILTER`, for [libraries](queues.md#client-libraries) that do not understand `$queue`.",
+            defaultValue = "false")
+        @NewKey(7)
+        boolean share) {
+
+  /// Kept for compatibility with release 1.3.0.
+  public QueueConfiguration(String filter) {
+    this(filter, false);
+  }
+
   public QueueConfiguration {
     Violations violations = new Violations();
     checkFilter(violations, filter);

@@ -125,7 +125,7 @@ public sealed interface StoredItem {
   /// @param released whether the client has sent PUBREC for this QoS 2 message
   /// @param otherPacketId the assigned packet ID, or 0 if the packet ID is derived from the
   ///   sequence number
-  /// @param from the filter of the shared subscription that the queue entry came from, or null
+  /// @param from the shared subscription or replay that the queue entry came from, or null
   /// @param pooledId the ID of the [PooledMessage] that contains the message, or 0 if the message
   ///   is in this item
   /// @param message the message, or null if `pooledId` refers to it

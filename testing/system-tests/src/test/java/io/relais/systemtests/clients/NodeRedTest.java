@@ -21,13 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests overlapping subscriptions with Node-RED, which reads only one Subscription Identifier per
-/// message.
+/// Tests Node-RED, which reads only one Subscription Identifier per message, and discards a message
+/// whose topic does not match a `$queue` filter.
 @Tag("clients")
 class NodeRedTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final List<String> INPUTS =
       List.of("clean-door", "clean-all", "kept-door", "kept-all");
+  private static final String WORKER = "clean-worker";
 
   /// The JSON template for a Node-RED MQTT input, which forwards the messages that it receives to
   /// the topic `got/ID`.
@@ -48,17 +49,23 @@ class NodeRedTest {
        INPUTS]
       """;
 
-  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
+  @RegisterExtension
+  private final EmbeddedRelais relais =
+      EmbeddedRelais.start("queues.workers.filter=jobs/#", "queues.workers.share=true");
+
   @TempDir Path home;
 
   @Test
-  void overlapping_inputs_get_each_message_once_also_from_the_queue() throws IOException {
+  void a_worker_gets_the_waiting_job_and_overlapping_inputs_get_each_message_once()
+      throws IOException {
     Api api = Api.ready(relais);
     Clients clients = relais.clients();
     MqttSocket watcher = clients.connected(MQTT_5).timeout(TIMEOUT).subscribe("got/#", 1);
     MqttSocket door = clients.connected(MQTT_5);
+    door.publish("jobs/1", "job", 1);
     startNodeRed();
-    await().atMost(TIMEOUT).until(() -> api.get("/api/v1/subscriptions").get("items").size() == 5);
+    assertThat(watcher.receive().topic()).isEqualTo("got/" + WORKER);
+    await().atMost(TIMEOUT).until(() -> api.get("/api/v1/subscriptions").get("items").size() == 6);
 
     door.publish("home/door", "0", 0).publish("home/door", "1", 1).publish("home/door", "2", 2);
     assertEachInputGets(watcher, "0", "1", "2");
@@ -86,14 +93,15 @@ class NodeRedTest {
   private void startNodeRed() throws IOException {
     String inputs =
         INPUTS.stream()
-            .map(
-                id ->
-                    INPUT
-                        .replace("ID", id)
-                        .formatted(
-                            id.substring(0, id.indexOf('-')),
-                            id.endsWith("all") ? "home/#" : "home/door"))
-            .collect(Collectors.joining(","));
+                .map(
+                    id ->
+                        INPUT
+                            .replace("ID", id)
+                            .formatted(
+                                id.substring(0, id.indexOf('-')),
+                                id.endsWith("all") ? "home/#" : "home/door"))
+                .collect(Collectors.joining(",", "", ","))
+            + INPUT.replace("ID", WORKER).formatted("clean", "$share/workers/jobs/#");
     Files.writeString(
         home.resolve("flows.json"),
         FLOWS.replace("PORT", "" + relais.tcp().getPort()).replace("INPUTS", inputs));

@@ -46,10 +46,10 @@ class UpgradeTest {
   private int published;
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void nothing_is_lost_and_rollback_is_possible_until_the_upgrade_is_finalized(int format)
       throws IOException {
-    Path previous = format == 5 ? PREVIOUS : null;
+    Path previous = format == 6 ? PREVIOUS : null;
     if (previous == null) {
       cluster.embed();
     }
@@ -71,13 +71,17 @@ class UpgradeTest {
     }
     String newKey =
         switch (format) {
+          case 6 -> "'queues.shared': {'filter': 'shared', 'share': true}";
           case 5 -> "'telemetry.rules.home': {'database': true}";
           case 4 -> "'limits.topic-alias-outbound': 0";
           case 3 -> "'mqtt.subscription-identifiers': 'separate'";
           default -> REPUBLISH;
         };
     assertThat(change(cluster.api(first), newKey).body()).contains("relais ctl cluster finalize");
-    cluster.api(first).send("POST", "/query?q=CREATE+DATABASE+home", null).is(503);
+    cluster
+        .api(first)
+        .send("POST", "/query?q=CREATE+DATABASE+home", null)
+        .is(format < 6 ? 503 : 200);
     cluster.api(first).put("/api/v1/rules/old", Api.json("{'filter': 'old/+'}")).is(204);
     cluster
         .connect(first, "edge", options -> options)
@@ -161,7 +165,7 @@ class UpgradeTest {
       Files.writeString(
           membership,
           Files.readString(membership)
-              .replace("\n0 6\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
+              .replace("\n0 7\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
       // Older versions do not write this second copy of the membership file.
       Files.delete(cluster.home().resolve(name + "/membership"));
       Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");
@@ -191,7 +195,7 @@ class UpgradeTest {
   }
 
   private static String storeFormatOf(int clusterFormat) {
-    return "relais store format " + List.of(5, 6, 6, 7, 8).get(clusterFormat - 1);
+    return "relais store format " + List.of(5, 6, 6, 7, 8, 9).get(clusterFormat - 1);
   }
 
   private Path storeFormat(String node) {

@@ -243,4 +243,45 @@ class NamedQueueTest {
       other.subscribe("$queue/third/t", 1);
     }
   }
+
+  @Test
+  void a_qos_0_message_goes_to_a_consumer_that_can_take_its_size() {
+    Clients clients = relais.clients();
+    String topic = clients.topic();
+    clients
+        .connected(MQTT_5, c -> c.property(Property.MAXIMUM_PACKET_SIZE, 100L))
+        .subscribe("$queue/q/" + topic, 1);
+    MqttSocket large = clients.connected(MQTT_5).subscribe("$queue/q/" + topic, 1);
+    MqttSocket publisher = clients.connected(MQTT_5);
+
+    for (int i = 0; i < 4; i++) {
+      publisher.publish(topic, "x".repeat(100), 0);
+      assertThat(large.receive().payload()).hasSize(100);
+    }
+  }
+
+  @Test
+  void a_shared_subscription_consumes_a_queue_only_if_that_is_configured() {
+    try (var node =
+        EmbeddedRelais.start(
+            "queues.w.filter=jobs/#", "queues.w.share=true", "queues.off.filter=jobs/#")) {
+      MqttSocket publisher = node.clients().connected(MQTT_5).publish("jobs/1", "waited", 1);
+      node.clients()
+          .connected(MQTT_5)
+          .subscribe("$share/off/jobs/#", 1)
+          .subscribe("$share/w/jobs/+", 1)
+          .expectNothingFrom(publisher);
+
+      MqttSocket worker = node.clients().connected(MQTT_5).subscribe("$share/w/jobs/#", 1);
+      assertThat(MqttSocket.text(worker.receive())).isEqualTo("waited");
+      assertThat(worker.unsubscribe("$share/w/jobs/#").reasons())
+          .containsExactly(ReasonCode.SUCCESS);
+
+      publisher.publish("jobs/2", "later", 1);
+      assertThat(
+              MqttSocket.text(
+                  node.clients().connected(MQTT_5).subscribe("$queue/w/jobs/#", 1).receive()))
+          .isEqualTo("later");
+    }
+  }
 }
