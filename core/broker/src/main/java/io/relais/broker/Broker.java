@@ -46,7 +46,9 @@ import io.relais.broker.session.Services;
 import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.trace.Watches;
+import io.relais.cluster.ChangedDefault;
 import io.relais.cluster.Store;
+import io.relais.cluster.state.Generation;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
@@ -81,6 +83,11 @@ public final class Broker implements AutoCloseable {
   public static final String BRIDGE_PREFIX = ConnectionControl.BRIDGE_PREFIX;
 
   private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
+
+  /// See [BrokerSettings.Mqtt#anyOriginWithPassword].
+  public static final ChangedDefault<Boolean> ANY_ORIGIN_WITH_PASSWORD =
+      new ChangedDefault<>("mqtt.any-origin-with-password", Generation.AFTER_1_3, false, true);
+
   private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
   private final EventLoopGroup acceptor;
@@ -279,6 +286,12 @@ public final class Broker implements AutoCloseable {
             refusals,
             () -> holdsClients));
     listener.listener().identifyAs(services.store().node());
+    listener
+        .listener()
+        .admitAnyOriginIf(
+            () ->
+                ANY_ORIGIN_WITH_PASSWORD.resolve(
+                    services.settings().mqtt().anyOriginWithPassword(), services.store()));
     listeners.add(listener);
     return listener;
   }

@@ -103,6 +103,12 @@ public record BrokerSettings(
       return null;
     }
 
+    /// Whether a WebSocket listener without allowed origins admits any origin with a verified
+    /// password or token. Null means [Broker#ANY_ORIGIN_WITH_PASSWORD].
+    default @Nullable Boolean anyOriginWithPassword() {
+      return null;
+    }
+
     default SubscriptionIdentifiers subscriptionIdentifiers() {
       return SubscriptionIdentifiers.AUTO;
     }

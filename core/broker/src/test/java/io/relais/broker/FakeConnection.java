@@ -70,6 +70,11 @@ public final class FakeConnection implements ConnectionControl {
     return packets;
   }
 
+  /// Makes the socket refuse further output, or accept it again.
+  public void setBlocked(boolean isBlocked) {
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, !isBlocked);
+  }
+
   void close() {
     channel.finishAndReleaseAll();
   }

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///   plugins
 /// @param mount the topic prefix of the client's tenant, or null if the client has no tenant.
 ///   `clientId` includes this prefix
+/// @param foreignOrigin whether the client is a web page that the listener does not trust. Any
+///   website can make such attempts from the address of its visitor
 public record Client(
     String clientId,
     @Nullable String username,
@@ -40,8 +42,37 @@ public record Client(
     Grant grant,
     boolean forwarded,
     @Nullable Object attachment,
-    @Nullable Mount mount) {
+    @Nullable Mount mount,
+    boolean foreignOrigin) {
   private static final int NETWORK_BYTES = 8;
+
+  /// Kept for compatibility with release 1.3.0.
+  public Client(
+      String clientId,
+      @Nullable String username,
+      ProtocolVersion version,
+      SocketAddress address,
+      @Nullable X509Certificate certificate,
+      String listener,
+      boolean anonymousAllowed,
+      Grant grant,
+      boolean forwarded,
+      @Nullable Object attachment,
+      @Nullable Mount mount) {
+    this(
+        clientId,
+        username,
+        version,
+        address,
+        certificate,
+        listener,
+        anonymousAllowed,
+        grant,
+        forwarded,
+        attachment,
+        mount,
+        false);
+  }
 
   /// A client without a tenant.
   public Client(
@@ -142,7 +173,9 @@ public record Client(
   /// Whether the client is on this machine. This includes clients on Unix sockets, which have no IP
   /// address.
   boolean isLocal() {
-    return !forwarded && (!(address instanceof InetSocketAddress) || Loopback.isAddress(address));
+    return !forwarded
+        && !foreignOrigin
+        && (!(address instanceof InetSocketAddress) || Loopback.isAddress(address));
   }
 
   /// Returns the common name of the certificate, or null if there is none.
@@ -165,8 +198,13 @@ public record Client(
 
   /// Returns the key for per-address limits: an IPv4 address, or the first 64 bits of an IPv6
   /// address, because one customer usually gets that whole prefix. Empty for other kinds of
-  /// addresses.
+  /// addresses. Pages of foreign origins have a key of their own, so that a website cannot use up
+  /// the limits of the other clients at its visitor's address.
   public String network() {
+    return foreignOrigin ? "web page at " + addressPrefix() : addressPrefix();
+  }
+
+  private String addressPrefix() {
     InetAddress ip = address instanceof InetSocketAddress internet ? internet.getAddress() : null;
     return switch (ip) {
       case null -> "";
@@ -201,7 +239,8 @@ public record Client(
         granted,
         forwarded,
         attachment,
-        mount);
+        mount,
+        foreignOrigin);
   }
 
   public Client withAttachment(Object attached) {
@@ -216,7 +255,8 @@ public record Client(
         grant,
         forwarded,
         attached,
-        mount);
+        mount,
+        foreignOrigin);
   }
 
   /// Returns the client ID as the client knows it, without the prefix that its tenant adds.
@@ -236,6 +276,7 @@ public record Client(
         grant,
         forwarded,
         attachment,
-        at);
+        at,
+        foreignOrigin);
   }
 }

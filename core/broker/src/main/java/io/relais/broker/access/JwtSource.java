@@ -107,6 +107,11 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     return "jwt";
   }
 
+  /// Whether this source would verify the user name as a token.
+  public boolean takesUsername(@Nullable String username) {
+    return checks.inUsername && username != null && isToken(username);
+  }
+
   @Override
   public void authenticate(
       Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {

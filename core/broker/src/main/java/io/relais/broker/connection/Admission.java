@@ -2,9 +2,11 @@ package io.relais.broker.connection;
 
 import io.relais.broker.access.Answer;
 import io.relais.broker.access.Authentication;
+import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Ban;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
+import io.relais.broker.access.JwtSource;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
 import io.relais.broker.client.ConnectionControl;
@@ -23,7 +25,9 @@ import io.relais.cluster.Store;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +104,29 @@ public final class Admission {
       return; // refuse early, to avoid querying an authentication source or hashing a password
     }
 
+    if (peer.foreignOrigin() != null && !hasSecret(connect, peer)) {
+      loop.counters().increment(Counter.ofRefusedLogin(ReasonCode.NOT_AUTHORIZED));
+      life().refuseOrigin(peer.foreignOrigin());
+      return;
+    }
     login = new Login(authentication, loop, connection);
     login.begin(unverified, connect, peer.certifiedName());
+  }
+
+  /// Whether a successful login would prove that the client knows a password or a token. A name
+  /// from a certificate replaces the login, and without users the credentials are ignored.
+  private boolean hasSecret(Packet.Connect connect, Peer peer) {
+    List<AuthenticationSource> sources = authentication.sourcesOf(peer.listener().name());
+    byte[] password = connect.password();
+    return peer.certifiedName() == null
+        && (sources.stream().anyMatch(AuthenticationSource::isConfigured)
+            || authentication.isOpening(peer.listener().name()))
+        && ((password != null && password.length > 0)
+            || connect.properties().has(Property.AUTHENTICATION_METHOD)
+            || sources.stream()
+                .anyMatch(
+                    source ->
+                        source instanceof JwtSource jwt && jwt.takesUsername(connect.username())));
   }
 
   /// Called when the login has succeeded.

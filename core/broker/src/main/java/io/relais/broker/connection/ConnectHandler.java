@@ -109,7 +109,11 @@ final class ConnectHandler {
         peer.listener().name(),
         peer.mayBeAnonymous(),
         Grant.NONE,
-        peer.forwarded());
+        peer.forwarded(),
+        null,
+        null,
+        // Arduino's library sends `file://`, which no website can send.
+        peer.foreignOrigin() != null && !peer.foreignOrigin().equals("file://"));
   }
 
   /// The unverified identity from this CONNECT. The client ID may be empty.

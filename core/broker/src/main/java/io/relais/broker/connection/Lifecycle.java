@@ -157,11 +157,22 @@ public final class Lifecycle implements SessionConnection.Termination {
       refuseForMaintenance(reason, detail);
       return;
     }
-    logRefusal(reason, detail);
+    String origin = connection.peer().foreignOrigin();
+    logRefusal(reason, origin == null ? detail : "%s (origin '%s')".formatted(detail, origin));
     sendRefusal(
         reason,
         reason == ReasonCode.SERVER_BUSY ? detail : "the login was refused",
         Properties.builder());
+  }
+
+  /// Refuses a web page of a foreign origin that has no password or token to verify.
+  void refuseOrigin(String origin) {
+    logRefusal(
+        ReasonCode.NOT_AUTHORIZED,
+        new Cause(
+            "its origin '%s' is allowed only with the password of a user".formatted(origin),
+            "Serve the page from localhost, or give it a user (`relais ctl users add NAME`). If you trust the website, add its origin to the listener's allowed-origins."));
+    sendRefusal(ReasonCode.NOT_AUTHORIZED, "this origin needs a password", Properties.builder());
   }
 
   /// Refuses a client that the access rules do not allow to connect.

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Why a client could not connect, and advice on how to fix the problem. Neither string quotes what
-/// the client has sent, because that may be a password.
+/// Why a client could not connect, and advice on how to fix the problem. Except for a web page's
+/// origin, neither string quotes what the client has sent, because that may be a password.
 ///
 /// @param clientId the client ID, or null if it is unknown
 public record Cause(String reason, String advice, @Nullable String clientId) {

@@ -46,6 +46,7 @@ final class Handshake implements HeldMemory.Holder {
   private boolean forwarded;
   private boolean relayed;
   private @Nullable String reportedName;
+  private @Nullable String foreignOrigin;
   private boolean sentServerCertificate;
 
   /// Whether the connection has been passed to the connection handler or refused.
@@ -93,6 +94,11 @@ final class Handshake implements HeldMemory.Holder {
 
   OriginRule origins() {
     return listener.origins();
+  }
+
+  /// The dashboard's port admits only its own origin.
+  boolean admitsAnyOriginWithPassword() {
+    return !relayed && listener.admitsAnyOriginWithPassword();
   }
 
   void begin() {
@@ -176,7 +182,10 @@ final class Handshake implements HeldMemory.Holder {
   }
 
   /// @param encrypted whether the client uses TLS to the proxy
-  void upgraded(SocketAddress client, boolean encrypted, boolean showsProxy) {
+  /// @param origin see [Peer#foreignOrigin]
+  void upgraded(
+      SocketAddress client, boolean encrypted, boolean showsProxy, @Nullable String origin) {
+    foreignOrigin = origin;
     forwarded |= showsProxy;
     address = client;
     secure |= encrypted;
@@ -200,7 +209,8 @@ final class Handshake implements HeldMemory.Holder {
                 secure,
                 forwarded,
                 reportedName,
-                relayed));
+                relayed,
+                foreignOrigin));
     ChannelPipeline pipeline = channel.pipeline();
     pipeline.addLast(listener.connectionHandler(channel));
   }

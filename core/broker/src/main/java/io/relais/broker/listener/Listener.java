@@ -66,6 +66,7 @@ public final class Listener implements AutoCloseable {
   // volatile, because the settings can change while connections are being accepted
   private volatile ListenerSettings settings;
   private volatile String node = "";
+  private volatile BooleanSupplier admitsAnyOrigin = () -> false;
   private final ListenerCounters counters;
   private final RefusalLog refusals;
   private final Function<Channel, ChannelHandler> connectionHandler;
@@ -428,6 +429,15 @@ public final class Listener implements AutoCloseable {
 
   AddressRanges trustedProxies() {
     return trustedProxies;
+  }
+
+  /// Sets whether a page of another origin may try to log in, unless origins are configured.
+  public void admitAnyOriginIf(BooleanSupplier condition) {
+    admitsAnyOrigin = condition;
+  }
+
+  boolean admitsAnyOriginWithPassword() {
+    return !origins.isConfigured() && admitsAnyOrigin.getAsBoolean();
   }
 
   OriginRule origins() {

@@ -25,6 +25,10 @@ final class OriginRule {
   /// Scheme, host and port of a website. The host is in lower case.
   private record Page(String scheme, String host, int port) {}
 
+  /// What a page that was opened as a file sends, and some libraries for microcontrollers.
+  private static final Set<String> OF_FILES = Set.of("null", "file://");
+
+  private final List<String> allowed;
   private final boolean any;
   private final Set<Page> pages;
 
@@ -32,7 +36,9 @@ final class OriginRule {
   /// the host in the request's `Host` header, so only the scheme and port are set.
   private final Set<Page> portsOfSameHost;
 
-  private OriginRule(boolean any, Set<Page> pages, Set<Page> portsOfSameHost) {
+  private OriginRule(
+      List<String> allowed, boolean any, Set<Page> pages, Set<Page> portsOfSameHost) {
+    this.allowed = allowed;
     this.any = any;
     this.pages = pages;
     this.portsOfSameHost = portsOfSameHost;
@@ -43,8 +49,8 @@ final class OriginRule {
     Set<Page> pages = new HashSet<>();
     Set<Page> portsOfSameHost = new HashSet<>();
     for (String text : allowed) {
-      if (text.equals("*")) {
-        any = true;
+      if (text.equals("*") || OF_FILES.contains(text)) {
+        any |= text.equals("*");
         continue;
       }
       int star = text.indexOf("://*:");
@@ -61,7 +67,13 @@ final class OriginRule {
         portsOfSameHost.add(new Page(page.scheme, "", page.port));
       }
     }
-    return new OriginRule(any, Set.copyOf(pages), Set.copyOf(portsOfSameHost));
+    return new OriginRule(
+        List.copyOf(allowed), any, Set.copyOf(pages), Set.copyOf(portsOfSameHost));
+  }
+
+  /// Whether the operator has listed origins. A node adds one for its dashboard by itself.
+  boolean isConfigured() {
+    return allowed.size() > Math.min(1, portsOfSameHost.size());
   }
 
   /// @param origin the `Origin` header, or null if it is missing
@@ -73,7 +85,7 @@ final class OriginRule {
     }
     Page page = page(origin);
     if (page == null) {
-      return false;
+      return OF_FILES.contains(origin) && allowed.contains(origin);
     }
     if (Loopback.isHost(page.host) || pages.contains(page)) {
       return true;

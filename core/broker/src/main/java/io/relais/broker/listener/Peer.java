@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param reportedName the user name that a trusted proxy has taken from the client's certificate
 /// @param relayed whether the client is a browser whose connection is relayed through the
 ///   dashboard's HTTP port, see [RelayedClient]
+/// @param foreignOrigin the origin of a web page that the listener does not trust, or null. A
+///   browser lends such a page its address and certificate, so only a password or a token counts
 public record Peer(
     SocketAddress address,
     SocketAddress socketAddress,
@@ -27,7 +29,8 @@ public record Peer(
     boolean secure,
     boolean forwarded,
     @Nullable String reportedName,
-    boolean relayed) {
+    boolean relayed,
+    @Nullable String foreignOrigin) {
 
   /// Set before the connection handler is added.
   public static final AttributeKey<Peer> KEY = AttributeKey.valueOf(Peer.class, "peer");
@@ -45,7 +48,7 @@ public record Peer(
       @Nullable X509Certificate certificate,
       ListenerSettings listener,
       boolean secure) {
-    this(address, socketAddress, certificate, listener, secure, false, null, false);
+    this(address, socketAddress, certificate, listener, secure, false, null, false, null);
   }
 
   /// Returns the user name that the client's certificate proves, or null if the client must log in.
@@ -61,6 +64,9 @@ public record Peer(
 
   /// Whether this client may connect without a user name.
   public boolean mayBeAnonymous() {
+    if (foreignOrigin != null) {
+      return false;
+    }
     return (listener.allowAnonymous() && !relayed)
         || (listener.allowLocalAnonymous()
             && !forwarded

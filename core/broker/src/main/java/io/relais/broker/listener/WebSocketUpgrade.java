@@ -61,22 +61,14 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
   /// it. If the dashboard was opened through a tunnel, the same address can lead to another broker.
   private static final String NODE_PROBE = "relais-node.";
 
-  private record Answer(Refusal refusal, HttpResponseStatus status, String sentence) {
-    Cause cause() {
-      return refusal == Refusal.ORIGIN
-          ? new Cause(
-              "its origin is not allowed",
-              "If you trust the website, add it to the listener's allowed-origins.")
-          : new Cause(
-              "it did not request MQTT over WebSocket, and got %d \"%s\""
-                  .formatted(status.code(), sentence),
-              ADVICE);
-    }
-  }
+  private static final int ORIGIN_CHARS_MAX = 100;
+
+  private record Answer(Refusal refusal, HttpResponseStatus status, String sentence, Cause cause) {}
 
   private final Handshake handshake;
   private @Nullable HttpRequest accepted;
   private boolean refused;
+  private @Nullable String foreignOrigin;
 
   private WebSocketUpgrade(Handshake handshake) {
     this.handshake = handshake;
@@ -154,10 +146,18 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     boolean confined =
         Loopback.isAddress(ctx.channel().localAddress()) && Loopback.isAddress(handshake.address());
     if (!handshake.origins().allows(origin, headers.get(HttpHeaderNames.HOST), confined)) {
-      return new Answer(
-          Refusal.ORIGIN,
-          HttpResponseStatus.FORBIDDEN,
-          "This website may not connect. Add its origin to the listener's allowed-origins.");
+      foreignOrigin = origin.substring(0, Math.min(origin.length(), ORIGIN_CHARS_MAX));
+      String offered = subprotocol(headers);
+      if (!handshake.admitsAnyOriginWithPassword()
+          || (offered != null && offered.startsWith(NODE_PROBE))) {
+        return new Answer(
+            Refusal.ORIGIN,
+            HttpResponseStatus.FORBIDDEN,
+            "This website may not connect. Add its origin to the listener's allowed-origins.",
+            new Cause(
+                "its origin '%s' is not allowed".formatted(foreignOrigin),
+                "Serve a page from localhost. If you trust the origin, add it to the listener's allowed-origins. On a listener without that list, mqtt.any-origin-with-password admits any client that has a password."));
+      }
     }
     if (HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0) {
       return http(HttpResponseStatus.BAD_REQUEST, "A WebSocket request must not have a body.");
@@ -174,7 +174,14 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
   }
 
   private static Answer http(HttpResponseStatus status, String sentence) {
-    return new Answer(Refusal.HTTP, status, sentence);
+    return new Answer(
+        Refusal.HTTP,
+        status,
+        sentence,
+        new Cause(
+            "it did not request MQTT over WebSocket, and got %d \"%s\""
+                .formatted(status.code(), sentence),
+            ADVICE));
   }
 
   private static boolean isKey(@Nullable String key) {
@@ -265,7 +272,8 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
         Forwarding.looksProxied(
             request.protocolVersion().equals(HttpVersion.HTTP_1_1),
             headers.names(),
-            headers.get(HttpHeaderNames.HOST)));
+            headers.get(HttpHeaderNames.HOST)),
+        foreignOrigin);
     pipeline.remove(this);
     // passes any bytes after the request on to WebSocketFrames
     pipeline.remove(HttpServerCodec.class);

@@ -77,7 +77,10 @@ public final class Rates {
     if (!addresses.mayConnect(network(client), nowMillis)) {
       return "address";
     }
-    return listeners.mayConnect(client.listener(), nowMillis) ? null : "listener";
+    // A website must not be able to use up the listener's rate for other clients.
+    String listener =
+        client.foreignOrigin() ? "web pages on " + client.listener() : client.listener();
+    return listeners.mayConnect(listener, nowMillis) ? null : "listener";
   }
 
   /// Counts a connection attempt after the login. These limits are checked only once the client's

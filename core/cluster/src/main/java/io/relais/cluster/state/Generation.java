@@ -21,9 +21,12 @@ public final class Generation {
   /// Installations that were created by the first release after 1.2.0.
   public static final int AFTER_1_2 = 2;
 
+  /// Installations that were created by the first release after 1.3.0.
+  public static final int AFTER_1_3 = 3;
+
   /// The generation number given to installations that this build creates. It selects their default
   /// settings.
-  private static final int NEWEST = AFTER_1_2;
+  private static final int NEWEST = AFTER_1_3;
 
   public static final String COLLECTION = "installation";
   private static final String ID = "generation";

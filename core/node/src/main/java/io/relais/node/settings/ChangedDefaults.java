@@ -1,5 +1,6 @@
 package io.relais.node.settings;
 
+import io.relais.broker.Broker;
 import io.relais.broker.MaintenanceReasonCodes;
 import io.relais.cluster.ChangedDefault;
 import io.relais.cluster.Store;
@@ -22,7 +23,12 @@ public final class ChangedDefaults {
   private static final ChangedDefault<Boolean> LOG_REFUSALS =
       new ChangedDefault<>("log.refusals", Generation.AFTER_1_2, false, true);
   private static final List<ChangedDefault<?>> ALL =
-      List.of(MaintenanceReasonCodes.DEFAULT, Store.SYNC_INTERVAL, TENANT_EVICTION, LOG_REFUSALS);
+      List.of(
+          MaintenanceReasonCodes.DEFAULT,
+          Store.SYNC_INTERVAL,
+          TENANT_EVICTION,
+          LOG_REFUSALS,
+          Broker.ANY_ORIGIN_WITH_PASSWORD);
 
   private ChangedDefaults() {}
 

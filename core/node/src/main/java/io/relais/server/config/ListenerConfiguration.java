@@ -68,7 +68,7 @@ public record ListenerConfiguration(
     @Key(
             value =
                 "Origins that may connect from a browser, like `https://example.com`. The listener"
-                    + " itself, the dashboard and loopback are always allowed. `*` allows any origin.",
+                    + " itself, the dashboard and loopback are always allowed. `null` and `file://` allow local files, but any website can send `null`. `*` allows any origin.",
             defaultValue = "")
         List<String> allowedOrigins,
     @Key("Certificates. Required for the `tls` and `secure-websocket` transports.")
@@ -231,7 +231,7 @@ public record ListenerConfiguration(
     }
     for (String origin : allowedOrigins) {
       violations.require(
-          origin.equals("*") || origin.matches("[a-z][a-z0-9+.-]*://[^/\\s]+"),
+          origin.matches("[*]|null|file://") || origin.matches("[a-z][a-z0-9+.-]*://[^/\\s]+"),
           "allowed-origins",
           "contains '%s'; write origins like https://example.com, without a path"
               .formatted(origin));

@@ -81,7 +81,12 @@ public record MqttConfiguration(
                 + " `10s`, but `5ms` in some [upgraded installations](backup-and-upgrade.md#changed-defaults).")
         @Applies(Effect.NOW)
         @NewKey(5)
-        @Nullable Duration syncInterval)
+        @Nullable Duration syncInterval,
+    @Key(
+            "Lets a web page of [any origin](protocol.md#websocket) connect with a correct password or token, on WebSocket listeners without `allowed-origins`. Default: `true`, but `false` in some [upgraded installations](backup-and-upgrade.md#changed-defaults).")
+        @Applies(Effect.CONNECT)
+        @NewKey(7)
+        @Nullable Boolean anyOriginWithPassword)
     implements BrokerSettings.Mqtt {
   static final int ACKNOWLEDGE_TOPICS_MAX = 1_000;
 
@@ -106,6 +111,36 @@ public record MqttConfiguration(
         "acknowledge-topics",
         "has %d entries, more than %d".formatted(acknowledgeTopics.size(), ACKNOWLEDGE_TOPICS_MAX));
     violations.throwIfAny();
+  }
+
+  /// Kept for compatibility with release 1.3.0.
+  public MqttConfiguration(
+      SharedSubscriptionPolicy sharedSubscriptionPolicy,
+      Duration sysInterval,
+      boolean events,
+      int maxQos,
+      @Nullable RedirectConfiguration redirect,
+      @Nullable String responseInformation,
+      Acknowledge acknowledge,
+      List<AcknowledgeTopics> acknowledgeTopics,
+      ControlCharacters controlCharacters,
+      SubscriptionIdentifiers subscriptionIdentifiers,
+      @Nullable MaintenanceReasonCodes maintenanceReasonCodes,
+      @Nullable Duration syncInterval) {
+    this(
+        sharedSubscriptionPolicy,
+        sysInterval,
+        events,
+        maxQos,
+        redirect,
+        responseInformation,
+        acknowledge,
+        acknowledgeTopics,
+        controlCharacters,
+        subscriptionIdentifiers,
+        maintenanceReasonCodes,
+        syncInterval,
+        null);
   }
 
   /// Kept for compatibility with release 1.1.0.

@@ -28,6 +28,7 @@ class ChangedDefaultsTest {
   private static final String SETTING = "mqtt.maintenance-reason-codes";
   private static final String SYNC_INTERVAL = "mqtt.sync-interval";
   private static final String REFUSALS = "log.refusals";
+  private static final String ANY_ORIGIN = "mqtt.any-origin-with-password";
   static final String LAST_WITH_OLD_DEFAULT = "f1594ca0";
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
@@ -48,6 +49,7 @@ class ChangedDefaultsTest {
       assertThat(shownValue(api)).isEqualTo("never");
       assertThat(shownValue(api, SYNC_INTERVAL)).isEqualTo("10s");
       assertThat(shownValue(api, REFUSALS)).isEqualTo("true");
+      assertThat(shownValue(api, ANY_ORIGIN)).isEqualTo("true");
       stopWithClient(relais, clients).expectClosed();
     }
   }
@@ -88,6 +90,7 @@ class ChangedDefaultsTest {
     try (EmbeddedRelais relais = start();
         Api api = Api.ready(relais, Api.PASSWORD)) {
       assertThat(shownValue(api, REFUSALS)).isEqualTo("false");
+      assertThat(shownValue(api, ANY_ORIGIN)).isEqualTo("false");
       assertThat(shownValue(api)).isEqualTo("never");
     }
   }
