@@ -34,6 +34,18 @@ public record Coverage(Map<String, Part> parts) {
     }
   }
 
+  /// Whether this coverage is at least as complete as `other`: it has every measurement of `other`,
+  /// and in those measurements, it misses messages only in periods in which `other` misses them
+  /// too. Kept for compatibility with release 1.3.0.
+  public boolean includes(Coverage other) {
+    return other.parts.entrySet().stream()
+        .allMatch(
+            entry -> {
+              Part localPart = parts.get(entry.getKey());
+              return localPart != null && localPart.includes(entry.getValue());
+            });
+  }
+
   public void write(DataOutputStream out) throws IOException {
     out.writeInt(parts.size());
     for (Map.Entry<String, Part> entry : parts.entrySet()) {
