@@ -51,10 +51,24 @@ export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
       { ...figure(words.lag, num, (one) => one.lag), width: "5.25rem" },
       // 0 means that the node had nothing to replicate.
       figure(words.replication, millis, (one) => one.replicationMillisP99 || null),
-      { key: "history", title: words.history, width: "9rem", cell: (one) => <HistoryState of={one} /> },
     );
   }
-  return <Table label={t().frame.pages.nodes} columns={columns} rows={nodes} rowKey={(one) => one.id} />;
+  return (
+    <>
+      <Table label={t().frame.pages.nodes} columns={columns} rows={nodes} rowKey={(one) => one.id} />
+      {ownNode.value !== null && nodes.some((one) => one.history) && (
+        <p>
+          {words.history}
+          {nodes.map((one) => (
+            <span key={one.id}>
+              {` · ${one.id} `}
+              <HistoryState of={one} />
+            </span>
+          ))}
+        </p>
+      )}
+    </>
+  );
 }
 
 export function NodeState({ of }: { of: Node }) {

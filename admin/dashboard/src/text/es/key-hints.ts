@@ -21,6 +21,9 @@ const HTTP = {
 
 /** The descriptions of configuration keys, by form. The English ones come from the node. */
 export const keyHints: typeof French = {
+  queues: {
+    share: "Permite consumir la cola también suscribiéndose a $share/NAME/FILTER, por ejemplo con Node-RED.",
+  },
   bridges: {
     ...SERVER,
     protocol: "Versión de MQTT: 5.0, 3.1.1 o 3.1. Si el broker remoto rechaza 5.0, Relais usa 3.1.1.",

@@ -19,6 +19,9 @@ const HTTP = {
 
 /** The descriptions of configuration keys, by form. The English ones come from the node. */
 export const keyHints = {
+  queues: {
+    share: "Permet aussi de consommer la file en s’abonnant à $share/NAME/FILTER, par exemple avec Node-RED.",
+  },
   bridges: {
     ...SERVER,
     protocol: "Version de MQTT : 5.0, 3.1.1 ou 3.1. Si le broker distant refuse 5.0, Relais utilise 3.1.1.",
