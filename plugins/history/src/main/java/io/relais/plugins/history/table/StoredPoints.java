@@ -48,11 +48,15 @@ public final class StoredPoints {
   private final Database database;
   private final StoredMeasurement measurement;
   private final List<Size> sizes;
+  private final List<Moment> moments;
+  private final Object[] parameters;
 
   private StoredPoints(Database database, StoredMeasurement measurement, List<Size> sizes) {
     this.database = database;
     this.measurement = measurement;
     this.sizes = sizes;
+    moments = sizes.stream().map(Size::moment).toList();
+    parameters = parameters(moments);
   }
 
   /// Finds the stored points at the given moments, without loading their values. The limit is
@@ -96,7 +100,7 @@ GROUP BY series, time ORDER BY min(place)
   }
 
   public List<Moment> moments() {
-    return sizes.stream().map(Size::moment).toList();
+    return moments;
   }
 
   /// Whether this is a single moment whose points exceed [#BYTES_MAX]. [#read] then reads only as
@@ -118,7 +122,7 @@ GROUP BY series, time ORDER BY min(place)
                     .map(field -> ", " + tables.column(field, isInteger(field)))
                     .collect(joining()),
                 tables.hasMaps() ? ", " + FieldMaps.NAMES : "",
-                pointsAt(measurement, moments()),
+                pointsAt(measurement, moments),
                 isTooLarge()
                     ? BYTES_MAX / sizes.getFirst().largestBytes
                     : sizes.stream().mapToLong(Size::points).sum()),
@@ -133,7 +137,7 @@ GROUP BY series, time ORDER BY min(place)
           }
           reader.accept(new Moment(row.getInt(1), row.getLong(2)), values);
         },
-        parameters(moments()));
+        parameters);
   }
 
   private boolean isInteger(Column field) {
@@ -155,8 +159,8 @@ GROUP BY series, time ORDER BY min(place)
   public void delete() throws SQLException {
     database.run(
         "DELETE FROM %s USING %s WHERE abs(series) = s AND time = t AND %s"
-            .formatted(measurement.tables.points(), MOMENTS, inTimeRange(measurement, moments())),
-        parameters(moments()));
+            .formatted(measurement.tables.points(), MOMENTS, inTimeRange(measurement, moments)),
+        parameters);
   }
 
   /// Returns a table expression with a WHERE clause, whose ranges let DuckDB skip most of the
@@ -180,9 +184,14 @@ GROUP BY series, time ORDER BY min(place)
 
   /// Returns the values for the placeholders of [#MOMENTS].
   private static Object[] parameters(Collection<Moment> moments) {
-    return new Object[] {
-      moments.stream().map(Moment::series).toList().toString(),
-      moments.stream().map(Moment::nanos).toList().toString()
-    };
+    var series = new StringBuilder(8 * moments.size()).append('[');
+    var times = new StringBuilder(20 * moments.size()).append('[');
+    String separator = "";
+    for (Moment moment : moments) {
+      series.append(separator).append(moment.series);
+      times.append(separator).append(moment.nanos);
+      separator = ",";
+    }
+    return new Object[] {series.append(']').toString(), times.append(']').toString()};
   }
 }

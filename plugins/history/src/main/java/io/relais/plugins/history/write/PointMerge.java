@@ -104,9 +104,25 @@ final class PointMerge {
   }
 
   private static Row joined(List<Point.Field> values, Row replacement) {
+    if (haveSameNames(values, replacement.point().fields())) {
+      return replacement;
+    }
     List<Point.Field> all = new ArrayList<>(without(values, replacement));
     all.addAll(replacement.point().fields());
     return replacement.with(all);
+  }
+
+  /// Recognizes a repeated write without hashing, if its fields are in the order of the table.
+  private static boolean haveSameNames(List<Point.Field> stored, List<Point.Field> written) {
+    if (stored.size() != written.size()) {
+      return false;
+    }
+    for (int i = 0; i < stored.size(); i++) {
+      if (!stored.get(i).name().equals(written.get(i).name())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static List<Point.Field> without(List<Point.Field> values, Row replacement) {
