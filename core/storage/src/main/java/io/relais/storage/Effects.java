@@ -19,7 +19,8 @@ public interface Effects {
   /// subscriber.
   void offered(SubscriptionFilter filter, QueueEntry entry);
 
-  /// A [Command.PutBack] is returning messages to the queue of a shared subscription.
+  /// A [Command.PutBack], or a session that leaves, is returning messages to the queue of a shared
+  /// subscription.
   ///
   /// @param isContinued whether earlier messages will follow, which must be delivered first
   default void putBack(SubscriptionFilter filter, boolean isContinued) {}

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the store's apply thread.
 final class Messages {
+  /// How many messages fit into a queue whose bytes are taken by spared entries.
+  private static final int RESERVE_MESSAGES = 64;
+
   private final Progress progress;
   private final Usage usage;
   private final MessagePool pool;
@@ -243,11 +246,36 @@ final class Messages {
     effects.queued(session.clientId, session.epoch, entry);
   }
 
-  /// Adds a retained message to a session's queue if there is room.
-  void queueRetained(StoredSession session, RetainedMessages.Found found, int qos, int[] ids) {
-    if (makeRoom(session, found.message())) {
-      // [v3:MQTT-3.3.1-8]
-      enqueue(session, found.message(), retained.pooled(found), qos, true, ids);
+  /// Adds a retained message to a session's queue. The node asks for the next page only when it has
+  /// sent this one, so a page may exceed the limits of the queue. A client that keeps subscribing
+  /// without reading cannot exceed them further.
+  void queueRetained(
+      StoredSession session,
+      SubscriptionFilter filter,
+      RetainedMessages.Found found,
+      int qos,
+      int[] ids) {
+    Message message = found.message();
+    boolean maySpare =
+        sparesEntries()
+            && usage.hasRoomFor(message)
+            && session.handedOut().size() < session.window + 2 * Command.RETAINED_PAGE
+            && (session.queue.bytes() + message.bytes()) / 2 <= usage.limits().queueBytes()
+            && fitsEmptyQueue(message);
+    if (maySpare) {
+      spareIfNeeded(session, filter, message);
+    }
+    if (maySpare || makeRoom(session, message)) {
+      enqueue(session, message, retained.pooled(found), qos, true, ids); // [v3:MQTT-3.3.1-8]
+    }
+  }
+
+  /// Spares the next entry of a session's queue, unless it is safe as an entry in flight, and
+  /// leaves room for others. That saves a record for a client that keeps up.
+  private void spareIfNeeded(StoredSession session, SubscriptionFilter origin, Message message) {
+    if (session.queue.count() >= Math.min(session.window, usage.limits().queueMessages() / 2)
+        || isFull(session.queue, message)) {
+      sessions.setOrigin(session, session.queue.next(), origin);
     }
   }
 
@@ -263,11 +291,17 @@ final class Messages {
       effects.dropped(session.clientId, message, DropReason.QUEUE_FULL);
       return true;
     }
-    if (isFull || !usage.hasRoomFor(message)) {
+    // Other subscriptions can keep the queue full for ever, so one entry may exceed the limits.
+    boolean mayExceed =
+        isFull
+            && sparesEntries()
+            && fitsEmptyQueue(message)
+            && !session.handedOut().containsValue(replay);
+    if ((isFull && !mayExceed) || !usage.hasRoomFor(message)) {
       return false;
     }
-    if (sparesEntries() && session.queue.count() >= session.window) {
-      sessions.setOrigin(session, session.queue.next(), replay);
+    if (sparesEntries()) {
+      spareIfNeeded(session, replay, message);
     }
     enqueue(session, message, 0, message.qos(), false, ids);
     return true;
@@ -282,7 +316,8 @@ final class Messages {
     if (session == null || match == null || match.qos() == 0) {
       return new Outcome.Found(false);
     }
-    if (isFull(session.queue, c.message()) || !usage.hasRoomFor(c.message())) {
+    if (isFull(session.queue, sparedIn(session).size(), c.message())
+        || !usage.hasRoomFor(c.message())) {
       return new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.QUEUE_FULL,
@@ -348,7 +383,7 @@ final class Messages {
       StoredSession session = sessions.get(match.clientId);
       if (session != null
           && Math.min(message.qos(), match.qos) > 0
-          && isFull(session.queue, message)) {
+          && isFull(session.queue, sparedIn(session).size(), message)) {
         return "The queue of client '" + match.clientId + "' is full";
       }
     }
@@ -361,9 +396,28 @@ final class Messages {
   }
 
   private boolean isFull(Queue queue, Message message) {
+    return isFull(queue, 0, message);
+  }
+
+  /// Whether a queue is full for a message that is not spared. Spared entries do not count towards
+  /// the limit on messages. Their size is not known, so a few small messages always fit beside
+  /// them.
+  private boolean isFull(Queue queue, int spared, Message message) {
     StoreLimits limits = usage.limits();
-    return queue.count() >= limits.queueMessages()
-        || queue.bytes() + message.bytes() + QueueEntry.OVERHEAD_BYTES > limits.queueBytes();
+    long others = queue.count() - spared;
+    boolean fitsReserve =
+        spared > 0
+            && others < RESERVE_MESSAGES
+            && message.bytes() <= limits.queueBytes() / RESERVE_MESSAGES;
+    return others >= limits.queueMessages() || !(fitsReserve || fitsBeside(queue.bytes(), message));
+  }
+
+  private boolean fitsEmptyQueue(Message message) {
+    return fitsBeside(0, message);
+  }
+
+  private boolean fitsBeside(long queueBytes, Message message) {
+    return queueBytes + message.bytes() + QueueEntry.OVERHEAD_BYTES <= usage.limits().queueBytes();
   }
 
   /// Finds the session of each match, and makes room in its queue.
@@ -399,8 +453,12 @@ final class Messages {
     return makeRoom(session.clientId, session.queue, session.window, message, session);
   }
 
-  /// Whether a full queue keeps the entries that have an origin. They were safe in a shared queue
-  /// or a stream, and other subscriptions must not push them out.
+  private Set<Long> sparedIn(@Nullable StoredSession session) {
+    return session != null && sparesEntries() ? session.handedOut().keySet() : Set.of();
+  }
+
+  /// Whether a full queue keeps the entries that have an origin. They were safe in a shared queue,
+  /// in a stream or as retained messages, and other subscriptions must not push them out.
   private boolean sparesEntries() {
     return progress.format() >= ClusterFormats.SEVENTH;
   }
@@ -417,9 +475,9 @@ final class Messages {
     // can be more of them than the client's in-flight limit (`window`), because an earlier
     // connection may have had a higher limit.
     long sentBelow = session == null ? 0 : session.sentBelow;
-    Set<Long> spared = session != null && sparesEntries() ? session.handedOut().keySet() : Set.of();
+    Set<Long> spared = sparedIn(session);
     while (true) {
-      boolean isFull = isFull(queue, message);
+      boolean isFull = isFull(queue, spared.size(), message);
       if (!isFull && usage.hasRoomFor(message)) {
         return true;
       }

@@ -305,6 +305,13 @@ final class SharedQueues {
       return;
     }
     long sentBelow = queues.sentBelow(session);
+    // `memoryRelief` can announce the newest entries before the others are back.
+    List<SubscriptionFilter> origins =
+        session.handedOut().values().stream()
+            .filter(SubscriptionFilter::isShared)
+            .distinct()
+            .toList();
+    origins.forEach(origin -> effects.putBack(origin, true));
     // Each entry goes to the front, so start with the newest one to keep their order.
     for (var handedOut : List.copyOf(session.handedOut().descendingMap().entrySet())) {
       SubscriptionFilter origin = handedOut.getValue();
@@ -330,6 +337,7 @@ final class SharedQueues {
       sessions.forgetOrigin(session, sequence);
       memoryRelief.run();
     }
+    origins.forEach(origin -> effects.putBack(origin, false));
   }
 
   /// Creates an entry for the front of a shared subscription's queue. Its sequence number is lower

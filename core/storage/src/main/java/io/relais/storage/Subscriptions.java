@@ -178,7 +178,7 @@ final class Subscriptions {
       if (qos == 0) {
         direct.add(message);
       } else {
-        messages.queueRetained(session, found, qos, ids);
+        messages.queueRetained(session, filter, found, qos, ids);
       }
     }
     StoredSubscription current = session.subscriptions().get(filter);

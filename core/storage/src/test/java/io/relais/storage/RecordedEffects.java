@@ -9,6 +9,7 @@ import java.util.List;
 final class RecordedEffects implements Effects {
   final List<String> queued = new ArrayList<>();
   final List<String> offered = new ArrayList<>();
+  final List<String> putBacks = new ArrayList<>();
   final List<String> sharedQueues = new ArrayList<>();
   final List<String> dropped = new ArrayList<>();
   final List<Message> published = new ArrayList<>();
@@ -24,6 +25,11 @@ final class RecordedEffects implements Effects {
   @Override
   public void offered(SubscriptionFilter filter, QueueEntry entry) {
     offered.add(filter.text() + " " + entry.sequence() + " " + text(entry.message()));
+  }
+
+  @Override
+  public void putBack(SubscriptionFilter filter, boolean isContinued) {
+    putBacks.add(isContinued + " after " + offered.size());
   }
 
   @Override

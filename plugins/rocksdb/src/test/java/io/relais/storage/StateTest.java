@@ -197,6 +197,9 @@ class StateTest {
         .isEqualTo(List.of("0", "1", "2").subList(0, sent));
     assertThat(payloads(store.readShared(group, 0, 9, 1 << 20)))
         .isEqualTo(List.of("0", "1", "2").subList(sent, 3));
+    assertThat(effects.putBacks)
+        .as("other nodes wait until all entries are back")
+        .containsExactly("true after 3", "false after " + (6 - sent));
   }
 
   @Test

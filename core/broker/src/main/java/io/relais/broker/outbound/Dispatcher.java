@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// When a member leaves, its loop and the store return its entries one by one. The dispatcher
 /// distributes nothing until all of them are back, so they keep their order and stay ahead of later
-/// entries. The same applies, on every node, while a [Command.PutBack] arrives in parts.
+/// entries. The same applies, on every node, while the store returns entries in parts.
 ///
 /// The dispatcher caches some entries in memory. Every entry with a sequence number below `next` is
 /// cached, assigned to a member, or finished. While `behind` is set, the store has more entries,
@@ -214,7 +214,7 @@ final class Dispatcher {
         });
   }
 
-  /// Called for each part of a [Command.PutBack].
+  /// See [io.relais.storage.Effects#putBack].
   void onPutBack(boolean isContinued) {
     post(
         () -> {
@@ -749,7 +749,7 @@ final class Dispatcher {
     for (AssignedEntry assignedEntry : entries) {
       GroupMember receiver = GroupMember.of(assignedEntry.member());
       if (removed) {
-        receiver.offer(assignedEntry.entry().message(), assignedEntry.member());
+        receiver.offerRemoved(assignedEntry.entry().message(), assignedEntry.member());
       } else {
         receiver.offerAssigned(assignedEntry);
       }

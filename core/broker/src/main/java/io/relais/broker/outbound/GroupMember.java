@@ -97,6 +97,15 @@ public final class GroupMember {
   /// message at QoS 1 or 2, the message goes into the shared subscription's queue instead. That
   /// queue exists by now, because every shared subscription with a persistent session has one.
   DeliveryOutcome offer(Delivery delivery, Subscription member) {
+    return offer(delivery, member, false);
+  }
+
+  /// Like [#offer(Delivery, Subscription)], for a message that was just removed from the queue.
+  void offerRemoved(Message message, Subscription member) {
+    offer(outbound.deliveryOf(message), member, true);
+  }
+
+  private DeliveryOutcome offer(Delivery delivery, Subscription member, boolean isSpared) {
     assert loop.inEventLoop();
     boolean persistent = outbound.session().isPersistent();
     if (!outbound.session().isOpen() || persistent && member.qos > 0 && delivery.qos() > 0) {
@@ -108,7 +117,7 @@ public final class GroupMember {
     int qos = Math.min(delivery.qos(), member.qos);
     boolean retain = member.retainAsPublished && delivery.retain();
     return outbound.sendOrWait(
-        delivery, persistent ? 0 : qos, retain, member.ids, member, null, false);
+        delivery, persistent ? 0 : qos, retain, member.ids, member, null, isSpared);
   }
 
   private void passOnLater(Message message, SubscriptionFilter filter) {
@@ -123,10 +132,6 @@ public final class GroupMember {
     Map<SubscriptionFilter, List<Message>> collected = requireNonNull(passing);
     passing = null;
     collected.forEach((filter, messages) -> distributor.passOn(messages, filter));
-  }
-
-  void offer(Message message, Subscription member) {
-    offer(outbound.deliveryOf(message), member);
   }
 
   /// Sends a QoS 1 or 2 message from the queue of a shared subscription to this non-persistent

@@ -110,7 +110,7 @@ final class Turns {
     private boolean isReached() {
       return isWaiting
           && line.firstWaiting(0) >= qos0End
-          && (qos == 0 || line.firstWaiting(1) >= end && !isNearLimit(waiting(1)))
+          && (qos == 0 || line.firstWaiting(1) >= end)
           && line.canTake(qos);
     }
   }
@@ -129,8 +129,8 @@ final class Turns {
     return line.firstWaiting(1) < behind && line.canAdvance();
   }
 
-  /// Whether so many messages are waiting that a source should not add to them, because they would
-  /// soon be dropped.
+  /// Whether so many messages are waiting that a source should add only one at a time, because
+  /// others would soon be dropped.
   boolean isNearLimit(long messages) {
     return messages >= line.messagesMax() - line.messagesMax() / 4;
   }
@@ -152,7 +152,8 @@ final class Turns {
       if (place.isReached()) {
         // Together, the turns take at most a quarter of the limits.
         int parts = 4 * places.size();
-        long messages = Math.min(waiting(0) + waiting(1), MESSAGES_MAX);
+        long messages =
+            isNearLimit(waiting(1)) ? 1 : Math.min(waiting(0) + waiting(1), MESSAGES_MAX);
         place.isWaiting = false;
         place.turn =
             new Turn(

@@ -378,8 +378,8 @@ class DispatcherTest {
     Subscription subscription = leaving.subscribe(NAMED, 2);
     leaving.leave(subscription);
 
-    leaving.outbound.groupMember().offer(OneLoop.message("a", 2, 0), subscription);
-    leaving.outbound.groupMember().offer(OneLoop.message("b", 2, 0), subscription);
+    leaving.outbound.groupMember().offerRemoved(OneLoop.message("a", 2, 0), subscription);
+    leaving.outbound.groupMember().offerRemoved(OneLoop.message("b", 2, 0), subscription);
     node.runTasks();
 
     assertThat(putBack()).containsExactly("a", "b");

@@ -115,8 +115,10 @@ class TurnsTest {
     line.messagesMax = 100;
     place.await(1);
     line.end[1] = 75;
-    assertThat(allowed()).isZero();
+    assertThat(allowed()).isOne();
 
+    line.end[1] = 0;
+    place.await(1);
     line.end[1] = 74;
     assertThat(allowed()).isEqualTo(25);
 
