@@ -97,7 +97,9 @@ public final class Backup {
             // the copied store.
             checkpoint.accept(copy);
             requireReadable(files);
-            zip.putNextEntry(new ZipEntry(HEAD));
+            // This stores the time in UTC, which the manager shows as the date of the backup.
+            var head = new ZipEntry(HEAD).setLastModifiedTime(Files.getLastModifiedTime(copy));
+            zip.putNextEntry(head);
             zip.write(HEAD_TEXT.getBytes(US_ASCII));
             zip.closeEntry();
             zip.putNextEntry(new ZipEntry(SECRETS));

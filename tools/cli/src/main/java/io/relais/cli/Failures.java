@@ -1,12 +1,15 @@
 package io.relais.cli;
 
 import io.relais.api.ApiFailure;
+import io.relais.cli.manager.ManagerCommand;
 import io.relais.cli.text.Printable;
 import io.relais.manager.group.GroupBusyException;
 import io.relais.manager.group.InvalidInputException;
+import io.relais.server.Relais;
 import io.relais.server.config.InvalidConfiguration;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -20,7 +23,11 @@ final class Failures implements IExecutionExceptionHandler {
 
   @Override
   public int handleExecutionException(Exception thrown, CommandLine command, ParseResult parsed) {
-    return report(thrown, command.getErr());
+    var text = new StringWriter();
+    int code = report(thrown, new PrintWriter(text));
+    command.getErr().print(ManagerCommand.withGroup(text.toString(), command));
+    command.getErr().flush();
+    return code;
   }
 
   /// @return the exit code
@@ -58,7 +65,7 @@ final class Failures implements IExecutionExceptionHandler {
           }
           case IOException failure -> {
             err.println("relais: " + sentence(failure));
-            yield FAILED;
+            yield Relais.isRemoval(failure) ? Systemd.exitCodeWithoutRestart(FAILED) : FAILED;
           }
           default -> {
             err.println("relais: unexpected error. Please report it with these details:");
@@ -72,7 +79,7 @@ final class Failures implements IExecutionExceptionHandler {
 
   /// Describes an I/O error for the user. The message of Java's file exceptions is only the file
   /// name.
-  private static String sentence(IOException thrown) {
+  static String sentence(IOException thrown) {
     String message = Printable.escaped(String.valueOf(thrown.getMessage()));
     return switch (thrown) {
       case java.nio.file.NoSuchFileException _ -> message + ": no such file or directory";

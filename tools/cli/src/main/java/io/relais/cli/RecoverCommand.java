@@ -16,6 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 /// `relais cluster recover`: uses the data of one stopped node to start a new cluster or a single
 /// node, when the old cluster cannot regain a majority.
@@ -47,8 +48,23 @@ final class RecoverCommand implements Callable<Integer> {
           "Skip a log entry that crashes every node. The nodes' output identifies the entry. Repeatable.")
   List<Long> skipped = List.of();
 
+  @Option(names = "--json", description = "Print one JSON object, also after a failure.")
+  boolean json;
+
   @Override
   public Integer call() throws IOException {
+    try {
+      return recover();
+    } catch (IOException e) {
+      if (json) {
+        JsonResults.print(
+            JsonResults.failure(ClusterRecovery.isNoData(e) ? "no-data" : "failed", e), spec);
+      }
+      throw e;
+    }
+  }
+
+  private int recover() throws IOException {
     Configuration configuration = options.load().configuration();
     // If the user gave no configuration, the recovered node keeps its previous name and cluster
     // members. A cluster configured through environment variables counts as a given configuration,
@@ -57,25 +73,47 @@ final class RecoverCommand implements Callable<Integer> {
     Path path = directory == null ? configuration.data() : directory;
     ClusterRecovery.Recovered recovered =
         ClusterRecovery.run(path, isGiven ? configuration : null, Set.copyOf(skipped));
+    boolean isSound = recovered.checked().isSound();
+    Long points =
+        isSound && recovered.checked().history() == StoreFiles.HistoryCheck.CHECKED
+            ? StoreFiles.countPoints(path)
+            : null;
+    if (json) {
+      ObjectNode result = JsonResults.of("recovered", recovered.checked());
+      result.put("lastEntry", recovered.lastEntry()).put("historyPoints", points);
+      result.putPOJO("notes", recovered.notes()).putPOJO("omittedMembers", recovered.omitted());
+      JsonResults.print(result.put("previousFiles", recovered.kept().toString()), spec);
+    } else {
+      print(recovered, points, configuration);
+    }
+    return isSound ? 0 : Failures.FAILED;
+  }
+
+  /// Managers before 1.4.0 read this output, so `RecoverTest` pins it.
+  private void print(
+      ClusterRecovery.Recovered recovered, @Nullable Long points, Configuration configuration) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         recovered.lastEntry() <= 0
             ? "Kept this data:"
             : "Kept this node's data up to entry " + recovered.lastEntry() + " of the log:");
-    if (recovered.checked().history() == StoreFiles.HistoryCheck.CHECKED
-        && recovered.checked().isSound()) {
-      out.printf("%-18s %d%n", "history points", StoreFiles.countPoints(path));
+    if (points != null) {
+      out.printf("%-18s %d%n", "history points", points);
     }
     StoreCommand.print(recovered.checked(), out);
     out.println();
     recovered.notes().forEach(note -> out.println(note + "."));
+    if (!recovered.omitted().isEmpty()) {
+      out.printf(
+          "The configuration does not list %s, so the new cluster has no such member. Stop each omitted node, and move its data directory away. To keep these members, list them in cluster.members, and run this again.%n",
+          String.join(" or ", recovered.omitted()));
+    }
     out.println(
         "The previous files are in "
             + recovered.kept()
             + ". Delete that folder once everything works.");
     out.println(nextStep(recovered, configuration));
     out.flush();
-    return recovered.checked().isSound() ? 0 : Failures.FAILED;
   }
 
   private static String nextStep(ClusterRecovery.Recovered recovered, Configuration configuration) {

@@ -5,6 +5,7 @@ import io.relais.cli.ctl.PassphraseOption;
 import io.relais.cli.text.FileArguments;
 import io.relais.cli.text.Printable;
 import io.relais.manager.group.PrivateFile;
+import io.relais.node.secrets.WrongPassphraseException;
 import io.relais.server.config.SecretsConfiguration;
 import io.relais.server.store.PasswordReset;
 import io.relais.server.store.StoreFiles;
@@ -12,7 +13,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,8 +32,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /// `relais store`: inspects a data directory that no node is using, and moves data between data
 /// directories.
@@ -93,7 +91,7 @@ final class StoreCommand implements Runnable {
     StoreFiles.Checked checked = StoreFiles.check(directory.path());
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(json(checked));
+      JsonResults.print(JsonResults.of(checked), spec);
     } else {
       print(checked, out);
     }
@@ -101,7 +99,7 @@ final class StoreCommand implements Runnable {
     return checked.isSound() ? 0 : Failures.FAILED;
   }
 
-  private static Map<String, Long> numbers(StoreFiles.Contents contents) {
+  static Map<String, Long> numbers(StoreFiles.Contents contents) {
     Map<String, Long> numbers = new LinkedHashMap<>();
     numbers.put("format", (long) contents.format());
     numbers.put("position", contents.position());
@@ -123,7 +121,7 @@ final class StoreCommand implements Runnable {
     print(checked, history(checked), List.of(), out);
   }
 
-  private static String history(StoreFiles.Checked checked) {
+  static String history(StoreFiles.Checked checked) {
     return checked.history().name().toLowerCase(Locale.ROOT);
   }
 
@@ -164,27 +162,6 @@ final class StoreCommand implements Runnable {
     return millis == 0 ? "never" : Instant.ofEpochMilli(millis).toString();
   }
 
-  private static String json(StoreFiles.Checked checked) {
-    var text = new StringWriter();
-    try (var to = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
-      to.writeStartObject();
-      to.writeBooleanProperty("sound", checked.isSound());
-      numbers(checked.contents()).forEach(to::writeNumberProperty);
-      to.writeStringProperty("history", history(checked));
-      to.writeNumberProperty("damageCount", checked.damageCount());
-      to.writeArrayPropertyStart("damages");
-      for (StoreFiles.Damage damage : checked.damages()) {
-        to.writeStartObject();
-        to.writeStringProperty("where", damage.where());
-        to.writeStringProperty("what", damage.what());
-        to.writeEndObject();
-      }
-      to.writeEndArray();
-      to.writeEndObject();
-    }
-    return text.toString();
-  }
-
   // ---- restore
 
   @Command(
@@ -209,11 +186,45 @@ final class StoreCommand implements Runnable {
               description =
                   "Restore a test copy that runs no bridges, sources, sinks, webhooks, channels or ACME,"
                       + " and does not join a cluster.")
-          boolean isIsolated)
+          boolean isIsolated,
+      @Option(names = "--json", description = "Print one JSON object, also after a failure.")
+          boolean json)
       throws IOException {
     String given = passphrase.read();
-    StoreFiles.Restored restored =
-        StoreFiles.restore(FileArguments.read(file), into, keysIn(keyFile), given, isIsolated);
+    StoreFiles.Restored restored;
+    try {
+      restored =
+          StoreFiles.restore(FileArguments.read(file), into, keysIn(keyFile), given, isIsolated);
+    } catch (IOException e) {
+      if (json) {
+        String result = e instanceof WrongPassphraseException ? "wrong-passphrase" : "failed";
+        JsonResults.print(JsonResults.failure(result, e), spec);
+      }
+      throw e;
+    }
+    boolean lacksGivenKey = !restored.hasAllKeys() && (keyFile != null || given != null);
+    if (json) {
+      JsonResults.print(
+          JsonResults.of(lacksGivenKey ? "key-missing" : "restored", restored.checked())
+              .put("hasAllKeys", restored.hasAllKeys())
+              .putPOJO("missingSecrets", restored.missing())
+              .put("historyWarning", restored.historyWarning()),
+          spec);
+    } else {
+      printRestored(restored, into, isIsolated);
+    }
+    if (lacksGivenKey) {
+      throw new IOException(
+          keyFile == null
+              ? "This backup has no passphrase, or lacks an encryption key. Everything else was restored"
+              : keyFile + " lacks a key that this backup needs. Everything else was restored");
+    }
+    return restored.checked().isSound() ? 0 : Failures.FAILED;
+  }
+
+  /// Managers before 1.4.0 read this output, so `SecretsTest` pins it.
+  private void printRestored(StoreFiles.Restored restored, Path into, boolean isIsolated)
+      throws IOException {
     StoreFiles.Checked checked = restored.checked();
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
@@ -241,13 +252,6 @@ final class StoreCommand implements Runnable {
         warnings,
         out);
     out.flush();
-    if (!restored.hasAllKeys() && (keyFile != null || given != null)) {
-      throw new IOException(
-          keyFile == null
-              ? "This backup has no passphrase, or lacks an encryption key. Everything else was restored"
-              : keyFile + " lacks a key that this backup needs. Everything else was restored");
-    }
-    return checked.isSound() ? 0 : Failures.FAILED;
   }
 
   private static List<String> historyWarnings(StoreFiles.Restored restored) {

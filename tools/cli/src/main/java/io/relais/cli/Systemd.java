@@ -30,6 +30,12 @@ final class Systemd {
     }
   }
 
+  /// Returns the exit code for a failure that another start cannot fix. Under systemd, that is the
+  /// code of `RestartPreventExitStatus` in the unit.
+  static int exitCodeWithoutRestart(int usual) {
+    return System.getenv("NOTIFY_SOCKET") == null ? usual : Failures.WRONG_CONFIGURATION;
+  }
+
   /// Writes the file that the unit's `ExecReload` command waits for. The file is empty if the
   /// reload succeeded, and otherwise contains the problem.
   static synchronized void notifyReloaded(@Nullable String problem) {

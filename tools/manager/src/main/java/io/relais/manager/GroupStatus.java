@@ -3,6 +3,7 @@ package io.relais.manager;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.ApiFailure;
 import io.relais.manager.deployment.Histories;
+import io.relais.manager.deployment.HostCheck;
 import io.relais.manager.group.Group;
 import io.relais.manager.group.Instance;
 import io.relais.manager.host.LocalHost;
@@ -28,7 +29,8 @@ public record GroupStatus(
   /// The status of one instance.
   ///
   /// @param state `running`, `starting`, `no-quorum`, `draining`, `stopped`, `failed`,
-  ///   `not-installed`, `unreachable`, or `unknown` if sudo is not available
+  ///   `not-installed`, `unreachable`, or `unknown` if sudo is not available or the host belongs to
+  ///   another instance
   /// @param dashboard the dashboard URL, or null if the dashboard is reachable only through the SSH
   ///   tunnel of `relais manager open`
   /// @param connections the number of connections, or null for a broker other than Relais
@@ -42,7 +44,7 @@ public record GroupStatus(
       @Nullable String dashboard,
       @Nullable Integer connections,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String problem) {
-    static Entry of(Group group, Installation installation, String ifUnreachable) {
+    static Entry of(Group group, Installation installation, String ifUnreachable, HostCheck check) {
       String state = installation.host instanceof MissingHost ? "not-installed" : "unreachable";
       String version = null;
       String problem = null;
@@ -59,6 +61,7 @@ public record GroupStatus(
           Survey seen = installation.survey();
           state = health.equals(Installation.READY) ? "running" : state(seen);
           version = seen.packageId().isEmpty() ? null : PackageCache.version(seen.packageId());
+          problem = check.otherOwner(installation);
         } else {
           state = health.equals(Installation.READY) ? "running" : health;
           dashboard = installation.hasHttps() ? installation.instance.httpsUrl() : dashboard;
@@ -69,7 +72,8 @@ public record GroupStatus(
         problem = e.getMessage() + (state.equals("unreachable") ? ifUnreachable : "");
       } catch (ApiFailure e) {
         problem =
-            "its API rejected the manager's request; run `relais manager apply`. " + e.getMessage();
+            "its API rejected the manager's request; run `relais manager apply`, or `relais manager adopt` if the group's folder was lost. "
+                + e.getMessage();
       }
       Instance instance = installation.instance;
       return new Entry(
@@ -88,6 +92,9 @@ public record GroupStatus(
     }
 
     private static String state(Survey seen) {
+      if (seen.otherOwner() != null) {
+        return "unknown";
+      }
       if (!seen.isRunning()) {
         return seen.current().isEmpty() ? "not-installed" : seen.process();
       }

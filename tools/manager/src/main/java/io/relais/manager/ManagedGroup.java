@@ -1,12 +1,16 @@
 package io.relais.manager;
 
 import io.relais.api.ApiFailure;
+import io.relais.manager.adoption.Adoption;
+import io.relais.manager.adoption.GroupExport;
 import io.relais.manager.cloud.Cloud;
 import io.relais.manager.cloud.Preflight;
 import io.relais.manager.deployment.Backups;
 import io.relais.manager.deployment.Deployment;
 import io.relais.manager.deployment.Fleet;
+import io.relais.manager.deployment.FormerMembers;
 import io.relais.manager.deployment.Histories;
+import io.relais.manager.deployment.HostCheck;
 import io.relais.manager.deployment.MemberLists;
 import io.relais.manager.deployment.NewInstances;
 import io.relais.manager.deployment.Rebuild;
@@ -27,8 +31,10 @@ import io.relais.manager.host.Script;
 import io.relais.manager.installation.Installation;
 import io.relais.manager.installation.ManagerEnvironment;
 import io.relais.manager.installation.Steps;
-import io.relais.manager.installation.Survey;
 import io.relais.manager.release.PackageCache;
+import io.relais.manager.secrets.CertificateAuthority;
+import io.relais.manager.secrets.Certificates;
+import io.relais.manager.secrets.DeviceCertificates;
 import io.relais.manager.secrets.Secrets;
 import java.io.Closeable;
 import java.io.IOException;
@@ -160,8 +166,7 @@ public final class ManagedGroup implements AutoCloseable {
                               instance.settings()))
                   .toList());
     }
-    isDraft = options.isDry && !files.exists() && !Files.exists(files.folder());
-    lock = files.lock();
+    lockEvenIfMissing();
     if (files.exists()) {
       Group failed = files.failedInstallation().orElse(null);
       if (failed != null && failed.hasSameDefinition(newGroup)) {
@@ -170,8 +175,8 @@ public final class ManagedGroup implements AutoCloseable {
         return;
       }
       if (failed == null || !files.read().equals(failed) || Cloud.wasUsed(files, failed)) {
-        throw new IOException(
-            "The group '%s' already exists. Install it, edit %s, or destroy it first"
+        throw new WrongCommandException(
+            "The group '%s' already exists. Install it, edit %s, or choose another name. If its hosts are lost, keep the group, because it has the backups and the CA of the devices: `relais manager restore FILE` says how to move it to new hosts"
                 .formatted(files.name(), files.file()));
       }
     }
@@ -204,6 +209,49 @@ public final class ManagedGroup implements AutoCloseable {
   public void setVariables(ObjectNode variables) throws IOException {
     lock();
     save(group().withVariables(variables));
+  }
+
+  // ---- the manager's own files
+
+  /// Rebuilds the group's file and folder from the hosts, which it does not change.
+  ///
+  /// @param hosts further hosts, besides those in the group's file, if that file still exists
+  /// @param sshOptions replace those in the group's file, unless the list is empty
+  public void adopt(List<String> hosts, List<String> sshOptions) throws IOException {
+    lockEvenIfMissing();
+    Group earlier = files.exists() ? files.read() : files.installed().orElse(null);
+    group = new Adoption(files, earlier, sshOptions, secrets, steps).run(hosts);
+    saved = group;
+    if (options.isDry) {
+      return;
+    }
+    List<Installation> reached = Survivors.find(chosen(List.of()), steps).reached();
+    var _ = check(reached).warnIfOutdated(null);
+    Fleet fleet = fleet(reached);
+    if (fleet.isUp()) {
+      RebuildProgress.NONE.write(files, List.of());
+      fleet.ensureKey();
+    } else if (group().image() == null) {
+      steps.dialog.report(
+          "No instance is ready, so the manager has no API key yet. `relais manager start` creates one.");
+    }
+  }
+
+  /// Returns everything that is needed to manage this broker from another machine.
+  public GroupExport export() throws IOException {
+    lock();
+    return GroupExport.of(files, secrets);
+  }
+
+  /// See [GroupExport#importInto].
+  public void importFrom(GroupExport export) throws IOException {
+    lockEvenIfMissing();
+    export.importInto(files, secrets, steps);
+  }
+
+  private void lockEvenIfMissing() throws IOException {
+    isDraft = options.isDry && !Files.exists(files.folder());
+    lock = files.lock();
   }
 
   // ---- changes
@@ -261,10 +309,10 @@ public final class ManagedGroup implements AutoCloseable {
       files.recordInstallationAttempt();
     }
     if (!group().provider().isCloud()) {
-      return Optional.of(new Ready(surveyed(), given == null ? defaultPackage(null) : given));
+      return Optional.of(new Ready(reclaimed(), given == null ? defaultPackage(null) : given));
     }
     requireKnownNames();
-    var cloud = new Cloud(files, group(), steps);
+    Cloud cloud = cloud(false);
     Set<String> lost = cloud.plan(null, false);
     List<Installation> remaining =
         chosen(List.of()).stream()
@@ -290,7 +338,24 @@ public final class ManagedGroup implements AutoCloseable {
     // drop the cached connections, because a new machine may reuse an old machine's address
     disconnect();
     steps.each(chosen(List.of()), node -> cloud.awaitBoot(node, options.timeout));
-    return Optional.of(new Ready(surveyed(), packageId));
+    return Optional.of(new Ready(reclaimed(), packageId));
+  }
+
+  /// Like [#surveyed], but also makes the hosts of removed nodes ready to join again.
+  private Fleet reclaimed() throws IOException {
+    Fleet fleet = surveyed();
+    FormerMembers.reclaim(check(fleet.all).formerMembers(), steps);
+    return fleet;
+  }
+
+  /// Checks the hosts before Terraform runs, because an outdated state lacks machines.
+  private Cloud cloud(boolean force) throws IOException {
+    if (files.installed().isPresent()) {
+      HostCheck check = check(Survivors.find(chosen(List.of()), steps).reached());
+      var _ = check.requireOwn(List.of());
+      var _ = requireCurrentFolder(check, force, null);
+    }
+    return new Cloud(files, group(), steps);
   }
 
   /// Handles a cluster in the cloud that has lost half or more of its machines. Without a majority,
@@ -324,6 +389,11 @@ public final class ManagedGroup implements AutoCloseable {
   }
 
   private Deployment deployment(Group desired, Fleet fleet) throws IOException {
+    if (!files.hasRecord() && desired.needsDevicesAuthority() && secrets.devices.isUnused()) {
+      steps.dialog.report(
+          "warning: %s has no record of this group, so it gets a new CA for devices. To keep an earlier CA, run `relais manager import FILE` with an export of the group"
+              .formatted(files.folder()));
+    }
     return new Deployment(files, desired, fleet, steps, packages(), secrets);
   }
 
@@ -334,6 +404,7 @@ public final class ManagedGroup implements AutoCloseable {
     deployment.run();
     if (!options.isDry) {
       files.keepCopy(group());
+      files.clearRemovedNames();
       RebuildProgress.NONE.write(files, List.of());
     }
   }
@@ -367,25 +438,65 @@ public final class ManagedGroup implements AutoCloseable {
   ///   exactly those whose hosts are unreachable, see [Survivors#requireNamed]
   /// @param force whether to continue even if the address of a lost node still accepts connections
   public void restore(Backup backup, List<String> lost, boolean force) throws IOException {
+    restore(backup, lost, force, List.of(), null);
+  }
+
+  /// Like [#restore(Backup, List, boolean)].
+  ///
+  /// @param hosts new hosts, which take the place of the lost ones
+  /// @param packageFile the package to install, or null for the group's package. If neither this
+  ///   machine nor the hosts have that package, the manager's own package is installed
+  public void restore(
+      Backup backup,
+      List<String> lost,
+      boolean force,
+      List<String> hosts,
+      @Nullable Path packageFile)
+      throws IOException {
     lock();
     requireRelais();
-    if (files.installed().isEmpty() && RebuildProgress.read(files) == RebuildProgress.NONE) {
-      Optional<Ready> ready = prepare(group().packageId());
+    String before = group().packageId();
+    String given = packageFile == null ? null : packages().add(packageFile);
+    if (!hosts.isEmpty()) {
+      group = new NewInstances(files, steps).addInPlaceOf(group(), lost, hosts);
+    } else if (files.installed().isEmpty()
+        && lost.isEmpty()
+        && RebuildProgress.read(files) == RebuildProgress.NONE) {
+      Optional<Ready> ready = prepare(given == null ? before : given);
       if (ready.isEmpty()) {
         return;
       }
       group = group().withPackage(ready.get().packageId());
     }
-    Survivors survivors = Survivors.find(chosen(List.of()), steps);
-    Rebuild rebuild = planRebuild(survivors, lost, force);
+    Survivors survivors = findSurvivors(lost);
+    requireLostAreLost(survivors, lost, force);
+    group = group().withPackage(given == null ? availablePackage(survivors.reached()) : given);
+    Rebuild rebuild = planRebuild(survivors);
     rebuild.approveRestore(backup);
-    if (!options.isDry) {
-      save(group());
-      rebuild.restore(backup);
-      // Mark the initial admin password as shown, because the backup's accounts replace it.
-      var _ = secrets.showOnce();
-      startRebuilt(survivors);
+    if (options.isDry) {
+      return;
     }
+    save(group());
+    try {
+      rebuild.restore(backup);
+    } catch (IOException e) {
+      if (before != null && RebuildProgress.read(files) == RebuildProgress.NONE) {
+        save(group().withPackage(before)); // otherwise, the next `apply` would be an upgrade
+      }
+      throw e;
+    }
+    // Mark the initial admin password as shown, because the backup's accounts replace it.
+    var _ = secrets.showOnce();
+    startRebuilt(survivors);
+  }
+
+  private String availablePackage(List<Installation> nodes) throws IOException {
+    String id = group().packageId();
+    return id != null
+            && (packages().has(id)
+                || nodes.stream().allMatch(node -> node.lastSurvey().packages().contains(id)))
+        ? id
+        : defaultPackage(null);
   }
 
   /// Rebuilds a cluster that has lost its majority, using the data of the most up-to-date remaining
@@ -405,7 +516,7 @@ public final class ManagedGroup implements AutoCloseable {
     if (group().packageId() == null) {
       throw new IOException("The group is not installed, so it has no data to recover");
     }
-    Survivors survivors = Survivors.find(chosen(List.of()), steps);
+    Survivors survivors = findSurvivors(lost);
     // If a majority is running, there is nothing to recover. An unfinished recovery continues
     // anyway, and includes any hosts that have come back.
     if (progress != RebuildProgress.RECOVER && survivors.haveMajority(steps)) {
@@ -423,7 +534,8 @@ public final class ManagedGroup implements AutoCloseable {
     if (progress == RebuildProgress.NONE && !force) {
       survivors.requireNoStartWouldHelp();
     }
-    Rebuild rebuild = planRebuild(survivors, lost, force);
+    requireLostAreLost(survivors, lost, force);
+    Rebuild rebuild = planRebuild(survivors);
     rebuild.approveRecovery();
     if (!options.isDry) {
       rebuild.recover(force);
@@ -438,7 +550,22 @@ public final class ManagedGroup implements AutoCloseable {
             .formatted(group().image()));
   }
 
-  private Rebuild planRebuild(Survivors survivors, List<String> lost, boolean force)
+  /// Inspects the hosts for a restore or a recovery.
+  ///
+  /// @param lost may also name members that the group lacks
+  private Survivors findSurvivors(List<String> lost) throws IOException {
+    Survivors found = Survivors.find(chosen(List.of()), steps);
+    Survivors survivors = found.withLost(found.reused(lost));
+    HostCheck check = check(survivors.reached());
+    var _ = check.requireOwn(survivors.reached());
+    List<Installation> unknown = new ArrayList<>();
+    for (Instance instance : check.requireCurrentFolder(lost)) {
+      unknown.add(new Installation(files, group(), instance, secrets, steps));
+    }
+    return survivors.withLost(unknown);
+  }
+
+  private void requireLostAreLost(Survivors survivors, List<String> lost, boolean force)
       throws IOException {
     requireKnownNames();
     survivors.requireNamed(lost, files.lostInstances());
@@ -446,7 +573,13 @@ public final class ManagedGroup implements AutoCloseable {
     if (!force) {
       survivors.requireLostNodesDown();
     }
+  }
+
+  private Rebuild planRebuild(Survivors survivors) throws IOException {
+
     Deployment deployment = deployment(survivors.withoutLost(group()), fleet(survivors.reached()));
+    steps.each(survivors.reached(), deployment::requirePrograms);
+
     deployment.checkMachines();
     return new Rebuild(files, survivors, deployment, steps, secrets);
   }
@@ -481,6 +614,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param names the instances to start, or an empty list for all
   public void start(List<String> names) throws IOException {
     Fleet fleet = reachable(names);
+    var _ = check(fleet.all).warnIfOutdated(null);
     List<Installation> chosen = installed(names);
     steps.each(
         chosen.stream().filter(node -> !node.lastSurvey().isRunning()).toList(),
@@ -505,15 +639,22 @@ public final class ManagedGroup implements AutoCloseable {
 
   public void stop(List<String> names) throws IOException {
     lock();
+    Survivors hosts = Survivors.find(chosen(names), steps);
+    HostCheck check = check(hosts.reached());
+    var _ = check.warnIfOutdated(null);
+    // Stop as many nodes as possible, even if the command then fails.
     steps.each(
-        chosen(names),
+        hosts.reached(),
         node -> {
-          node.survey();
           requireSameHost(node);
           if (node.lastSurvey().claimed() && !node.lastSurvey().process().equals("stopped")) {
             steps.step(node, "stop", node::stop);
           }
         });
+    var _ = check.requireOwn(hosts.reached());
+    if (!hosts.lost().isEmpty()) {
+      throw new IOException(String.join("\n", hosts.problems()));
+    }
   }
 
   /// Fails if the node is missing from its configured host and was installed on another host. If
@@ -572,6 +713,16 @@ public final class ManagedGroup implements AutoCloseable {
     new Renewal(secrets, names, steps, () -> deployment(group(), fleet)).run(newAuthority);
   }
 
+  /// See [Renewal#runForDevices].
+  public void renewForDevices() throws IOException {
+    Fleet fleet = surveyed();
+    var _ = installed(List.of());
+    if (!group().needsDevicesAuthority() && secrets.devices.isUnused()) {
+      throw new WrongCommandException("This group has no certificates for devices or browsers");
+    }
+    new Renewal(secrets, List.of(), steps, () -> deployment(group(), fleet)).runForDevices(files);
+  }
+
   /// Removes a node from the cluster, and deletes the node and its copy of the data.
   ///
   /// @param force whether to continue even if the node's host is unreachable, or the node is not in
@@ -601,13 +752,13 @@ public final class ManagedGroup implements AutoCloseable {
   }
 
   private boolean mayHaveChangedHosts() throws IOException {
-    return group().packageId() != null || files.installed().isPresent();
+    return group().packageId() != null || files.installed().isPresent() || !files.hasRecord();
   }
 
   private void removeMachine(
       String name, List<Installation> leaving, boolean force, boolean discardsHistory)
       throws IOException {
-    var cloud = new Cloud(files, group(), steps);
+    Cloud cloud = cloud(force);
     Set<String> lost = cloud.plan(name, force);
     for (Instance instance : group().instances()) {
       if (!instance.name().equals(name)
@@ -632,6 +783,7 @@ public final class ManagedGroup implements AutoCloseable {
     Group rest = group().without(name);
     if (!options.isDry) {
       secrets.forget(name);
+      files.addRemovedName(name);
       // Update the saved copy of the last installed definition by removing only this node. Do not
       // copy the current definition file, which may have edits that have not been applied to the
       // hosts.
@@ -652,6 +804,7 @@ public final class ManagedGroup implements AutoCloseable {
       String name, List<Installation> leaving, boolean force, boolean discardsHistory)
       throws IOException {
     List<Installation> reached = surveyToDelete(leaving, force);
+    boolean isFolderCurrent = requireCurrentFolder(check(reached), force, name);
     var others =
         fleet(
             reached.stream()
@@ -673,8 +826,9 @@ public final class ManagedGroup implements AutoCloseable {
               + name
               + " has the data, because the others have not joined it yet; run `relais manager apply` first");
     }
+    // An outdated folder would give the hosts the wrong members or certificates.
     new MemberLists(List.of(group(), files.installed().orElse(group())), secrets, steps)
-        .remove(name, chosen(List.of()), reached);
+        .remove(name, chosen(List.of()), isFolderCurrent ? reached : List.of());
     if (leaving.isEmpty() && !group().provider().isCloud()) {
       steps.dialog.report(
           "warning: "
@@ -707,10 +861,15 @@ public final class ManagedGroup implements AutoCloseable {
     }
     if (group().provider().isCloud() && !keepData) {
       if (Cloud.wasUsed(files, group())) {
-        new Cloud(files, group(), steps).destroy(force);
+        cloud(force).destroy(force);
       }
-    } else if (mayHaveChangedHosts()) {
-      steps.each(surveyToDelete(chosen(List.of()), force), node -> uninstall(node, keepData));
+    } else if (mayHaveChangedHosts()
+        // Files that know of no attempt to install the group can be older than its installation.
+        || (!group().provider().isCloud() && files.failedInstallation().isEmpty())) {
+      List<Installation> reached =
+          surveyToDelete(chosen(List.of()), force || !mayHaveChangedHosts());
+      var _ = requireCurrentFolder(check(reached), force, null);
+      steps.each(reached, node -> uninstall(node, keepData));
     }
     if (keepData) {
       steps.dialog.report(
@@ -753,7 +912,9 @@ public final class ManagedGroup implements AutoCloseable {
         group().provider().isCloud()
             ? ". If the machine was deleted, `relais manager apply` creates a new one"
             : "";
-    steps.each(all, node -> found.put(node, GroupStatus.Entry.of(group(), node, advice)));
+    steps.each(
+        all,
+        node -> found.put(node, GroupStatus.Entry.of(group(), node, advice, check(List.of()))));
     return new GroupStatus(
         files.name(), group().provider(), all.stream().map(found::get).toList(), null);
   }
@@ -762,6 +923,16 @@ public final class ManagedGroup implements AutoCloseable {
   /// none.
   public @Nullable String unfinishedWork() throws IOException {
     return RebuildProgress.advice(files);
+  }
+
+  /// Returns the SHA-256 fingerprint of an instance's dashboard certificate, or null if the manager
+  /// has not issued one.
+  public @Nullable String dashboardFingerprint(Instance instance) throws IOException {
+    CertificateAuthority.Issued issued =
+        group().issuesDashboardCertificate(instance)
+            ? secrets.devices.existing(DeviceCertificates.Use.DASHBOARD, instance.address())
+            : null;
+    return issued == null ? null : Certificates.fingerprint(issued.certificatePem());
   }
 
   /// Returns the initial password of `admin`, or null if it has already been shown.
@@ -812,7 +983,8 @@ public final class ManagedGroup implements AutoCloseable {
     steps.each(
         nodes,
         node -> {
-          requireInstalled(node.name(), node.survey());
+          node.survey();
+          requireInstalled(node);
           UnaryOperator<String> named =
               line -> nodes.size() == 1 ? line : node.name() + " | " + line;
           if (follow) {
@@ -877,14 +1049,17 @@ public final class ManagedGroup implements AutoCloseable {
   private List<Installation> installed(List<String> names) throws IOException {
     List<Installation> nodes = chosen(names);
     for (Installation node : nodes) {
-      requireInstalled(node.name(), node.lastSurvey());
+      requireInstalled(node);
     }
     return nodes;
   }
 
-  private static void requireInstalled(String name, Survey seen) throws IOException {
-    if (seen.current().isEmpty()) {
-      throw new IOException(name + " is not installed; run `relais manager install` first");
+  private void requireInstalled(Installation node) throws IOException {
+    if (node.lastSurvey().current().isEmpty()) {
+      throw new IOException(
+          Objects.requireNonNullElse(
+              check(List.of()).otherOwner(node),
+              node.name() + " is not installed; run `relais manager install` first"));
     }
   }
 
@@ -892,6 +1067,7 @@ public final class ManagedGroup implements AutoCloseable {
     lock();
     requireKnownNames();
     Fleet fleet = reachable(List.of());
+    var _ = check(fleet.all).requireCurrentFolder(List.of());
     for (Installation node : fleet.all) {
       String port = node.lastSurvey().dashboardPort();
       if (node.lastSurvey().isRunning()
@@ -925,8 +1101,8 @@ public final class ManagedGroup implements AutoCloseable {
     return fleet(survey(chosen(names), ""));
   }
 
-  /// Inspects all hosts. An unreachable host causes a warning, or an error if its instance is in
-  /// `needed`.
+  /// Inspects all hosts. A host that is unreachable or belongs to another instance causes a
+  /// warning, or an error if its instance is in `needed`.
   ///
   /// @return the instances whose hosts have responded
   private List<Installation> survey(List<Installation> needed, String advice) throws IOException {
@@ -945,7 +1121,22 @@ public final class ManagedGroup implements AutoCloseable {
                 "warning: " + node.name() + " was left unchanged: " + e.getMessage());
           }
         });
-    return reached;
+    return check(reached).requireOwn(needed);
+  }
+
+  private HostCheck check(List<Installation> reached) throws IOException {
+    return new HostCheck(files, group(), secrets, steps, reached);
+  }
+
+  /// @param force whether an outdated folder only causes a warning
+  /// @param leaving the member that is being removed, or null
+  /// @return whether the folder is up to date
+  private static boolean requireCurrentFolder(
+      HostCheck check, boolean force, @Nullable String leaving) throws IOException {
+    if (!force) {
+      var _ = check.requireCurrentFolder(List.of());
+    }
+    return !force || check.warnIfOutdated(leaving);
   }
 
   private Fleet fleet(List<Installation> nodes) {

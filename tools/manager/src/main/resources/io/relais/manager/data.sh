@@ -10,7 +10,11 @@
 # shellcheck disable=SC2086
 in_data() (cd "$data" && ${as_service-} "$@")
 
+# json_option PACKAGE COMMAND... Prints --json, unless the package is older than that option.
+json_option() { ! run_relais "$@" --help </dev/null 2>&1 | grep -e --json >/dev/null || echo --json; }
+
 # stage_backup PACKAGE PASSPHRASE KEYS, with the backup as input. Without a passphrase and keys, secrets may be lost.
+# The first line of its output says whether it has worked.
 stage_backup() {
   package=$1 passphrase=$2 keys=$3
   secrets=$base/restore-secrets
@@ -23,11 +27,15 @@ stage_backup() {
   printf %s "$passphrase" >"$secrets/passphrase"
   printf %s "$keys" >"$secrets/keys"
   share "$secrets" "$secrets/passphrase" "$secrets/keys"
-  said=$(run_relais "$package" store restore - "$data/restore.new" \
-    ${passphrase:+--passphrase-file "$secrets/passphrase"} ${keys:+--key-file "$secrets/keys"} 2>&1) ||
-    fail "$(echo "$said" | grep -iE '^(relais:|damaged)' || echo "$said")"
-  in_data mv restore.new restore.ready
-  echo "$said"
+  json=$(json_option "$package" store restore)
+  if said=$(run_relais "$package" store restore - "$data/restore.new" ${json:+"$json"} \
+    ${passphrase:+--passphrase-file "$secrets/passphrase"} ${keys:+--key-file "$secrets/keys"} 2>&1); then
+    in_data mv restore.new restore.ready
+    echo succeeded
+  else
+    echo failed
+  fi
+  printf '%s\n' "$said"
 }
 
 # Keeps a stopped node from starting at the next boot, and from being rolled back to a release for its old data.
@@ -38,12 +46,13 @@ suspend_node() {
 
 # recover_data PACKAGE RELEASE. The first line of its output says whether it has worked.
 recover_data() {
-  if said=$(run_relais "$1" cluster recover "$data" -c "$base/releases/$2/relais.yaml" </dev/null 2>&1); then
-    echo recovered
+  json=$(json_option "$1" cluster recover)
+  if said=$(run_relais "$1" cluster recover "$data" ${json:+"$json"} -c "$base/releases/$2/relais.yaml" </dev/null 2>&1); then
+    echo succeeded
   else
     echo failed
   fi
-  echo "$said"
+  printf '%s\n' "$said"
 }
 
 # set_aside FOLDER
@@ -52,10 +61,12 @@ set_aside() {
   in_data mkdir -p aside.new
   for file in "$data"/*; do
     case ${file##*/} in
-      aside.new | restore.ready | before-restore-* | before-recovery-* | lost+found) ;;
+      membership | aside.new | restore.ready | before-restore-* | before-recovery-* | lost+found) ;;
       *) in_data mv "$file" aside.new/ ;;
     esac
   done
+  # This file goes last, because it shows the manager that old data is left.
+  [ ! -e "$data/membership" ] || in_data mv membership aside.new/
   if [ -n "$(ls -A "$data/aside.new")" ]; then in_data mv aside.new "$1"; else in_data rmdir aside.new; fi
   sync "$data"
 }
@@ -63,4 +74,15 @@ set_aside() {
 use_backup() {
   in_data sh -c 'mv restore.ready/* . && rmdir restore.ready'
   sync "$data"
+}
+
+# reclaim FOLDER. Makes the host of a removed node ready for this instance, and keeps the node's data in the folder.
+reclaim() {
+  owner=$(cat "$base/instance")
+  [ "${owner##*.}" = "${instance##*.}" ] || fail "this host belongs to the instance $owner"
+  stop
+  unregister
+  rm -f "$base/current" "$base/good"
+  echo "$instance" >"$base/instance"
+  set_aside "$1"
 }

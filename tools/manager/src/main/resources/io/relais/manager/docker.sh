@@ -5,6 +5,12 @@ user=10001
 as_service="setpriv --reuid $user --regid $user --clear-groups"
 confined="--read-only --cap-drop all --security-opt no-new-privileges --volume $base:$base:ro"
 
+runner_programs="getent setpriv"
+
+require_runner() {
+  $as_service true 2>/dev/null || fail "setpriv on this host has no --reuid, like that of BusyBox; install the setpriv of util-linux"
+}
+
 has_docker() { command -v docker >/dev/null && docker version >/dev/null 2>&1; }
 
 has_container() { has_docker && docker container inspect relais >/dev/null 2>&1; }

@@ -1,6 +1,10 @@
 # Another broker in a container. It follows docker.sh, and emqx.sh or mosquitto.sh follows it.
 # The container has its own network, so that only the ports in the release's file ports.txt are open.
 
+# The manager does not touch the data of another broker, so it needs no setpriv.
+runner_programs=getent
+require_runner() { :; }
+
 # Only root can enter the folders. The container gets single files and a subfolder.
 prepare() {
   (umask 022 && mkdir -p "$base")

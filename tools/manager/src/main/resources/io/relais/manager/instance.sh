@@ -5,7 +5,7 @@
 #   releases/ID/   the files of a release
 #   current        a link to the release that runs. It changes only while Relais is stopped
 #   good           a link to the last release that has passed the tests
-# The manager sets $instance, $runner, $base, $data and $programs. Every function can be cut off and run again.
+# The manager sets $instance, $runner, $provider, $base, $data and $programs. Every function can be cut off and run again.
 set -eu
 umask 077
 export LC_ALL=C.UTF-8 PATH="$PATH:/usr/sbin:/sbin"
@@ -28,7 +28,7 @@ flush() { find "$1" -type f -exec sync {} +; }
 
 # Prints what is there. Changes nothing.
 survey() {
-  is_ours || return 0
+  is_ours || { survey_other; return; }
   [ ! -s "$base/runner" ] || [ "$(cat "$base/runner")" = "$runner" ] ||
     fail "it was installed with different software than the group's file specifies; restore the previous value"
   echo "claimed=true"
@@ -43,6 +43,32 @@ survey() {
   echo "dashboard=$(contents "$base/current/relais.yaml" | sed -n '/^admin:/{n;s/.*:\([0-9]*\).*/\1/p;}')"
   ! has_joined || echo "joined=true"
   ! has_joined && ! grep -qs '^cluster:' "$base/current/relais.yaml" || echo "clustered=true"
+  members
+}
+
+# Prints which other instance this host belongs to, if any.
+survey_other() {
+  [ -s "$base/instance" ] || { require_no_orphan; return; }
+  echo "owner=$(cat "$base/instance")"
+  members
+}
+
+require_no_orphan() { :; }
+
+# Prints what the data and the configuration of the node say about its cluster. The node need not run.
+members() {
+  contents "$data/membership" | sed 's/^/membership=/'
+  contents "$base/current/relais.yaml" | sed -n '/^cluster:/,$s/^/configuration=/p'
+  contents "$base/current/authority.crt" | sed 's/^/authority=/'
+}
+
+# Prints the files from which the group can be rebuilt, whichever instance this host belongs to. They contain private keys.
+describe() {
+  [ -s "$base/instance" ] || return 0
+  members
+  for file in "$base/instance" "$base/runner" "$base/provider" "$base"/current/*; do
+    [ ! -f "$file" ] || base64 <"$file" | sed "s/^/file:${file##*/}=/"
+  done
 }
 
 # Whether the data is that of a cluster. A single node refuses such data.
@@ -84,9 +110,21 @@ await_boot() {
 # Notices files that somebody has changed or deleted.
 checksum() { for file in "$1"/*.* "$1/environment"; do contents "$file"; done | cksum; }
 
+# require_programs [PROGRAM]... Names all programs that these scripts need and the host lacks.
+require_programs() {
+  missing=
+  for program in awk cksum find grep install readlink sed sort stat sync tr "$@" ${runner_programs-}; do
+    command -v "$program" >/dev/null || missing="$missing, $program"
+  done
+  [ -z "$missing" ] || fail "this host lacks programs that the manager needs: ${missing#, }. Install them with the host's package manager"
+  require_runner
+}
+
+require_runner() { :; }
+
 require_free() {
   ! is_ours || return 0
-  [ ! -s "$base/instance" ] || fail "this host already belongs to the instance $(cat "$base/instance"); remove it from that group first. If it was removed as lost, reinstall the host"
+  [ ! -s "$base/instance" ] || fail "this host already belongs to the instance $(cat "$base/instance")"
   require_fit
   [ ! -d "$data" ] || [ -z "$(ls -A "$data" | grep -vx lost+found)" ] || fail "$data contains data from another Relais installation; move it away first"
 }
@@ -135,6 +173,7 @@ configure() {
   prepare
   mkdir -p "$release"
   echo "$runner" >"$base/runner"
+  echo "$provider" >"$base/provider"
   rm -f "$release/stamp"
   while [ $# -gt 0 ]; do
     printf %s "$2" >"$release/.new"
@@ -180,7 +219,7 @@ uninstall() {
   stop
   unregister
   for package in $(packages); do delete_package "$package"; done
-  rm -rf "${programs:?}"/.new.* "$base/releases" "$base/current" "$base/good" "$base/runner"
+  rm -rf "${programs:?}"/.new.* "$base/releases" "$base/current" "$base/good" "$base/runner" "$base/provider"
   [ "$1" = delete ] || return 0
   [ ! -d "$data" ] || find "$data/" -mindepth 1 ! -path "$data/lost+found*" -delete
   rm "$base/instance"

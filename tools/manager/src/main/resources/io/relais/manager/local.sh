@@ -2,6 +2,12 @@
 
 require_fit() { :; }
 
+# A node keeps running if its folder is moved or deleted. The path goes through the input, so that grep does not find itself.
+require_no_orphan() {
+  orphan=$(echo "$base/current/relais.yaml" | grep -lsaFf - /proc/[0-9]*/cmdline | cut -d/ -f3 | head -n 1)
+  [ -z "$orphan" ] || fail "process $orphan still runs this instance, but $base is gone, with the data. Put the group's folder back. \`relais manager adopt\` cannot rebuild it, so otherwise end that process"
+}
+
 prepare() { mkdir -p "$base"; }
 
 create_data() { mkdir -p "$data"; }

@@ -2,6 +2,7 @@
 
 unit=/etc/systemd/system/relais.service
 as_service="runuser -u relais --"
+runner_programs="runuser useradd"
 
 require_fit() {
   [ -d /run/systemd/system ] || fail "this host does not run systemd; create the group with --software docker"

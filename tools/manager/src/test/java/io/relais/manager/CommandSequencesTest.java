@@ -1,14 +1,19 @@
 package io.relais.manager;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.manager.adoption.GroupExport;
 import io.relais.manager.group.Backup;
 import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
 import io.relais.manager.group.Home;
+import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -19,11 +24,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs random sequences of all commands, with typos, login scripts that print output, lost
-/// connections and a killed manager. The test never uses `--force`. It checks these invariants:
+/// connections, a killed manager, and a group folder that is lost or replaced with an older copy.
+/// The test never uses `--force`. It checks these invariants:
 ///
 /// - A command that succeeds has had its effect.
 /// - After a mistake or a transient failure, the corrected or repeated command succeeds.
 /// - Keys and backups are kept while a node runs, and only a restore loses messages.
+/// - A folder that does not know all members changes no host.
 ///
 /// `-Drelais.sequences=N` runs more sequences.
 @Tag("modules")
@@ -31,15 +38,19 @@ class CommandSequencesTest {
   private static final int COMMANDS = 10;
   private static final String TYPO = "typo";
   private static final List<String> GREETINGS =
-      List.of("", "Welcome", "claimed=true\nprocess=stopped\n", "recovered\nyes");
+      List.of("", "Welcome", "claimed=true\nprocess=stopped\n", "succeeded\nyes");
 
   private interface Check {
     void run() throws IOException;
   }
 
+  /// A copy of the manager's files, and the hosts that the group had at that time.
+  private record Copy(Path folder, List<FakeHost> hosts) {}
+
   @RegisterExtension final User user = new User();
 
   private final List<String> history = new ArrayList<>();
+  private final List<Copy> copies = new ArrayList<>();
   private final List<Path> backups = new ArrayList<>();
   private final List<Integer> messagesInBackups = new ArrayList<>();
   private Random random = new Random(0);
@@ -65,6 +76,9 @@ class CommandSequencesTest {
         messages++;
         runAnyCommand();
         assertServing();
+        if (random.nextInt(4) == 0) {
+          copies.add(new Copy(user.copiesState(), hosts()));
+        }
       }
       destroy();
     } catch (AssertionError | IOException e) {
@@ -73,7 +87,7 @@ class CommandSequencesTest {
   }
 
   private void runAnyCommand() throws IOException {
-    switch (random.nextInt(12)) {
+    switch (random.nextInt(15)) {
       case 0, 1 -> add();
       case 2 -> remove();
       case 3 -> upgrade();
@@ -84,6 +98,8 @@ class CommandSequencesTest {
       case 8 -> backUp();
       case 9 -> restore();
       case 10 -> recover();
+      case 11 -> loseFolder();
+      case 12, 13 -> useOlderCopy();
       default -> uninstallAndInstall();
     }
   }
@@ -257,6 +273,93 @@ class CommandSequencesTest {
           assertThat(all).allMatch(FakeHost::isBare);
           assertThat(user.files.folder()).doesNotExist();
         });
+  }
+
+  // ---- the manager's folder
+
+  private void loseFolder() throws IOException {
+    history.add("lose the folder");
+    List<FakeHost> all = hosts();
+    Path current = user.copiesState();
+    List<User.Command> commands = new ArrayList<>(changes());
+    commands.add(group -> group.stop(List.of()));
+    commands.add(group -> group.start(List.of()));
+    Home.delete(user.files.folder());
+
+    assertRefused(commands, all);
+    repairFolder(current, all);
+  }
+
+  private void useOlderCopy() throws IOException {
+    List<FakeHost> before = hosts();
+    List<Copy> outdated = copies.stream().filter(copy -> !copy.hosts.containsAll(before)).toList();
+    Copy older = outdated.isEmpty() ? new Copy(user.copiesState(), before) : pick(outdated);
+    if (outdated.isEmpty() || Collections.disjoint(older.hosts, before)) {
+      older = new Copy(user.copiesState(), before);
+      add();
+    }
+    history.add("use an older copy");
+    List<FakeHost> all = hosts();
+    List<User.Command> commands = changes();
+    Path current = user.copiesState();
+    user.replacesState(older.folder);
+
+    assertRefused(commands, all);
+    repairFolder(current, all);
+  }
+
+  private List<User.Command> changes() throws IOException {
+    Path backup = user.folder.resolve("elsewhere.zip");
+    user.runs(group -> group.backUp(backup));
+    return List.of(
+        group -> group.restore(new Backup(backup, new Backup.NoKey()), List.of(), false),
+        group -> group.destroy(false, false),
+        group -> group.restart(List.of()),
+        ManagedGroup::apply,
+        user.upgrade("0.9"));
+  }
+
+  private void assertRefused(List<User.Command> commands, List<FakeHost> all) {
+    List<Integer> starts = all.stream().map(host -> host.starts).toList();
+    for (int i = 0; i < 3; i++) {
+      assertThat(user.tries(pick(commands), -1)).as("a command succeeded").isFalse();
+    }
+    assertThat(all).allMatch(FakeHost::isRunning);
+    assertThat(all).extracting(host -> host.starts).isEqualTo(starts);
+  }
+
+  private void repairFolder(Path current, List<FakeHost> hosts) throws IOException {
+    if (random.nextBoolean()) {
+      history.add("put the folder back");
+      user.replacesState(current);
+      return;
+    }
+    List<String> all = hosts.stream().map(host -> "root@" + host.address).toList();
+    List<Integer> starts = hosts.stream().map(host -> host.starts).toList();
+    if (random.nextBoolean()) {
+      Files.delete(user.files.file());
+    }
+    // The user has kept the backups elsewhere, and their passphrase in an export.
+    Path kept = current.resolve(user.files.folder().getFileName());
+    List<Path> keptBackups = List.copyOf(backups);
+    backups.clear();
+    history.add("adopt");
+    if (!tryWithFault(group -> group.adopt(all, List.of()))) {
+      history.add("adopt again");
+    }
+    user.runs(group -> group.adopt(all, List.of()));
+    user.runs(ManagedGroup::apply);
+    assertThat(hosts()).hasSameElementsAs(hosts);
+    assertThat(hosts).extracting(host -> host.starts).isEqualTo(starts);
+
+    var old = new GroupFiles(new Home(current, user.files.home().cache()), user.files.name());
+    GroupExport export = GroupExport.of(old, new Secrets(old));
+    user.runs(group -> group.importFrom(export));
+    for (Path backup : keptBackups) {
+      Home.createPrivate(backup.getParent());
+      Files.copy(kept.resolve("backups").resolve(backup.getFileName()), backup, REPLACE_EXISTING);
+      backups.add(backup);
+    }
   }
 
   // ---- the invariants

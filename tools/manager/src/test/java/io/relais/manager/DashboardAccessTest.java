@@ -7,9 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.manager.group.Group;
 import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Instance;
+import io.relais.manager.secrets.CertificateAuthority;
+import io.relais.manager.secrets.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,6 +115,32 @@ class DashboardAccessTest {
 
     assertThat(user.fails(ManagedGroup::apply))
         .containsAnyOf("the manager sets 'admin.", "section");
+  }
+
+  @Test
+  void the_dashboard_has_the_users_certificate_or_a_fingerprint() throws IOException {
+    user.installs("a", "b");
+    user.host("b").ownCertificate =
+        CertificateAuthority.create("own", Duration.ofDays(1))
+            .issueServer(List.of("mqtt.example.com"));
+    user.edits(
+        text ->
+            text
+                + "  settings: {admin: {tls: {certificate: /etc/relais/own.crt}}}\ndashboard: https\n");
+
+    user.runs(ManagedGroup::apply);
+
+    assertThat(adminSettings("b").at("/tls/certificate").asString())
+        .isEqualTo("/etc/relais/own.crt");
+    assertThat(user.host("b").file("dashboard.key")).isEmpty();
+    assertThat(addresses()).containsExactly("https://a:18083", "https://b:18083");
+    try (ManagedGroup group = user.manager(false)) {
+      List<Instance> all = group.group().instances();
+      assertThat(group.dashboardFingerprint(all.getFirst()))
+          .matches("(\\p{XDigit}{2}:){31}\\p{XDigit}{2}")
+          .isEqualTo(Certificates.fingerprint(user.host("a").file("dashboard.crt")));
+      assertThat(group.dashboardFingerprint(all.getLast())).isNull();
+    }
   }
 
   @Test

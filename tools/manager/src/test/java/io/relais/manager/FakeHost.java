@@ -1,14 +1,17 @@
 package io.relais.manager;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.api.Json;
 import io.relais.manager.group.GroupFiles;
 import io.relais.manager.host.Host;
 import io.relais.manager.host.Programs;
 import io.relais.manager.host.Script;
 import io.relais.manager.release.PackageCache;
+import io.relais.manager.secrets.CertificateAuthority;
 import io.relais.runtime.FakeHttpServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -22,9 +25,11 @@ import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
@@ -35,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +121,15 @@ public final class FakeHost implements Host {
 
   int starts;
 
+  /// The `membership` file in the node's data. It counts only while `hasJoined` is set.
+  String membership = "";
+
+  final Set<String> missingPrograms = ConcurrentHashMap.newKeySet();
+  private Map<String, String> runnerFiles = Map.of();
+
+  /// The certificate that the user has put on this host as `own.crt`.
+  CertificateAuthority.@Nullable Issued ownCertificate;
+
   private final FakeNodes nodes;
   private final FakeHttpServer api;
   private @Nullable FakeHttpServer secureApi;
@@ -188,6 +203,10 @@ public final class FakeHost implements Host {
     }
     synchronized (nodes) {
       try {
+        if (call.getFirst().equals("configure")) {
+          runnerFiles =
+              Map.of("runner", variable("runner", text), "provider", variable("provider", text));
+        }
         return new Programs.Result(0, perform(variable("instance", text), call), "");
       } catch (IOException refusal) {
         return new Programs.Result(1, "", String.valueOf(refusal.getMessage()));
@@ -220,7 +239,9 @@ public final class FakeHost implements Host {
 
   private String perform(String instance, List<String> call) throws IOException {
     return switch (call.getFirst()) {
-      case "survey" -> owner.equals(instance) ? survey() : "";
+      case "survey" -> owner.equals(instance) ? survey() : surveyOther();
+      case "describe" -> owner.isEmpty() ? "" : describe();
+      case "require_programs" -> requirePrograms(call);
       case "process" -> process;
       case "owns_port" -> isRunning() && ownsPort ? "yes" : "";
       case "reaches" -> reachesOthers && nodes.acceptsPeersAt(call.get(1)) ? "yes" : "no";
@@ -251,7 +272,47 @@ public final class FakeHost implements Host {
     if (hasJoined || isClustered()) {
       lines.add("clustered=true");
     }
+    return lines + "\n" + members();
+  }
+
+  private String surveyOther() {
+    return owner.isEmpty() ? "" : "owner=" + owner + "\n" + members();
+  }
+
+  private String members() {
+    return prefixed("membership=", hasJoined ? membership : "")
+        + prefixed(
+            "configuration=",
+            isClustered() ? file("relais.yaml").replaceFirst("(?s).*\n(cluster:)", "$1") : "")
+        + prefixed("authority=", file("authority.crt"));
+  }
+
+  private static String prefixed(String prefix, String text) {
+    return text.lines().map(line -> prefix + line + "\n").collect(Collectors.joining());
+  }
+
+  private String describe() {
+    Map<String, String> all = new HashMap<>(Map.of("instance", owner, "package", packageId()));
+    Folder release = releases.get(current);
+    if (release != null) {
+      all.putAll(release.files);
+      all.putAll(runnerFiles);
+    }
+    var lines = new StringBuilder(members());
+    all.forEach(
+        (name, text) ->
+            lines.append(
+                prefixed(
+                    "file:" + name + "=",
+                    Base64.getMimeEncoder().encodeToString(text.getBytes(UTF_8)))));
     return lines.toString();
+  }
+
+  private String requirePrograms(List<String> call) throws IOException {
+    if (!Collections.disjoint(call, missingPrograms)) {
+      throw new IOException("this host lacks programs that the manager needs: " + missingPrograms);
+    }
+    return "";
   }
 
   private void change(String instance, List<String> call) throws IOException {
@@ -277,6 +338,13 @@ public final class FakeHost implements Host {
       case "suspend_node" -> good = "";
       case "set_aside" -> setDataAside();
       case "use_backup" -> useBackup();
+      case "reclaim" -> {
+        process = "stopped";
+        current = "";
+        good = "";
+        owner = instance;
+        setDataAside();
+      }
       case "uninstall" -> uninstall(call.get(1).equals("keep"));
       default -> throw new AssertionError("no such function: " + call);
     }
@@ -287,13 +355,30 @@ public final class FakeHost implements Host {
         Pattern.compile("with (\\d+) messages and the passphrase (\\w+)")
             .matcher(Files.readString(requireNonNull(input)));
     if (!backup.find()) {
-      throw new IOException("relais: This is not a backup");
+      return said(
+          false,
+          "relais: This is not a backup",
+          Map.of("result", "failed", "message", "This is not a backup"));
     }
     if (!passphrase.isEmpty() && !passphrase.equals(backup.group(2))) {
-      throw new IOException("relais: The passphrase is wrong");
+      return said(
+          false,
+          "relais: The passphrase is wrong",
+          Map.of("result", "wrong-passphrase", "message", "The passphrase is wrong"));
     }
     stagedMessages = Integer.parseInt(backup.group(1));
-    return passphrase.isEmpty() && keys.isEmpty() ? "secrets  encryption key is missing" : "OK";
+    boolean hasKeys = !passphrase.isEmpty() || !keys.isEmpty();
+    return said(
+        true,
+        hasKeys ? "OK" : "secrets  encryption key is missing",
+        Map.of("result", "restored", "hasAllKeys", hasKeys));
+  }
+
+  /// Version 1.0 prints sentences, and later versions print JSON.
+  private String said(boolean succeeded, String text, Map<String, Object> json) {
+    boolean isOld = packages.stream().allMatch(id -> id.startsWith("1.0-"));
+    return (succeeded ? "succeeded\n" : "failed\n")
+        + (isOld ? text : Json.MAPPER.writeValueAsString(json));
   }
 
   private void useBackup() {
@@ -308,12 +393,24 @@ public final class FakeHost implements Host {
   private String recoverData() {
     assertThat(isRunning()).as("%s runs", address).isFalse();
     if (isDataCorrupt) {
-      return "failed\nrelais: The data of this node cannot be recovered";
+      String reason = "The data of this node cannot be recovered";
+      return said(false, "relais: " + reason, Map.of("result", "failed", "message", reason));
     }
     hasRecovered = true;
     nodes.members.clear();
-    return "recovered\nhistory points   %d\nposition   %d\nlog time   %s\n\nThe previous files are kept"
-        .formatted(historyPoints, messages, Instant.ofEpochSecond(messages));
+    return said(
+        true,
+        "history points   %d\nposition   %d\nlog time   %s\n\nThe previous files are kept"
+            .formatted(historyPoints, messages, Instant.ofEpochSecond(messages)),
+        Map.of(
+            "result",
+            "recovered",
+            "historyPoints",
+            historyPoints,
+            "position",
+            messages,
+            "logTimeMillis",
+            1_000L * messages));
   }
 
   private void setDataAside() {
@@ -327,6 +424,7 @@ public final class FakeHost implements Host {
   void loseData() {
     hasData = false;
     hasJoined = false;
+    membership = "";
     hasRecovered = false;
     isDataCorrupt = false;
     messages = 0;
@@ -381,6 +479,10 @@ public final class FakeHost implements Host {
       owner = "";
       loseData();
     }
+  }
+
+  void belongsTo(String instance) {
+    owner = instance;
   }
 
   /// Simulates a reinstall of the operating system.
@@ -445,7 +547,8 @@ public final class FakeHost implements Host {
   }
 
   boolean hasHttps() {
-    return file("relais.yaml").contains("dashboard.crt");
+    return file("relais.yaml").contains("dashboard.crt")
+        || ownCertificate != null && file("relais.yaml").contains("own.crt");
   }
 
   /// Returns the HTTPS server for the API, which uses the certificate that the manager has written.
@@ -460,7 +563,11 @@ public final class FakeHost implements Host {
 
   private SSLContext tlsContext() throws IOException {
     try {
-      byte[] key = Base64.getMimeDecoder().decode(file("dashboard.key").replaceAll("--.*", ""));
+      CertificateAuthority.Issued issued =
+          Objects.requireNonNullElseGet(
+              ownCertificate,
+              () -> new CertificateAuthority.Issued(file("dashboard.crt"), file("dashboard.key")));
+      byte[] key = Base64.getMimeDecoder().decode(issued.keyPem().replaceAll("--.*", ""));
       KeyStore store = KeyStore.getInstance("JKS");
       store.load(null, null);
       store.setKeyEntry(
@@ -470,7 +577,7 @@ public final class FakeHost implements Host {
           new Certificate[] {
             CertificateFactory.getInstance("X.509")
                 .generateCertificate(
-                    new ByteArrayInputStream(file("dashboard.crt").getBytes(US_ASCII)))
+                    new ByteArrayInputStream(issued.certificatePem().getBytes(US_ASCII)))
           });
       var keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(store, new char[0]);

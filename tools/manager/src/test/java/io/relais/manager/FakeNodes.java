@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -61,6 +63,9 @@ final class FakeNodes {
 
   int wrongPasswords;
   private int lockedSignIns;
+  private UUID cluster = UUID.randomUUID();
+  private int version;
+  private final Map<String, Integer> joinedAt = new HashMap<>();
 
   /// The number of upcoming membership changes that will be refused.
   int refusals;
@@ -109,6 +114,9 @@ final class FakeNodes {
           .hasSizeLessThan(2)
           .allMatch(node -> node.hasRecovered || !node.hasJoined);
       clustered.forEach(node -> node.hasRecovered = false);
+      cluster = UUID.randomUUID();
+      joinedAt.clear();
+      version = 1;
       clustered.forEach(
           node -> members.put(node.name(), node.listedMembers().path(node.name()).asString()));
     }
@@ -116,10 +124,31 @@ final class FakeNodes {
   }
 
   private void admitMembers() {
-    running()
-        .forEach(host -> host.hasJoined |= members.containsKey(host.name()) && !host.blocksCluster);
+    running().stream().filter(host -> isMember(host) && !host.blocksCluster).forEach(this::admit);
     int newest = serving().stream().mapToInt(host -> host.messages).max().orElse(0);
     serving().forEach(host -> host.messages = newest);
+  }
+
+  /// A removed node cannot become a member again with its old data.
+  private boolean isMember(FakeHost host) {
+    return members.containsKey(host.name())
+        && (!host.membership.contains(cluster.toString())
+            || host.membership.contains(seat(host.name())));
+  }
+
+  private void admit(FakeHost host) {
+    host.hasJoined = true;
+    host.membership =
+        "relais cluster 2\nMEMBER\n%s\n%s\n%d 7\n".formatted(cluster, host.name(), version)
+            + members.keySet().stream().map(this::seat).collect(Collectors.joining());
+  }
+
+  private String seat(String name) {
+    return "%s %s %d\n"
+        .formatted(
+            name,
+            members.get(name).replaceFirst("\\[?(.*?)]?:(\\d+)$", "$1 $2"),
+            joinedAt.getOrDefault(name, 1));
   }
 
   private List<FakeHost> serving() {
@@ -132,7 +161,7 @@ final class FakeNodes {
   }
 
   private String state(FakeHost host) {
-    if (!host.isRunning() || (host.isClustered() && !host.hasJoined)) {
+    if (!host.isRunning() || (host.isClustered() && !(host.hasJoined && isMember(host)))) {
       return "gone";
     }
     if (host.hasJoined
@@ -304,12 +333,15 @@ final class FakeNodes {
     switch (name.isEmpty() ? call : call.replace(name, "*")) {
       case "POST " + NODES -> {
         members.put(body.path("id").asString(), body.path("address").asString());
+        joinedAt.put(body.path("id").asString(), ++version);
         admitMembers();
       }
       case "DELETE " + NODES + "/*" -> {
         members.remove(name);
         removalQuery = exchange.getRequestURI().getQuery();
         named(name).forEach(host -> host.process = "stopped");
+        version++;
+        admitMembers();
       }
       case "PUT " + NODES + "/*/drain" -> named(name).forEach(host -> host.isDraining = true);
       case "DELETE " + NODES + "/*/drain" -> named(name).forEach(host -> host.isDraining = false);

@@ -61,7 +61,7 @@ public final class FakeSurroundings implements ManagerEnvironment, AutoCloseable
   }
 
   @Override
-  public void connectToDashboard(URI url, String ca) throws IOException {
+  public void connectToDashboard(URI url, @Nullable String pem) throws IOException {
     FakeHost host = host(url.getHost());
     if (!host.isRunning() || host.hasFirewall || !host.hasHttps()) {
       throw new IOException("Connection refused");

@@ -105,7 +105,7 @@ class UpgradeTest {
 
     String output = user.fails(user.upgrade("2.0"));
 
-    assertThat(output).contains("lyon-3 is not ready after 5 s", "ports 7883 and 7983");
+    assertThat(output).contains("lyon-3 is not ready after 5 s", "on port 7883");
     assertThat(user.surroundings.hosts()).allMatch(host -> host.starts == 1);
   }
 

@@ -206,6 +206,26 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     Files.writeString(files.file(), change.apply(before));
   }
 
+  /// Copies the files of all groups, and returns the copy.
+  Path copiesState() throws IOException {
+    Path copy = folder.resolve("copy-" + UUID.randomUUID());
+    copy(files.home().state(), copy);
+    return copy;
+  }
+
+  /// Replaces the files of all groups with the result of [#copiesState].
+  void replacesState(Path copy) throws IOException {
+    Home.delete(files.home().state());
+    copy(copy, files.home().state());
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    Files.copy(from, to);
+    for (Path inside : Home.list(from)) {
+      copy(inside, to.resolve(inside.getFileName()));
+    }
+  }
+
   /// Deletes a node from the broker's definition file.
   public void removesFromFile(String name) throws IOException {
     files.write(files.read().without(name));

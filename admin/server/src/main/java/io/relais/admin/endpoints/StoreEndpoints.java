@@ -1,5 +1,7 @@
 package io.relais.admin.endpoints;
 
+import static io.relais.node.secrets.PassphraseEncryption.PASSPHRASE_MIN;
+
 import io.relais.api.BackupRequest;
 import io.relais.api.Role;
 import io.relais.api.StoredSecrets;
@@ -18,7 +20,6 @@ import org.slf4j.LoggerFactory;
 /// The endpoints for backups.
 public final class StoreEndpoints {
   private static final Logger LOG = LoggerFactory.getLogger(StoreEndpoints.class);
-  private static final int PASSPHRASE_MIN = 12;
 
   private final Node node;
 

@@ -53,9 +53,15 @@ public final class Recovery {
   /// @param entries the number of log entries that the recovery has applied
   /// @param lastEntry the index of the last log entry that the data contains, or -1 if unknown
   /// @param notes messages for the operator, for example about data that was left out
+  /// @param omitted the former members that the new cluster does not have
   /// @param kept the folder with the original files
   public record Result(
-      Target target, long entries, long lastEntry, List<String> notes, Path kept) {}
+      Target target,
+      long entries,
+      long lastEntry,
+      List<String> notes,
+      List<String> omitted,
+      Path kept) {}
 
   private final Clock clock;
   private final Path data;
@@ -126,9 +132,7 @@ public final class Recovery {
       entries = 0;
     }
     if (commandsIn(tables, false) == 0) {
-      throw new IOException(
-          "The node '%s' has no cluster data. Run this on a node that still has its disk"
-              .formatted(membership.node()));
+      throw new NoClusterDataException(membership.node());
     }
     if (membership.phase() == Membership.Phase.CLONE) {
       notes.add(
@@ -144,9 +148,7 @@ public final class Recovery {
           "This data belonged to %s, and now belongs to %s (node.id). If that is a mistake, run this again with the right configuration"
               .formatted(membership.node(), target.node));
     }
-    if (target.members != null) {
-      noteOmitted(target.members);
-    }
+
     var next = new NodeFiles(work, engines);
     PrivateFiles.createFolder(next.logFolder);
     Roster members = target.members;
@@ -172,20 +174,19 @@ public final class Recovery {
     Files.move(work, data.resolve(FINISHED), ATOMIC_MOVE);
     PrivateFiles.sync(data);
     finish(data);
-    return new Result(target, entries, lastEntry, List.copyOf(notes), archive);
+    return new Result(
+        target, entries, lastEntry, List.copyOf(notes), omitted(target.members), archive);
   }
 
-  /// Adds a note for the operator about former members that the new cluster omits. This happens
-  /// easily, because the configuration of a cluster's first node often lists only that node.
-  private void noteOmitted(Roster members) {
-    Set<String> omitted = new TreeSet<>(membership.roster().names());
-    omitted.removeAll(members.names());
-    omitted.remove(membership.node());
-    if (!omitted.isEmpty()) {
-      notes.add(
-          "The configuration does not list %s, so the new cluster has no such member. Stop each omitted node, and move its data directory away. To keep these members, list them in cluster.members, and run this again"
-              .formatted(String.join(" or ", omitted)));
-    }
+  /// Returns the former members that the new cluster omits. This happens easily, because the
+  /// configuration of a cluster's first node often lists only that node.
+  private List<String> omitted(@Nullable Roster members) {
+    return members == null
+        ? List.of()
+        : membership.roster().names().stream()
+            .filter(name -> !members.has(name) && !name.equals(membership.node()))
+            .sorted()
+            .toList();
   }
 
   /// Rebuilds the tables by applying the entries of the node's log.

@@ -42,7 +42,7 @@ public record BackupSecrets(
   public List<String> decryptKeys(String passphrase) throws IOException {
     String lines = keys == null ? "" : EncryptionKey.ofPassphrase(passphrase, salt).decrypt(keys);
     if (lines.equals(keys)) {
-      throw new IOException("The passphrase is wrong, so nothing was restored");
+      throw new WrongPassphraseException("The passphrase is wrong, so nothing was restored");
     }
     return lines.lines().toList();
   }

@@ -2,6 +2,7 @@ package io.relais.server.store;
 
 import io.relais.cluster.peer.Roster;
 import io.relais.cluster.startup.Engines;
+import io.relais.cluster.startup.NoClusterDataException;
 import io.relais.cluster.startup.Recovery;
 import io.relais.plugins.raft.Raft;
 import io.relais.plugins.rocksdb.RocksEngine;
@@ -26,15 +27,22 @@ public final class ClusterRecovery {
   ///   node is now a single node
   /// @param lastEntry the index of the last log entry that the recovered data contains, or -1 if
   ///   unknown
+  /// @param omitted the former members that the configuration does not list
   public record Recovered(
       String node,
       @Nullable List<String> others,
       long lastEntry,
       List<String> notes,
+      List<String> omitted,
       Path kept,
       StoreFiles.Checked checked) {}
 
   private ClusterRecovery() {}
+
+  /// Whether [#run] has failed because the node has no data of a cluster.
+  public static boolean isNoData(IOException failure) {
+    return failure instanceof NoClusterDataException;
+  }
 
   /// @param configuration gives the name of the recovered node and the members of its new cluster,
   ///   or null to keep the previous name and members
@@ -61,6 +69,7 @@ public final class ClusterRecovery {
             : members.names().stream().filter(member -> !member.equals(node)).toList(),
         result.lastEntry(),
         result.notes(),
+        result.omitted(),
         result.kept(),
         StoreFiles.check(path));
   }

@@ -412,10 +412,7 @@ class DataInspectionTest {
 
     var target = new Recovery.Target("n2", Roster.ofFounders(listed));
 
-    assertThat(Recovery.run(data, target, Set.of(), ENGINES).notes())
-        .singleElement()
-        .asString()
-        .contains("does not list n3");
+    assertThat(Recovery.run(data, target, Set.of(), ENGINES).omitted()).containsExactly("n3");
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.ApiClient;
 import io.relais.api.Json;
+import io.relais.manager.deployment.StagedBackup;
 import io.relais.server.store.StoreFiles;
 import io.relais.storage.Command;
 import io.relais.systemtests.EmbeddedRelais;
@@ -20,8 +21,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +122,27 @@ class SecretsTest {
         Duration.ofMinutes(2));
   }
 
+  /// Returns what the manager reads from the JSON of `store restore`. The manager must read the
+  /// same from the sentences, because they are all that older versions have.
+  private StagedBackup staged(WarmProgram program, Path backup, String... more) throws IOException {
+    List<StagedBackup> both = new ArrayList<>();
+    for (Stream<String> format : List.of(Stream.<String>of(), Stream.of("--json"))) {
+      WarmProgram.Ended ended =
+          restore(
+              program,
+              backup,
+              "staged-" + UUID.randomUUID(),
+              Stream.concat(format, Stream.of(more)).toArray(String[]::new));
+      both.add(
+          StagedBackup.parse((ended.code() == 0 ? "succeeded\n" : "failed\n") + ended.output()));
+    }
+    assertThat(both.getFirst())
+        .usingRecursiveComparison()
+        .ignoringFields("failure")
+        .isEqualTo(both.getLast());
+    return both.getLast();
+  }
+
   @Test
   @Tag("tools")
   void a_backup_reveals_no_secret_and_restores_secrets_with_the_key_or_a_passphrase()
@@ -213,7 +237,18 @@ class SecretsTest {
               "secrets            restored",
               "reaches outside    bridges.up, channel phone, telemetry.sinks.db, webhook w")
           .containsOnlyOnce("phone");
+
+      assertThat(staged(program, plain).hasAllKeys()).isFalse();
+      String passphrase = "--passphrase-file=" + passphraseFile;
+      assertThat(staged(program, withPassphrase, passphrase))
+          .isEqualTo(new StagedBackup(StagedBackup.Result.RESTORED, null, true, null));
+      assertThat(staged(program, plain, passphrase).result())
+          .isEqualTo(StagedBackup.Result.KEY_MISSING);
+      Files.writeString(passphraseFile, "another passphrase");
+      assertThat(staged(program, withPassphrase, passphrase).result())
+          .isEqualTo(StagedBackup.Result.WRONG_PASSPHRASE);
     }
+
     assertThat(List.of(key("with"), key("copied"))).containsOnly(key("data"));
 
     try (var relais = start("without")) {

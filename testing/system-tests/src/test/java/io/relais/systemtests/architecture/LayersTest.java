@@ -80,7 +80,7 @@ class LayersTest {
                   + " historyapi board"),
           new Stack(
               "io.relais.manager",
-              "group host secrets release terraform installation deployment cloud"));
+              "group host secrets release terraform installation deployment cloud adoption"));
 
   static final DescribedPredicate<JavaClass> IN_A_LAYER =
       DescribedPredicate.describe(

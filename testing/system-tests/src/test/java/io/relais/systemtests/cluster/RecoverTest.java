@@ -6,6 +6,7 @@ import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.manager.deployment.RecoveredLog;
 import io.relais.server.store.StoreFiles;
 import io.relais.storage.DataDirectory;
 import io.relais.testkit.Commands;
@@ -89,7 +90,13 @@ class RecoverTest {
     Path data = cluster.home().resolve("n1");
     DataDirectory.delete(data.resolve("state"));
     Commands.run("cp", "-a", data.toString(), data + "-copy");
+    Commands.run("cp", "-a", data.toString(), data + "-json");
     String fullRecovery = cluster.run("cluster", "recover", data + "-copy");
+    // Earlier managers read the sentences, so they must say the same as the JSON.
+    String json = cluster.run("cluster", "recover", "--json", data + "-json");
+    assertThat(json).contains("\"result\":\"recovered\"", "\"retainedMessages\":2");
+    assertThat(RecoveredLog.parse("succeeded\n" + fullRecovery))
+        .isEqualTo(RecoveredLog.parse("succeeded\n" + json));
     String last =
         Pattern.compile("up to entry (\\d+)")
             .matcher(fullRecovery)

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.api.ApiClient;
 import io.relais.api.ApiFailure;
+import io.relais.manager.group.Home;
+import io.relais.manager.secrets.Certificates;
 import io.relais.testkit.Commands;
 import io.relais.testkit.Hosts;
 import io.relais.testkit.MqttSocket;
@@ -13,7 +15,9 @@ import io.relais.testkit.Packages;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +81,8 @@ class SshGroupTest {
   }
 
   @Test
-  void a_cluster_with_an_open_dashboard_is_backed_up_recovered_and_restored() throws IOException {
+  void a_cluster_with_an_open_dashboard_is_backed_up_adopted_recovered_and_restored()
+      throws IOException {
     try (Hosts hosts = Hosts.start(3)) {
       Hosts.Host a = hosts.host(0);
       Hosts.Host b = hosts.host(1);
@@ -104,6 +109,14 @@ class SshGroupTest {
         backup = Shell.find("The backup is (.*)", shell.works("backup"));
         api.call("POST", "/api/v1/publish", Map.of("topic", "orders", "payload", "new", "qos", 1));
       }
+      Path kept = Files.move(Path.of(backup), shell.state.resolveSibling("kept.zip"));
+      Home.delete(shell.state);
+      assertThat(
+              shell.works("adopt", "-i", hosts.key(), "--hosts", "root@%s,root@%s".formatted(a, b)))
+          .contains("warning: lyon-3 (" + c + ":7883) belongs to the cluster");
+      assertThat(shell.fails("restore", kept, "--yes"))
+          .contains("--hosts USER@" + c + " --group lyon`");
+      shell.works("adopt", "--host", "root@" + c);
       assertThat(shell.fails("recover", "--yes"))
           .contains("A majority of the instances is running");
 
@@ -115,9 +128,127 @@ class SshGroupTest {
       assertDelivered(c, "old", "new");
 
       assertThat(shell.fails("restore", hosts.key(), "--yes")).contains("No data was replaced");
-      assertThat(shell.works("restore", backup, "--yes")).doesNotContain("FAILED");
+      assertThat(shell.works("restore", kept, "--yes")).doesNotContain("FAILED");
       assertDelivered(c, "old");
       assertThat(c.run("ls -d /var/lib/relais/before-*/state").lines()).hasSize(2);
+    }
+  }
+
+  @Test
+  void a_tls_device_gets_its_message_after_the_loss_of_the_folder_and_of_all_hosts()
+      throws IOException {
+    try (Hosts hosts = Hosts.start(2)) {
+      Hosts.Host old = hosts.host(0);
+      Hosts.Host next = hosts.host(1);
+      Path elsewhere = Files.createDirectory(shell.state.resolveSibling("elsewhere"));
+      Path export = elsewhere.resolve("lyon.export");
+      Path backup = elsewhere.resolve("lyon.zip");
+      Path passphrase = Files.writeString(elsewhere.resolve("passphrase"), "a long passphrase\n");
+      assertThat(
+              shell.works(
+                  "create",
+                  "-i",
+                  hosts.key(),
+                  "--host",
+                  "root@" + old,
+                  "--devices",
+                  "tls",
+                  "--dashboard",
+                  "https"))
+          .contains("`relais manager export FILE --group lyon`");
+      shell.edit(text -> text + Shell.QUICK + "settings: {limits: {queue-messages: 4711}}\n");
+      String installed = shell.works("install", "--package", Packages.archive());
+      assertThat(installed)
+          .contains(Certificates.fingerprint(old.run("cat /etc/relais/current/dashboard.crt")))
+          .doesNotContain("FAILED");
+      Path ca =
+          Files.copy(
+              shell.state.resolve("lyon.d/devices-authority.crt"), elsewhere.resolve("ca.crt"));
+      try (ApiClient api = shell.api("https://" + old + ":18083")) {
+        api.signIn("admin", Shell.find("password: (\\S+)", installed));
+        api.call(
+            "POST",
+            "/api/v1/users",
+            Map.of("username", Traffic.USER, "password", Traffic.PASSWORD));
+        subscribeWithTls(old, ca, "-E");
+        api.call(
+            "POST", "/api/v1/publish", Map.of("topic", "orders", "payload", "queued", "qos", 1));
+      }
+      shell.works("export", export, "--passphrase-file", passphrase);
+      shell.works("backup", backup);
+
+      Home.delete(shell.state.resolve("lyon.d"));
+      assertThat(shell.fails("stop")).contains("`relais manager adopt --group lyon`");
+      assertThat(shell.fails("destroy", "--yes")).contains("`relais manager adopt --group lyon`");
+      assertThat(shell.works("adopt")).contains("The CA of the devices");
+      assertThat(shell.works("apply")).doesNotContain("FAILED", "start", "write the configuration");
+
+      old.kill();
+      shell.works("import", export, "--passphrase-file", passphrase);
+      assertThat(
+              shell.works(
+                  "restore",
+                  backup,
+                  "--lost",
+                  "lyon-1",
+                  "--hosts",
+                  "root@" + next,
+                  "--package",
+                  Packages.archive(),
+                  "--yes"))
+          .containsPattern("a backup from 20[-\\d :]+ UTC")
+          .doesNotContain("FAILED");
+
+      assertThat(subscribeWithTls(next, ca, "-C", "1")).isEqualTo("queued\n");
+      assertThat(next.run("cat /etc/relais/current/relais.yaml")).contains("queue-messages: 4711");
+    }
+  }
+
+  private static String subscribeWithTls(Hosts.Host host, Path ca, String... more) {
+    List<String> command =
+        new ArrayList<>(
+            List.of("mosquitto_sub -p 8883 -c -i sleeper -q 1 -t orders -W 30".split(" ", -1)));
+    command.addAll(
+        List.of(
+            "-h",
+            host.address(),
+            "--cafile",
+            ca.toString(),
+            "-u",
+            Traffic.USER,
+            "-P",
+            Traffic.PASSWORD));
+    command.addAll(List.of(more));
+    return Commands.run(command.toArray(String[]::new));
+  }
+
+  @Test
+  @Tag("release")
+  void a_host_that_returns_after_a_forced_removal_rests_and_can_be_added_again()
+      throws IOException {
+    try (Hosts hosts = Hosts.start(3)) {
+      Hosts.Host c = hosts.host(2);
+      String all = "root@%s,root@%s,root@%s".formatted(hosts.host(0), hosts.host(1), c);
+      shell.works("create", "-i", hosts.key(), "--hosts", all);
+      shell.edit(text -> text + Shell.QUICK);
+      shell.works("install", "--package", Packages.archive());
+      c.kill();
+      shell.works("remove", "lyon-3", "--force", "--yes");
+
+      c.boot();
+      String state = "systemctl show relais --value -p SubState";
+      await()
+          .atMost(Shell.TIMEOUT)
+          .until(
+              () ->
+                  c.run("journalctl -u relais").contains("was removed")
+                      && c.run(state).matches("dead|failed"));
+      c.run("systemctl start --no-block relais");
+      await().atMost(Shell.TIMEOUT).until(() -> c.run(state).equals("failed"));
+
+      assertThat(shell.works("add", "--host", "root@" + c)).doesNotContain("FAILED");
+      assertThat(shell.column("role")).containsExactlyInAnyOrder("leader", "follower", "follower");
+      assertThat(c.run("ls /var/lib/relais/before-recovery-*")).contains("membership");
     }
   }
 

@@ -9,6 +9,7 @@ import io.relais.cli.screens.Browser;
 import io.relais.cli.screens.Screens;
 import io.relais.manager.GroupStatus;
 import io.relais.manager.ManagedGroup;
+import io.relais.manager.adoption.GroupExport;
 import io.relais.manager.group.Backup;
 import io.relais.manager.group.Group;
 import io.relais.manager.group.GroupBusyException;
@@ -28,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -89,6 +89,9 @@ public final class ManagerCommand implements Callable<Integer> {
   /// Additional advice to print after a failure.
   private volatile String alternative = "";
 
+  /// The group that the command works on, or null until that is known.
+  private volatile @Nullable String groupName;
+
   private ManagerCommand(String version) {
     this.version = version;
   }
@@ -104,6 +107,25 @@ public final class ManagerCommand implements Callable<Integer> {
         .values()
         .forEach(subcommand -> subcommand.getCommandSpec().usageMessage().abbreviateSynopsis(true));
     return command;
+  }
+
+  /// Completes the commands in an error message, if a subcommand of `relais manager` has failed.
+  public static String withGroup(String message, CommandLine failed) {
+    CommandLine parent = failed.getParent();
+    return parent != null && parent.getCommand() instanceof ManagerCommand manager
+        ? manager.withGroup(message)
+        : message;
+  }
+
+  private String withGroup(String message) {
+    String name = groupName;
+    return name == null ? message : QuotedCommands.withGroup(message, name);
+  }
+
+  private GroupFiles files(GroupOption option) throws IOException {
+    GroupFiles files = option.files();
+    groupName = files.name();
+    return files;
   }
 
   @Override
@@ -161,7 +183,87 @@ public final class ManagerCommand implements Callable<Integer> {
           } else if (!options.dryRun) {
             print("Next: " + program() + " manager install --group " + name);
           }
+          if (!install && !options.dryRun) {
+            adviseExport(created);
+          }
         });
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Takes over a running group: rebuilds its file and folder from its hosts.")
+  void adopt(
+      @Mixin ChangeOptions options,
+      @Option(
+              names = {"--host", "--hosts"},
+              split = ",",
+              paramLabel = "[USER@]HOST",
+              description = "A host of the group that is not in the group's file. Repeatable.")
+          @Nullable List<String> hosts,
+      @Mixin SshOptions ssh)
+      throws IOException {
+    if (options.group.name == null && Home.of(System.getenv()).groups().isEmpty()) {
+      throw new InvalidInputException("give the group a name with --group");
+    }
+    change(
+        options,
+        group -> {
+          group.adopt(orAll(hosts), ssh.arguments());
+          show(group, options);
+          if (!options.dryRun) {
+            print("\nThe group's file is " + options.group.files().file());
+            print(
+                "If someone else may have the old folder, see \"If the folder is lost\" in docs/manager.md.");
+            adviseExport(group.group());
+          }
+        });
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description =
+          "Writes the group's settings, CAs and keys to an encrypted file. Keep it with your backups.")
+  void export(
+      @Mixin GroupOption option,
+      @Parameters(paramLabel = "FILE", description = "The file to create.") Path file,
+      @Mixin ExportFile encryption)
+      throws IOException {
+    GroupFiles files = files(option);
+    var _ = files.read(); // fails before the prompt if there is no such group
+    String passphrase = encryption.newPassphrase(file, !option.yes);
+    try (ManagedGroup group = openForReading(files, option)) {
+      GroupExport export = group.export();
+      ExportFile.write(export, file, passphrase);
+      print(
+          "Wrote "
+              + file
+              + ". It has no messages or users, so keep it with a backup on another machine.");
+      if (!export.hasDevicesAuthority()) {
+        print(
+            "warning: the group lacks the CA of its devices, and so does this file. Keep any earlier export");
+      }
+    }
+  }
+
+  @Command(
+      name = "import",
+      mixinStandardHelpOptions = true,
+      description =
+          "Brings a group back from an export. An existing group gets only the devices' CA and the passphrase of the backups.")
+  void importGroup(
+      @Mixin ChangeOptions options,
+      @Parameters(paramLabel = "FILE", description = "A file from 'relais manager export'.")
+          Path file,
+      @Mixin ExportFile encryption)
+      throws IOException {
+    GroupExport export = encryption.read(file, !options.group.yes);
+    if (options.group.name != null && !options.group.name.equals(export.group())) {
+      throw new InvalidInputException(
+          "%1$s is an export of the group '%2$s'; use --group %2$s"
+              .formatted(file, export.group()));
+    }
+    options.group.name = export.group();
+    change(options, group -> group.importFrom(export));
   }
 
   @Command(
@@ -346,11 +448,25 @@ public final class ManagerCommand implements Callable<Integer> {
       @Option(
               names = "--new-authority",
               description = "Also replace the CA, which invalidates all earlier certificates.")
-          boolean newAuthority)
+          boolean newAuthority,
+      @Option(
+              names = "--devices",
+              description =
+                  "Instead, renew the certificates for devices and browsers. If their CA is lost, create a new one.")
+          boolean forDevices)
       throws IOException {
+    if (newAuthority && forDevices) {
+      throw new InvalidInputException(
+          "--new-authority is for the cluster's CA; use it without --devices");
+    }
     change(
         options,
         group -> {
+          if (forDevices) {
+            group.renewForDevices();
+            summarize(group, options);
+            return;
+          }
           group.renew(newAuthority);
           show(group, options);
         });
@@ -380,7 +496,10 @@ public final class ManagerCommand implements Callable<Integer> {
           if (!options.dryRun) {
             print("The backup is " + file);
             if (Files.exists(files.backupPassphrase())) {
-              print("To restore its secrets elsewhere, also keep " + files.backupPassphrase());
+              print(
+                  "To restore its secrets elsewhere, also keep "
+                      + files.backupPassphrase()
+                      + ", or the file of `relais manager export FILE`");
             }
           }
         });
@@ -394,7 +513,19 @@ public final class ManagerCommand implements Callable<Integer> {
       @Parameters(paramLabel = "FILE", description = "A backup of this group, or of any node.")
           Path file,
       @Mixin BackupKeyOptions key,
-      @Mixin DisasterOptions disaster)
+      @Mixin DisasterOptions disaster,
+      @Option(
+              names = {"--host", "--hosts"},
+              split = ",",
+              paramLabel = "[USER@]HOST",
+              description = "A new machine that takes the place of a lost host. Repeatable.")
+          @Nullable List<String> hosts,
+      @Option(
+              names = "--package",
+              paramLabel = "FILE",
+              description =
+                  "An archive or image from 'relais package'. Default: the group's package, otherwise this program.")
+          @Nullable Path packageFile)
       throws IOException {
     Path groupBackup = options.group.files().backups().resolve(file);
     var backup =
@@ -403,7 +534,7 @@ public final class ManagerCommand implements Callable<Integer> {
     change(
         options,
         group -> {
-          group.restore(backup, disaster.lost, disaster.force);
+          group.restore(backup, disaster.lost, disaster.force, orAll(hosts), packageFile);
           summarize(group, options);
         });
   }
@@ -422,7 +553,8 @@ public final class ManagerCommand implements Callable<Integer> {
             print(
                 "To tolerate failures again, add two instances with: "
                     + program()
-                    + " manager add");
+                    + " manager add --group "
+                    + groupName);
           }
         });
   }
@@ -450,7 +582,7 @@ public final class ManagerCommand implements Callable<Integer> {
                 .collect(Collectors.joining(", "))
             + (keepData
                 ? ", but not their data."
-                : " with all messages, users, history and backups."),
+                : " with all messages, users, history and backups, and the CA that devices trust."),
         files.name());
     change(options, group -> group.destroy(keepData, force));
   }
@@ -472,6 +604,7 @@ public final class ManagerCommand implements Callable<Integer> {
         all.add(new GroupStatus(files.name(), null, List.of(), e.getMessage()));
       }
     }
+    groupName = option.name;
     if (json) {
       print(Json.MAPPER.writeValueAsString(all));
     } else if (all.isEmpty()) {
@@ -503,6 +636,7 @@ public final class ManagerCommand implements Callable<Integer> {
         adviseOnOutage(group, status);
         print("\nThe group's file is " + option.files().file());
         printCaFile(group.group(), option.files());
+        describeDashboard(group, option.files());
       }
       boolean isHealthy =
           status.instances().stream()
@@ -543,7 +677,7 @@ public final class ManagerCommand implements Callable<Integer> {
                   + option.files().firstPassword()
               : EMQX_SIGN_IN);
       if (url.getScheme().equals("https")) {
-        describeDashboard(group.group(), option.files());
+        describeDashboard(group, option.files());
       }
       if (!Browser.tryOpen(url)) {
         print(
@@ -632,6 +766,7 @@ public final class ManagerCommand implements Callable<Integer> {
   }
 
   private ManagedGroup openForReading(GroupFiles files, GroupOption option) {
+    groupName = files.name();
     return new ManagedGroup(
         files,
         new Terminal(spec.commandLine().getOut(), Terminal.Shows.NOTHING, !option.yes),
@@ -641,12 +776,13 @@ public final class ManagerCommand implements Callable<Integer> {
   /// Applies a change to a managed broker (a single node or a cluster). After a failure, reports
   /// what failed, what was done, and how to continue.
   private void change(ChangeOptions options, Change change) throws IOException {
-    GroupFiles files = options.group.files();
+    GroupFiles files = files(options.group);
     var terminal =
         new Terminal(
             spec.commandLine().getOut(),
             options.dryRun ? Terminal.Shows.PLAN : Terminal.Shows.PROGRESS,
-            !options.group.yes);
+            !options.group.yes,
+            this::withGroup);
     resume = files.exists() ? spec.root().commandLine().getParseResult().originalArgs() : null;
     Runtime.getRuntime()
         .addShutdownHook(
@@ -700,7 +836,7 @@ public final class ManagerCommand implements Callable<Integer> {
     show(group, options);
     if (!options.dryRun) {
       printCaFile(group.group(), options.group.files());
-      describeDashboard(group.group(), options.group.files());
+      describeDashboard(group, options.group.files());
     }
     String password = options.dryRun ? null : group.firstPasswordOnce();
     if (password == null) {
@@ -725,20 +861,47 @@ public final class ManagerCommand implements Callable<Integer> {
           case EMQX -> dashboard + EMQX_SIGN_IN + users + "Authentication.";
           case MOSQUITTO -> "\nMosquitto has no dashboard. Devices connect" + asAdmin;
         });
+    adviseExport(group.group());
+  }
+
+  private void adviseExport(Group group) {
+    if (group.provider() != Group.Provider.LOCAL) {
+      print(
+          "\nOnly this machine has the group's keys. Run `relais manager export FILE`, and keep that file elsewhere.");
+    }
   }
 
   private void printCaFile(Group group, GroupFiles files) {
     if (group.instances().stream().anyMatch(group::hasTls)) {
-      print("For TLS, devices must trust " + files.devicesAuthority());
+      print(
+          Files.exists(files.devicesAuthority())
+              ? "For TLS, devices must trust " + files.devicesAuthority()
+              : "For TLS, devices must trust the group's CA, which is not in " + files.folder());
     }
   }
 
-  private void describeDashboard(Group group, GroupFiles files) {
-    List<String> urls =
-        group.instances().stream().map(group::dashboardUrl).filter(Objects::nonNull).toList();
-    if (!urls.isEmpty()) {
-      print("\nDashboard on the network: " + String.join(", ", urls));
-      print("Browsers, and 'relais ctl --cafile', must trust " + files.devicesAuthority());
+  private void describeDashboard(ManagedGroup managed, GroupFiles files) throws IOException {
+    Group group = managed.group();
+    List<Instance> open =
+        group.instances().stream().filter(one -> group.dashboardUrl(one) != null).toList();
+    if (open.isEmpty()) {
+      return;
+    }
+    print(
+        "\nDashboard on the network: "
+            + open.stream().map(Instance::httpsUrl).collect(Collectors.joining(", ")));
+    List<String> fingerprints = new ArrayList<>();
+    for (Instance instance : open) {
+      Optional.ofNullable(managed.dashboardFingerprint(instance))
+          .ifPresent(fingerprint -> fingerprints.add("  " + instance.name() + "  " + fingerprint));
+    }
+    if (!fingerprints.isEmpty()) {
+      print(
+          "Your browser will warn about the certificate. Continue only if its SHA-256 fingerprint is:");
+      fingerprints.forEach(this::print);
+      if (Files.exists(files.devicesAuthority())) {
+        print("For 'relais ctl', use --cafile " + files.devicesAuthority());
+      }
     }
   }
 
@@ -761,7 +924,10 @@ public final class ManagerCommand implements Callable<Integer> {
       for (GroupStatus.Entry entry : group.instances()) {
         rows.add(Json.MAPPER.<ObjectNode>valueToTree(entry).put("group", group.group()));
         Optional.ofNullable(entry.problem())
-            .ifPresent(problem -> problems.add(entry.name() + ": " + problem));
+            .ifPresent(
+                problem ->
+                    problems.add(
+                        QuotedCommands.withGroup(entry.name() + ": " + problem, group.group())));
       }
     }
     List<String> columns =
@@ -779,6 +945,6 @@ public final class ManagerCommand implements Callable<Integer> {
   }
 
   private void print(String line) {
-    spec.commandLine().getOut().println(line);
+    spec.commandLine().getOut().println(withGroup(line));
   }
 }

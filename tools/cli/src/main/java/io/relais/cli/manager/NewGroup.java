@@ -8,7 +8,6 @@ import io.relais.manager.group.InvalidInputException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,17 +61,7 @@ final class NewGroup {
           "Version of the docker.io package. The newest is used by default, or if apt does not offer this version.")
   @Nullable String dockerVersion;
 
-  @Option(
-      names = {"-i", "--identity"},
-      paramLabel = "FILE",
-      description = "Private key for ssh.")
-  @Nullable Path identity;
-
-  @Option(
-      names = {"-o", "--ssh-option"},
-      paramLabel = "NAME=VALUE",
-      description = "Option for ssh, like ProxyJump=gate. Repeatable.")
-  List<String> sshOptions = List.of();
+  @Mixin SshOptions ssh = new SshOptions();
 
   @Option(
       names = "--listen",
@@ -96,14 +85,6 @@ final class NewGroup {
   @Nullable Path file;
 
   void create(ManagedGroup managed, boolean mayAsk) throws IOException {
-    List<String> ssh = new ArrayList<>();
-    if (identity != null) {
-      if (!Files.isRegularFile(identity)) {
-        throw new InvalidInputException("--identity " + identity + " is not a file");
-      }
-      ssh.addAll(List.of("-i", identity.toAbsolutePath().toString()));
-    }
-    sshOptions.forEach(option -> ssh.addAll(List.of("-o", option)));
     var group =
         new Group(
             provider(),
@@ -112,7 +93,7 @@ final class NewGroup {
             image,
             null,
             dockerVersion,
-            ssh,
+            ssh.arguments(),
             listen,
             devices(),
             null,

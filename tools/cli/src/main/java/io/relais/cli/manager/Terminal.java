@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the manager's steps, one per line. On a terminal, the last line also shows the steps that
@@ -33,16 +34,23 @@ final class Terminal implements Dialog {
   private final PrintWriter out;
   private final Shows shows;
   private final boolean mayAsk;
+  private final UnaryOperator<String> complete;
   private final @Nullable Console console = console();
   private final Set<String> running = new LinkedHashSet<>();
   private final Map<String, String> answers = new HashMap<>();
   private int done;
   private boolean hasEnded;
 
-  Terminal(PrintWriter out, Shows shows, boolean mayAsk) {
+  /// @param complete is applied to each message, see [QuotedCommands]
+  Terminal(PrintWriter out, Shows shows, boolean mayAsk, UnaryOperator<String> complete) {
+    this.complete = complete;
     this.out = out;
     this.shows = shows;
     this.mayAsk = mayAsk;
+  }
+
+  Terminal(PrintWriter out, Shows shows, boolean mayAsk) {
+    this(out, shows, mayAsk, UnaryOperator.identity());
   }
 
   /// Returns the console, or null if there is no terminal.
@@ -76,7 +84,7 @@ final class Terminal implements Dialog {
 
   @Override
   public synchronized void report(String line) {
-    print(line + "\n");
+    print(complete.apply(line) + "\n");
   }
 
   @Override

@@ -268,7 +268,15 @@ final class GroupScreen {
 
   private List<Row> networkAddress(Instance instance) throws IOException {
     String url = files.read().dashboardUrl(instance);
-    return url == null ? List.of() : dialogs.rows(Text.ON_NETWORK, url, files.devicesAuthority());
+    if (url == null) {
+      return List.of();
+    }
+    List<Row> rows = new ArrayList<>(dialogs.rows(Text.ON_NETWORK, url));
+    try (ManagedGroup group = openQuietly()) {
+      Optional.ofNullable(group.dashboardFingerprint(instance))
+          .ifPresent(fingerprint -> rows.addAll(dialogs.rows(Text.FINGERPRINT, fingerprint)));
+    }
+    return rows;
   }
 
   private void logs(String name) throws IOException {
@@ -363,7 +371,7 @@ final class GroupScreen {
           String passphrase =
               remedies.passphrase == null ? null : PassphraseOption.read(remedies.passphrase);
           var backup = new Backup(file, new Backup.Passphrase(passphrase));
-          group.restore(backup, remedies.lost, remedies.force);
+          group.restore(backup, remedies.lost, remedies.force, List.of(), remedies.file);
         });
   }
 
@@ -400,6 +408,7 @@ final class GroupScreen {
   /// Shows the plan for a change, applies the change, and then offers to open the dashboard.
   private void deploy(Text action, Change change) throws IOException {
     var job = new Job(title(files.name(), action), change);
+    boolean isFirstInstallation = files.installed().isEmpty();
     // Skip the dry run if cloud machines must be created. It could only show Terraform's plan, and
     // the real run asks for approval of that plan anyway.
     boolean createsMachines =
@@ -415,6 +424,9 @@ final class GroupScreen {
     // definition file already lists the new nodes, so Add would create more.
     List<Row> done = job.make(action == Text.ADD ? Text.INSTALL : action);
     done.addAll(networkAddress(instances().getFirst()));
+    if (isFirstInstallation && files.read().provider() != Group.Provider.LOCAL) {
+      done.addAll(dialogs.rows(Text.EXPORT, files.name()));
+    }
     if (dialogs.choose(job.title, done, List.of(dashboardLabel(), Text.CONTINUE))
         != Text.CONTINUE) {
       dashboard(instances().getFirst().name());

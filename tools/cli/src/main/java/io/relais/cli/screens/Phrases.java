@@ -63,6 +63,7 @@ final class Phrases {
       back up the data to %s | sauvegarder les données dans %s | guardar una copia de los datos en %s
       verify the backup and its key | vérifier la sauvegarde et sa clé | verificar la copia y su clave
       move its data to %s | déplacer ses données dans %s | mover sus datos a %s
+      move the data of a removed node to %s | déplacer les données d'un nœud retiré dans %s | mover los datos de un nodo retirado a %s
       put the backup in place | mettre la sauvegarde en place | poner la copia en su lugar
       recover its data | récupérer ses données | recuperar sus datos
       replace the cluster's CA | remplacer l'AC du cluster | sustituir la CA del clúster

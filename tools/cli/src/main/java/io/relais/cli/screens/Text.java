@@ -215,9 +215,16 @@ enum Text {
       "\nCette adresse est un tunnel SSH, ouvert jusqu'à la fermeture du gestionnaire.",
       "\nEsta dirección es un túnel SSH. Funciona hasta que salga del gestor."),
   ON_NETWORK(
-      "\nOn the network, the dashboard is at %s. Browsers must trust %s",
-      "\nSur le réseau, le tableau de bord est à %s. Les navigateurs doivent faire confiance à %s",
-      "\nEn la red, el panel está en %s. Los navegadores deben confiar en %s"),
+      "\nOn the network, the dashboard is at %s.",
+      "\nSur le réseau, le tableau de bord est à %s.", "\nEn la red, el panel está en %s."),
+  FINGERPRINT(
+      "Accept its certificate only with the SHA-256 fingerprint %s",
+      "N'acceptez son certificat qu'avec l'empreinte SHA-256 %s",
+      "Acepte su certificado solo con la huella SHA-256 %s"),
+  EXPORT(
+      "\nKeep a copy of the group's keys on another machine: relais manager export FILE --group %s",
+      "\nGardez une copie des clés du groupe sur une autre machine : relais manager export FILE --group %s",
+      "\nGuarde una copia de las claves del grupo en otra máquina: relais manager export FILE --group %s"),
   IN_SHELL(
       "This is a shell for %s. Type exit to go back.",
       "Voici un shell pour %s. Tapez exit pour revenir.",

@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -177,10 +176,7 @@ public final class Cloud {
         }
       }
       case MISSING -> {
-        // If both files are missing or empty, Terraform's state is lost. The first holds a local
-        // state, and the second records the location of a remote state.
-        if (Stream.of("terraform.tfstate", ".terraform/terraform.tfstate")
-            .allMatch(file -> folder.resolve(file).toFile().length() == 0)) {
+        if (!CloudMachines.hasTerraformState(files)) {
           giveUp(
               name,
               address,

@@ -12,6 +12,7 @@ import io.relais.manager.installation.Probes;
 import io.relais.manager.installation.Steps;
 import io.relais.manager.release.PackageCache;
 import io.relais.manager.release.Release;
+import io.relais.manager.secrets.DeviceCertificates.Use;
 import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
 import java.net.URI;
@@ -73,8 +74,11 @@ public final class Deployment {
 
   /// Checks that the deployment can proceed, without changing anything.
   public void check() throws IOException {
-    for (Map.Entry<String, JsonNode> member : fleet.members().entrySet()) {
-      checkMember(member.getKey(), member.getValue());
+    Map<String, JsonNode> members = fleet.members();
+    for (Instance instance : group.instances()) {
+      if (members.containsKey(instance.name())) {
+        checkAddress(instance, members.get(instance.name()));
+      }
     }
     requireMajorityWithData();
     checkMachines();
@@ -107,29 +111,23 @@ public final class Deployment {
         node -> steps.step(node, "check the machine", () -> checkMachine(node)));
   }
 
-  /// Fails if the broker's definition file omits a node that belongs to the cluster, or gives it
-  /// another address, so that an editing mistake cannot lose a node.
-  private void checkMember(String name, JsonNode member) throws IOException {
-    Instance listed =
-        group.instances().stream()
-            .filter(instance -> instance.name().equals(name))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "%s belongs to the cluster, but is not in the group's file. Put it back, or run `relais manager remove %s --force`"
-                            .formatted(name, name)));
+  /// Fails if the broker's definition file gives a member another address, so that an editing
+  /// mistake cannot lose a node.
+  private void checkAddress(Instance listed, JsonNode member) throws IOException {
     String address = member.path("address").asString("");
     if (!member.path("role").asString("").equals("single")
         && !address.startsWith("[")
         && !address.equals(listed.peer())) {
       throw new IOException(
           "The cluster knows %s at %s, but the group's file says %s. To move an instance, remove it and add a new one"
-              .formatted(name, address, listed.peer()));
+              .formatted(listed.name(), address, listed.peer()));
     }
   }
 
   private void checkMachine(Installation node) throws IOException {
+    if (!node.lastSurvey().claimed()) {
+      requirePrograms(node);
+    }
     node.query("require_free");
     List<String> problems = new ArrayList<>();
     for (Doctor.Finding finding : Doctor.check(node.host, release(node).ports(), node.data, true)) {
@@ -142,6 +140,18 @@ public final class Deployment {
     if (!problems.isEmpty()) {
       throw new IOException(String.join("\n", problems));
     }
+  }
+
+  /// Fails if a host lacks a program that the manager's scripts need, or if the package that the
+  /// host needs is not on this machine.
+  public void requirePrograms(Installation node) throws IOException {
+    String id = release(node).packageId();
+    boolean unpacks =
+        group.image() == null
+            && !node.lastSurvey().packages().contains(id)
+            && PackageCache.isArchive(packages.file(id));
+    var _ =
+        unpacks ? node.query("require_programs", "tar", "gzip") : node.query("require_programs");
   }
 
   /// Installs the package on each host, alongside the version that is running. No node is
@@ -179,13 +189,17 @@ public final class Deployment {
     }
   }
 
-  /// Fails unless the managed broker is a Relais cluster whose nodes already match its definition
-  /// file. Call this before [#writeCertificates].
-  void requireNoOtherChange() throws IOException {
+  /// Fails unless the managed broker is a Relais cluster.
+  void requireCluster() throws IOException {
     if (!clustered || group.image() != null) {
       throw new IOException(
           "Only the nodes of a Relais cluster have certificates; this group has none");
     }
+  }
+
+  /// Fails unless the nodes already match the definition file. Call this before
+  /// [#writeCertificates].
+  void requireNoOtherChange() throws IOException {
     for (Installation node : fleet.all) {
       if (!isCurrent(node)) {
         throw new IOException(
@@ -203,7 +217,11 @@ public final class Deployment {
         () -> steps.pause(CERTIFICATE_RELOAD_WAIT));
   }
 
-  private String program() {
+  boolean needsDevicesAuthority() {
+    return group.needsDevicesAuthority();
+  }
+
+  String program() {
     return Objects.requireNonNullElse(
         group.image(), "Relais " + PackageCache.version(requireNonNull(group.packageId())));
   }
@@ -266,7 +284,13 @@ public final class Deployment {
   private void installPackage(Installation node) throws IOException {
     Release release = release(node);
     if (!node.lastSurvey().claimed()) {
-      steps.step(node, "create " + node.base, () -> node.call("claim"));
+      steps.step(
+          node,
+          "create " + node.base,
+          () -> {
+            secrets.keepId();
+            node.call("claim");
+          });
     }
     if (!node.lastSurvey().packages().contains(release.packageId())) {
       steps.step(node, "install " + program(), () -> install(node, release.packageId()));
@@ -382,16 +406,22 @@ public final class Deployment {
       connect(node, node.instance.ports().mqtt(), null);
     }
     if (group.hasTls(node.instance)) {
-      connect(node, Instance.Ports.MQTT_TLS, secrets.devicesAuthority().certificatePem());
+      connect(node, Instance.Ports.MQTT_TLS, certificatePem(Use.SERVER, node));
     }
     String dashboard = group.dashboardUrl(node.instance);
     if (dashboard != null) {
-      String caPem = secrets.devicesAuthority().certificatePem();
+      String pem =
+          group.issuesDashboardCertificate(node.instance)
+              ? certificatePem(Use.DASHBOARD, node)
+              : null;
       connectFromHere(
-          node,
-          dashboard,
-          () -> steps.environment.connectToDashboard(URI.create(dashboard), caPem));
+          node, dashboard, () -> steps.environment.connectToDashboard(URI.create(dashboard), pem));
     }
+  }
+
+  /// Returns the node's own certificate, because an adopted group may lack the CA's.
+  private String certificatePem(Use use, Installation node) throws IOException {
+    return secrets.devices.certificate(use, node.instance.address()).certificatePem();
   }
 
   private void connect(Installation node, int port, @Nullable String caPem) {

@@ -6,7 +6,6 @@ import io.relais.api.ApiClient;
 import io.relais.api.ApiFailure;
 import io.relais.api.Credentials;
 import io.relais.api.NewNode;
-import io.relais.manager.group.Instance;
 import io.relais.manager.installation.BlockedPort;
 import io.relais.manager.installation.Installation;
 import io.relais.manager.installation.Probes;
@@ -61,6 +60,10 @@ public final class Fleet {
       }
     }
     return null;
+  }
+
+  public boolean isUp() throws IOException {
+    return firstUp(all) != null;
   }
 
   public Installation anyUp() throws IOException {
@@ -160,8 +163,7 @@ public final class Fleet {
       int port = pendingNode.instance.ports().cluster();
       String advice =
           blocked.isEmpty()
-              ? "Check that the instances can reach each other on ports %d and %d"
-                  .formatted(port, port + Instance.Ports.LOG_OFFSET)
+              ? "Check that the instances can reach each other on port " + port
               : BlockedPort.failure(blocked).getMessage();
       if (blocked.isEmpty() && pendingNode.lastSurvey().joined()) {
         advice += ". If half of them have lost their data, run `relais manager recover`";

@@ -7,6 +7,7 @@ import io.relais.manager.installation.Steps;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,6 +46,25 @@ public record NewInstances(GroupFiles files, Steps steps) {
                 Instance.Ports.DEFAULTS,
                 null));
       }
+    }
+    return from.withInstances(all);
+  }
+
+  /// Adds an instance for each host. The new instances get the ports and settings of the lost ones,
+  /// in the order of the group's file.
+  ///
+  /// @param lost the names, hosts or addresses of the lost instances
+  public Group addInPlaceOf(Group from, List<String> lost, List<String> hosts) throws IOException {
+    List<Instance> all = new ArrayList<>(addTo(from, 0, hosts).instances());
+    Iterator<Instance> models =
+        from.instances().stream().filter(instance -> Survivors.isNamed(instance, lost)).iterator();
+    for (int i = from.instances().size(); i < all.size() && models.hasNext(); i++) {
+      Instance added = all.get(i);
+      Instance model = models.next();
+      all.set(
+          i,
+          new Instance(
+              added.name(), added.host(), added.address(), null, model.ports(), model.settings()));
     }
     return from.withInstances(all);
   }

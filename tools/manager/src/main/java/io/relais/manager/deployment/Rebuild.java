@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.manager.group.Backup;
 import io.relais.manager.group.GroupFiles;
-import io.relais.manager.group.PlanDeclinedException;
 import io.relais.manager.group.WrongCommandException;
 import io.relais.manager.installation.Installation;
 import io.relais.manager.installation.Steps;
@@ -13,6 +12,7 @@ import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -53,13 +53,22 @@ public final class Rebuild {
     approve(
         List.of(
             "The manager will:",
-            "  verify %s and its key on %s".formatted(backup.file(), nodes.getFirst().name()),
+            "  verify %s, a backup from %s, and its key on %s"
+                .formatted(backup.file(), backup.describeDate(), nodes.getFirst().name()),
             "  stop " + names(nodes, ", "),
             "  move their data aside, into " + nodes.getFirst().data + "/before-restore-TIME"),
         !survivors.lost().isEmpty(),
-        "  start them with the data of the backup",
+        "  start them with %s and the data of the backup".formatted(deployment.program()),
         "Messages, sessions and users that are newer than the backup will be gone from the broker."
-            + " Dashboard accounts, their passwords and API keys will be those of the backup.");
+            + " Dashboard accounts, their passwords and API keys will be those of the backup."
+            + devicesAuthorityWarning());
+  }
+
+  private String devicesAuthorityWarning() throws IOException {
+    return files.installed().isEmpty() && deployment.needsDevicesAuthority()
+        ? "\nwarning: devices that use TLS must trust %s. To keep the CA of an earlier group, first run `relais manager import FILE` with its export"
+            .formatted(files.devicesAuthority())
+        : "";
   }
 
   public void restore(Backup backup) throws IOException {
@@ -79,13 +88,7 @@ public final class Rebuild {
     try {
       steps.step(node, "verify the backup and its key", () -> stage(backup, node));
     } catch (IOException e) {
-      String reason =
-          String.valueOf(e.getMessage())
-              .replaceAll("\\brelais: |\\. Everything else was.*", "")
-              .replaceFirst("\\S+/keys lacks a key that", "The manager lacks a key that");
-      boolean isAboutKey = reason.matches("(?s).*(passphrase|lacks a key|encryption key).*");
-      throw new WrongCommandException(
-          reason + "\nNo data was replaced." + (isAboutKey ? keyAdvice(backup) : ""), e);
+      throw new WrongCommandException(e.getMessage() + "\nNo data was replaced.", e);
     }
   }
 
@@ -93,28 +96,40 @@ public final class Rebuild {
     return (backup.key().equals(new Backup.Passphrase(null))
             ? " The manager has tried the passphrase and the key of this group."
             : "")
-        + " Give the backup's --passphrase-file or --key-file. With --without-key, you must enter the stored secrets again";
+        + " Give the backup's --passphrase-file or --key-file, or first run `relais manager import FILE` with an export of its group. With --without-key, you must enter the stored secrets again";
   }
 
   private void stage(Backup backup, Installation node) throws IOException {
-    String passphrase = "";
-    String keys = "";
-    switch (backup.key()) {
-      case Backup.Passphrase(String text) ->
-          passphrase = text == null ? secrets.backupPassphrase() : text;
-      case Backup.NodeKeys(List<String> given) -> keys = String.join("\n", given);
-      case Backup.NoKey _ -> {}
+    String keys =
+        backup.key() instanceof Backup.NodeKeys(List<String> given) ? String.join("\n", given) : "";
+    Iterator<String> passphrases = passphrases(backup).iterator();
+    StagedBackup staged;
+    do {
+      staged =
+          StagedBackup.parse(
+              node.callOnData(
+                  backup.file(), "stage_backup", packageId(node), passphrases.next(), keys));
+    } while (staged.result() == StagedBackup.Result.WRONG_PASSPHRASE && passphrases.hasNext());
+    if (staged.failure() != null) {
+      throw new IOException(
+          staged.failure()
+              + (staged.result() == StagedBackup.Result.FAILED ? "" : "." + keyAdvice(backup)));
     }
-    String output =
-        node.callOnData(backup.file(), "stage_backup", packageId(node), passphrase, keys);
-    output
-        .lines()
-        .filter(line -> line.startsWith("WARNING: the history in this backup"))
-        .forEach(line -> steps.dialog.report(line.replaceFirst("WARNING", "warning")));
-    if (output.contains("encryption key is missing")) {
+    if (staged.historyWarning() != null) {
+      steps.dialog.report("warning: " + staged.historyWarning());
+    }
+    if (!staged.hasAllKeys()) {
       steps.dialog.report(
           "warning: the stored secrets cannot be read without their key; the secrets-missing alarm will list them");
     }
+  }
+
+  /// Returns the passphrases to try. An empty string stands for none.
+  private List<String> passphrases(Backup backup) throws IOException {
+    if (backup.key() instanceof Backup.Passphrase(String text)) {
+      return text == null ? secrets.backupPassphrases() : List.of(text);
+    }
+    return List.of("");
   }
 
   // ---- recover
@@ -196,20 +211,20 @@ public final class Rebuild {
       throws IOException {
     String output =
         node.callOnData(null, "recover_data", packageId(node), deployment.release(node).id());
-    if (output.startsWith("recovered\n")) {
-      recovered.put(node, RecoveredLog.parse(output));
-      return;
+    try {
+      RecoveredLog log = RecoveredLog.parse(output);
+      if (log == null) {
+        steps.dialog.report(node.name() + " has no data, and will copy that of another instance.");
+      } else {
+        recovered.put(node, log);
+      }
+    } catch (RecoveredLog.UnrecoverableException e) {
+      if (!force) {
+        throw new IOException(
+            e.getMessage() + "\nTo continue without the data of this instance, add --force", e);
+      }
+      steps.dialog.report("warning: " + node.name() + ": " + e.getMessage());
     }
-    String reason = output.replaceFirst("^failed\n(relais: )?", "");
-    if (reason.contains("has no cluster data")) {
-      steps.dialog.report(node.name() + " has no data, and will copy that of another instance.");
-      return;
-    }
-    if (!force) {
-      throw new IOException(
-          reason + "\nTo continue without the data of this instance, add --force");
-    }
-    steps.dialog.report("warning: " + node.name() + ": " + reason);
   }
 
   // ---- shared by restore and recover
@@ -225,13 +240,7 @@ public final class Rebuild {
     }
     plan.addAll(List.of(last + ", using the settings in " + files.file(), loss));
     plan.addAll(Survivors.warning(survivors.lostInstances()));
-    if (steps.isDry) {
-      plan.forEach(steps.dialog::report);
-    } else if (steps.dialog.approves(plan)) {
-      plan.forEach(steps::log);
-    } else {
-      throw new PlanDeclinedException();
-    }
+    steps.approve(plan);
   }
 
   private String packageId(Installation node) {
@@ -251,8 +260,7 @@ public final class Rebuild {
 
   /// @return the name of the folder within each data directory
   private String setAside(List<Installation> targets, String prefix) throws IOException {
-    String folder =
-        prefix + Backups.timestamp(steps) + "-" + UUID.randomUUID().toString().substring(0, 4);
+    String folder = newFolderName(prefix, steps);
     steps.each(
         targets,
         node ->
@@ -261,6 +269,12 @@ public final class Rebuild {
                 "move its data to " + node.data + "/" + folder,
                 () -> node.call("set_aside", folder)));
     return folder;
+  }
+
+  /// @param prefix `before-restore-` or `before-recovery-`. A node refuses other folders in its
+  ///   data directory
+  static String newFolderName(String prefix, Steps steps) {
+    return prefix + Backups.timestamp(steps) + "-" + UUID.randomUUID().toString().substring(0, 4);
   }
 
   /// Replaces the cluster's CA, so that the nodes on lost hosts can no longer connect to the

@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Describes the data that `relais cluster recover` has recovered on a node.
 ///
@@ -17,7 +19,43 @@ public record RecoveredLog(Instant logTime, long position, long historyPoints, L
   public static final Comparator<RecoveredLog> BY_AGE =
       Comparator.comparing(RecoveredLog::logTime).thenComparingLong(RecoveredLog::position);
 
-  static RecoveredLog parse(String output) throws IOException {
+  /// A node's data cannot be recovered. The message says why.
+  public static final class UnrecoverableException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    UnrecoverableException(String reason) {
+      super(reason);
+    }
+  }
+
+  /// @param output the output of `recover_data` in `data.sh`
+  /// @return null if the node has no data of a cluster
+  public static @Nullable RecoveredLog parse(String output) throws IOException {
+    NodeOutput said = NodeOutput.parse(output);
+    boolean isText = said.result().isEmpty();
+    if (said.succeeded()) {
+      return isText ? ofText(said.text()) : ofJson(said);
+    }
+    if (isText ? said.text().contains("has no cluster data") : said.result().equals("no-data")) {
+      return null;
+    }
+    throw new UnrecoverableException(said.failure());
+  }
+
+  private static RecoveredLog ofJson(NodeOutput said) throws IOException {
+    JsonNode json = said.json();
+    if (!json.path("logTimeMillis").isNumber() || !json.path("position").isNumber()) {
+      throw new IOException("the result of the recovery cannot be parsed:\n" + said.text());
+    }
+    return new RecoveredLog(
+        Instant.ofEpochMilli(json.path("logTimeMillis").asLong()),
+        json.path("position").asLong(),
+        json.path("historyPoints").asLong(0),
+        json.path("notes").valueStream().map(JsonNode::asString).toList());
+  }
+
+  /// Reads the sentences of a node that has no `--json`.
+  private static RecoveredLog ofText(String output) throws IOException {
     try {
       String time = value("log time", output);
       String points = value("history points", output);

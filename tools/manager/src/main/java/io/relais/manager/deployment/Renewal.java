@@ -1,5 +1,6 @@
 package io.relais.manager.deployment;
 
+import io.relais.manager.group.GroupFiles;
 import io.relais.manager.installation.Steps;
 import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
@@ -30,13 +31,39 @@ public final class Renewal {
   }
 
   public void run(boolean newAuthority) throws IOException {
-    deployments.now().requireNoOtherChange();
+    Deployment current = deployments.now();
+    current.requireCluster();
+    current.requireNoOtherChange();
     if (newAuthority || secrets.isChangingAuthority()) {
       changeAuthority();
     } else {
       steps.step("issue new certificates", this::forgetCertificates);
       deployments.now().writeCertificates("write the new certificate");
     }
+  }
+
+  /// Replaces the certificates that the nodes present to devices and browsers. If the CA's private
+  /// key is lost, this first creates a new CA, which stays even if the user declines. The user can
+  /// then give it to the devices before the nodes use it.
+  public void runForDevices(GroupFiles files) throws IOException {
+    if (secrets.devices.authority() == null) {
+      steps.step(
+          "create a new CA for devices",
+          () -> {
+            var _ = secrets.devices.createAuthority();
+          });
+    }
+    steps.approve(
+        List.of(
+            "The nodes will present new certificates from the CA in %s."
+                .formatted(files.devicesAuthority()),
+            "Devices that do not trust that file cannot connect with TLS afterwards. If they need it first, decline, and run this command again later."));
+    if (steps.isDry) {
+      return;
+    }
+    deployments.now().requireNoOtherChange();
+    steps.step("issue new certificates", secrets.devices::forgetCertificates);
+    deployments.now().writeCertificates("write the new certificate");
   }
 
   private void forgetCertificates() throws IOException {

@@ -44,6 +44,21 @@ public record Survivors(
         lost.stream().map(node -> requireNonNull(failures.get(node))).toList());
   }
 
+  /// Returns the same nodes, but counts `more` as lost too, whether or not their hosts respond.
+  public Survivors withLost(List<Installation> more) {
+    return new Survivors(
+        reached.stream().filter(node -> !more.contains(node)).toList(),
+        Stream.concat(lost.stream(), more.stream()).toList(),
+        problems);
+  }
+
+  /// Returns the nodes that were declared lost, and whose hosts now belong to other instances.
+  public List<Installation> reused(List<String> named) {
+    return reached.stream()
+        .filter(node -> node.lastSurvey().otherOwner() != null && isNamed(node.instance, named))
+        .toList();
+  }
+
   /// Whether the cluster is operational. Waits for a leader election if a majority of the nodes is
   /// running.
   public boolean haveMajority(Steps steps) throws IOException {
@@ -86,9 +101,10 @@ public record Survivors(
               .formatted(word, names(all, ", ")));
     }
     if (reached.isEmpty()) {
-      throw new IOException(
+      throw new WrongCommandException(
           String.join("\n", problems)
-              + "\nNo host responds. If all are lost, restore a backup into a new group");
+              + "\nNo host responds. If all are lost, restore a backup onto new hosts, which keeps the settings and the CA of the devices: `relais manager restore FILE --lost %s --hosts HOSTS`. In a cloud, first create new machines with `relais manager apply`"
+                  .formatted(names(lost, ",")));
     }
     if (!lost.stream().allMatch(node -> isNamed(node.instance, named))) {
       throw new WrongCommandException(
@@ -106,7 +122,7 @@ public record Survivors(
     }
   }
 
-  private static boolean isNamed(Instance instance, List<String> words) {
+  static boolean isNamed(Instance instance, List<String> words) {
     return words.stream()
         .anyMatch(
             word ->

@@ -90,7 +90,6 @@ public record Exposure(Group group, List<Opening> firewall) {
       }
       if (group.instances().size() > 1) {
         all.put("" + instance.ports().cluster(), "cluster, TLS");
-        all.put("" + (instance.ports().cluster() + Instance.Ports.LOG_OFFSET), "cluster, TLS");
       }
     }
     return all;

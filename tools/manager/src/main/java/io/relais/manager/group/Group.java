@@ -46,7 +46,7 @@ public record Group(
   public static final String DASHBOARD_FROM = "dashboard_from";
 
   private static final List<String> RESERVED_SETTINGS =
-      List.of("node", "cluster", "data", "store", "admin.bind", "admin.tls", "admin.password");
+      List.of("node", "cluster", "data", "store", "admin.bind", "admin.password");
 
   /// Where the machines come from.
   public enum Provider {
@@ -157,6 +157,11 @@ public record Group(
     sshOptions = sshOptions == null ? List.of() : List.copyOf(sshOptions);
     instances = instances == null ? List.of() : List.copyOf(instances);
     require(
+        dashboard == Dashboard.HTTPS
+            || !(namesDashboardCertificate(settings)
+                || instances.stream().anyMatch(one -> namesDashboardCertificate(one.settings()))),
+        "the manager sets 'admin.tls' unless the dashboard is open to the network. Set dashboard: https, or remove admin.tls from settings");
+    require(
         instances.size() <= INSTANCES_MAX,
         "a group can have up to " + INSTANCES_MAX + " instances");
     if (image != null) {
@@ -169,6 +174,21 @@ public record Group(
               + " is limited to one instance");
     }
     requireDistinct(provider, instances);
+  }
+
+  private static boolean namesDashboardCertificate(@Nullable ObjectNode settings) {
+    return settings != null && (settings.has("admin.tls") || settings.path("admin").has("tls"));
+  }
+
+  /// Whether the dashboard of an instance is open with a certificate from the manager, rather than
+  /// with the user's own certificate in `admin.tls`.
+  public boolean issuesDashboardCertificate(Instance instance) {
+    return dashboard == Dashboard.HTTPS && !namesDashboardCertificate(settingsOf(instance));
+  }
+
+  /// Whether any node presents a certificate from the CA that devices trust.
+  public boolean needsDevicesAuthority() {
+    return instances.stream().anyMatch(one -> hasTls(one) || issuesDashboardCertificate(one));
   }
 
   private static boolean hasDashboardNetworks(@Nullable Terraform terraform) {
@@ -295,7 +315,7 @@ public record Group(
           "the manager sets '%s', so it is not allowed in settings%s"
               .formatted(
                   key,
-                  key.matches("admin.(bind|tls)")
+                  key.equals("admin.bind")
                       ? ". To open the dashboard to the network, set dashboard: https"
                       : ""));
     }
@@ -334,6 +354,40 @@ public record Group(
         id,
         dockerVersion,
         sshOptions,
+        listen,
+        devices,
+        dashboard,
+        jvmOptions,
+        settings,
+        instances);
+  }
+
+  public Group withSettings(@Nullable ObjectNode shared) {
+    return new Group(
+        provider,
+        terraform,
+        software,
+        image,
+        packageId,
+        dockerVersion,
+        sshOptions,
+        listen,
+        devices,
+        dashboard,
+        jvmOptions,
+        shared,
+        instances);
+  }
+
+  public Group withSshOptions(List<String> options) {
+    return new Group(
+        provider,
+        terraform,
+        software,
+        image,
+        packageId,
+        dockerVersion,
+        options,
         listen,
         devices,
         dashboard,

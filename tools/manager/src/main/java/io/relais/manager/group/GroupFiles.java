@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -34,6 +35,8 @@ public record GroupFiles(Home home, String name) {
   public static final String FIRST_PASSWORD = "first-password";
   public static final String FOR_DEVICES = "devices-authority";
   public static final String BACKUP_PASSPHRASE = "backup-passphrase";
+  public static final String RECORD = "last.yaml";
+
   static final String NAME = "[A-Za-z0-9][A-Za-z0-9_-]{0,39}";
   public static final YAMLMapper YAML =
       YAMLMapper.builder()
@@ -48,6 +51,7 @@ public record GroupFiles(Home home, String name) {
 
   private static final String ATTEMPTED = "install-attempted";
   private static final String LOST = "lost.yaml";
+  private static final String REMOVED = "removed";
   private static final String HEAD =
       """
      # A group of Relais instances. After an edit, run: relais manager apply --group GROUP
@@ -102,8 +106,26 @@ public record GroupFiles(Home home, String name) {
     return folder().resolve("log");
   }
 
+  /// Returns the folder for the files that `adopt`, `import` and `renew --devices` have replaced.
+  public Path replaced() {
+    return folder().resolve("replaced");
+  }
+
+  /// Copies a file to [#replaced], if it exists.
+  public void keepReplaced(Path file) throws IOException {
+    if (Files.exists(file)) {
+      String time = Instant.now().toString().replace(':', '-');
+      Files.copy(file, Home.createPrivate(replaced()).resolve(time + "-" + file.getFileName()));
+    }
+  }
+
+  /// Whether the folder has a record of this group. If not, the folder is new or was lost.
+  public boolean hasRecord() {
+    return Files.exists(copy());
+  }
+
   private Path copy() {
-    return folder().resolve("last.yaml");
+    return folder().resolve(RECORD);
   }
 
   public boolean exists() {
@@ -119,7 +141,7 @@ public record GroupFiles(Home home, String name) {
                   name,
                   home.state(),
                   known.isEmpty()
-                      ? "create one with `relais manager create`"
+                      ? "create one with `relais manager create`, or take over a running one with `relais manager adopt --hosts HOSTS`"
                       : "the groups are " + String.join(", ", known)));
     }
     try {
@@ -255,6 +277,25 @@ public record GroupFiles(Home home, String name) {
   public void addLostInstances(List<Instance> more) throws IOException {
     List<Instance> all = Stream.concat(lostInstances().stream(), more.stream()).distinct().toList();
     PrivateFile.replace(folder().resolve(LOST), YAML.writeValueAsString(all));
+  }
+
+  /// Returns the names of the instances that were removed since all hosts were last configured. A
+  /// host's configuration may still list them.
+  public List<String> removedNames() throws IOException {
+    Path file = folder().resolve(REMOVED);
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+  }
+
+  public void addRemovedName(String instance) throws IOException {
+    PrivateFile.replace(
+        folder().resolve(REMOVED),
+        Stream.concat(removedNames().stream(), Stream.of(instance))
+            .distinct()
+            .collect(Collectors.joining("\n")));
+  }
+
+  public void clearRemovedNames() throws IOException {
+    Files.deleteIfExists(folder().resolve(REMOVED));
   }
 
   public void createFolder() throws IOException {

@@ -106,6 +106,10 @@ public record Instance(
         "'" + host + "' is not a host; write it like admin@10.0.0.1, or ssh://admin@10.0.0.1:2222");
   }
 
+  public Instance withSettings(@Nullable ObjectNode own) {
+    return new Instance(name, host, address, clusterAddress, ports, own);
+  }
+
   public String mqtt() {
     return address.isEmpty() ? "" : joined(address, ports.mqtt);
   }

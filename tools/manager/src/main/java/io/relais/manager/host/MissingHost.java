@@ -3,10 +3,11 @@ package io.relais.manager.host;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/// A machine that Terraform has yet to create.
-public final class MissingHost implements Host {
-  private static IOException missing() {
-    return new IOException("it has no machine yet; `relais manager install` creates one");
+/// A machine that the manager cannot connect to, for example because Terraform has yet to create
+/// it.
+public record MissingHost(String reason) implements Host {
+  private IOException missing() {
+    return new IOException(reason);
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -27,6 +28,12 @@ public final class CloudMachines {
 
   public static Path sshKey(GroupFiles files) {
     return files.folder().resolve("ssh-key");
+  }
+
+  /// Whether the folder has a local Terraform state, or the location of a remote state.
+  public static boolean hasTerraformState(GroupFiles files) {
+    return Stream.of("terraform.tfstate", ".terraform/terraform.tfstate")
+        .anyMatch(file -> files.folder().resolve("terraform").resolve(file).toFile().length() > 0);
   }
 
   /// Returns the last output of the Terraform module: the machines, by instance name.
@@ -52,7 +59,13 @@ public final class CloudMachines {
       throws IOException {
     JsonNode machine = read(files).path(name);
     if (machine.isMissingNode()) {
-      return new MissingHost();
+      boolean hadMachine =
+          group.instances().stream().anyMatch(one -> one.name().equals(name) && one.host() != null);
+      return new MissingHost(
+          hadMachine
+              ? "its machine is not in %s. Restore that folder, for example with `relais manager import FILE`, and then run `relais manager adopt`"
+                  .formatted(file(files))
+              : "it has no machine yet; `relais manager install` creates one");
     }
     List<String> options = new ArrayList<>(group.sshOptions());
     options.addAll(

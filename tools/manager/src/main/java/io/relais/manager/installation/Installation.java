@@ -1,7 +1,5 @@
 package io.relais.manager.installation;
 
-import static java.util.Objects.requireNonNull;
-
 import io.relais.api.ApiClient;
 import io.relais.manager.group.Group;
 import io.relais.manager.group.GroupFiles;
@@ -9,6 +7,7 @@ import io.relais.manager.group.Instance;
 import io.relais.manager.group.OtherBroker;
 import io.relais.manager.host.Host;
 import io.relais.manager.host.LocalHost;
+import io.relais.manager.host.MissingHost;
 import io.relais.manager.host.Programs;
 import io.relais.manager.host.Script;
 import io.relais.manager.release.Release;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -56,9 +56,7 @@ public final class Installation implements AutoCloseable {
   private final Consumer<String> log;
   private volatile Survey lastSurvey = Survey.UNCLAIMED;
 
-  /// The CA certificate that was used for the last request to the node's API, or null if that
-  /// request did not use TLS.
-  private volatile @Nullable String apiCaPem;
+  private volatile boolean hasHttps;
 
   private @Nullable ApiClient api;
   private @Nullable URI apiUrl;
@@ -72,7 +70,7 @@ public final class Installation implements AutoCloseable {
     environment = steps.environment;
     trustedUntilNanos = environment.nanos();
     this.log = line -> steps.log("  " + instance.name() + "> " + line);
-    String identity = instance.name() + "." + secrets.id();
+    String identity = new Owner(instance.name(), secrets.id()).toString();
     String programs;
     OtherBroker other = group.otherBroker();
     isRelais = other == null;
@@ -85,15 +83,7 @@ public final class Installation implements AutoCloseable {
       programs = files.home().cache().resolve("programs").resolve(identity).toString();
       scripts.add("local.sh");
     } else {
-      host =
-          group.provider().isCloud()
-              ? CloudMachines.host(
-                  files, group, instance.name(), environment, steps.dialog::sudoPassword)
-              : environment.ssh(
-                  requireNonNull(instance.host()),
-                  group.sshOptions(),
-                  files.knownHosts(),
-                  steps.dialog::sudoPassword);
+      host = remoteHost(files, group, instance, steps);
       base = "/etc/relais";
       data = "/var/lib/relais";
       programs = "/opt/relais-manager";
@@ -109,6 +99,8 @@ public final class Installation implements AutoCloseable {
                 identity,
                 "runner",
                 scripts.getLast(),
+                "provider",
+                group.provider().name().toLowerCase(Locale.ROOT),
                 "base",
                 base,
                 "data",
@@ -116,6 +108,18 @@ public final class Installation implements AutoCloseable {
                 "programs",
                 programs),
             scripts.toArray(String[]::new));
+  }
+
+  private static Host remoteHost(GroupFiles files, Group group, Instance instance, Steps steps)
+      throws IOException {
+    if (group.provider().isCloud()) {
+      return CloudMachines.host(
+          files, group, instance.name(), steps.environment, steps.dialog::sudoPassword);
+    }
+    return instance.host() == null
+        ? new MissingHost("it is not in the group's file")
+        : steps.environment.ssh(
+            instance.host(), group.sshOptions(), files.knownHosts(), steps.dialog::sudoPassword);
   }
 
   public String name() {
@@ -194,15 +198,15 @@ public final class Installation implements AutoCloseable {
 
   /// Whether the last successful [#health] request used HTTPS.
   public boolean hasHttps() {
-    return apiCaPem != null;
+    return hasHttps;
   }
 
   public URI dashboard() throws IOException {
-    return dashboard(host.reach(instance.ports().dashboard()), apiCaPem);
+    return dashboard(host.reach(instance.ports().dashboard()), hasHttps);
   }
 
-  private static URI dashboard(int localPort, @Nullable String caPem) {
-    return URI.create((caPem == null ? "http" : "https") + "://127.0.0.1:" + localPort);
+  private static URI dashboard(int localPort, boolean isHttps) {
+    return URI.create((isHttps ? "https" : "http") + "://127.0.0.1:" + localPort);
   }
 
   /// Returns [#READY], [#SILENT], or a state such as `draining`.
@@ -233,18 +237,20 @@ public final class Installation implements AutoCloseable {
   /// because, during a rollout or a rollback, the broker's definition file does not show whether a
   /// node uses TLS. HTTP comes first, because a TLS port rejects it immediately, while a plain port
   /// would keep waiting if it received a TLS handshake.
+  ///
+  /// The certificate is not checked, because it can be the user's own, for a name that the tunnel
+  /// does not have. As with HTTP, the SSH host key and [#ownsPort] identify the node.
   private JsonNode requestHealth(int localPort) throws IOException {
     try {
-      JsonNode response = Probes.health(dashboard(localPort, null), null);
-      apiCaPem = null;
+      JsonNode response = Probes.health(dashboard(localPort, false), null);
+      hasHttps = false;
       return response;
     } catch (IOException e) {
-      String caPem = secrets.existingDevicesAuthority();
-      if (caPem == null || e instanceof SocketTimeoutException) {
+      if (host instanceof LocalHost || e instanceof SocketTimeoutException) {
         throw e;
       }
-      JsonNode response = Probes.health(dashboard(localPort, caPem), caPem);
-      apiCaPem = caPem;
+      JsonNode response = Probes.health(dashboard(localPort, true), Probes.trustAny());
+      hasHttps = true;
       return response;
     }
   }
@@ -288,8 +294,7 @@ public final class Installation implements AutoCloseable {
   /// Creates an API client without credentials. Call [#health] first, which detects whether the
   /// node uses TLS.
   public ApiClient newApiClient() throws IOException {
-    String caPem = apiCaPem;
-    return new ApiClient(dashboard(), caPem == null ? null : Probes.trust(caPem));
+    return new ApiClient(dashboard(), hasHttps ? Probes.trustAny() : null);
   }
 
   /// Returns the cluster's nodes by name, as this node sees them. The values are raw JSON, because

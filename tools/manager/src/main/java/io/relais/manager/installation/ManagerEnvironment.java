@@ -34,7 +34,9 @@ public interface ManagerEnvironment {
   boolean connect(String address, int port, @Nullable String caPem) throws IOException;
 
   /// Fails unless a node responds at this HTTPS address.
-  void connectToDashboard(URI url, String caPem) throws IOException;
+  ///
+  /// @param pem the certificate that the node must present, or null for any
+  void connectToDashboard(URI url, @Nullable String pem) throws IOException;
 
   Map<String, String> environment();
 
@@ -70,8 +72,8 @@ public interface ManagerEnvironment {
     }
 
     @Override
-    public void connectToDashboard(URI url, String caPem) throws IOException {
-      var _ = Probes.health(url, caPem);
+    public void connectToDashboard(URI url, @Nullable String pem) throws IOException {
+      var _ = Probes.health(url, pem == null ? Probes.trustAny() : Probes.trust(pem));
     }
 
     @Override

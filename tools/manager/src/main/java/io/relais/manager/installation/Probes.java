@@ -4,7 +4,7 @@ import io.relais.api.ApiClient;
 import io.relais.api.ApiFailure;
 import io.relais.api.Json;
 import io.relais.manager.host.Programs;
-import java.io.ByteArrayInputStream;
+import io.relais.manager.secrets.Certificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -12,10 +12,8 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -31,6 +29,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -137,7 +136,7 @@ public final class Probes {
   /// Sends an MQTT CONNECT without a password, as a device would. Throws if no CONNACK arrives, but
   /// not if the CONNACK refuses the connection.
   ///
-  /// @param caPem the CA certificate to trust, as PEM, or null to connect without TLS
+  /// @param caPem the certificate to trust, as PEM, or null to connect without TLS
   /// @return whether the connection was accepted
   static boolean connect(String address, int port, @Nullable String caPem) throws IOException {
     try (var socket = caPem == null ? new Socket() : newTlsSocket(caPem)) {
@@ -157,13 +156,13 @@ public final class Probes {
 
   /// Requests `/health/ready`, which needs no credentials.
   ///
-  /// @param caPem the certificate to trust for HTTPS, as PEM
-  static JsonNode health(URI dashboard, @Nullable String caPem) throws IOException {
+  /// @param tls null for HTTP
+  static JsonNode health(URI dashboard, @Nullable SSLContext tls) throws IOException {
     var request =
         (HttpURLConnection)
             dashboard.resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);
-    if (caPem != null && request instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(trust(caPem).getSocketFactory());
+    if (tls != null && request instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(tls.getSocketFactory());
       // The connection cannot be reused, because each request has its own socket factory.
       secure.setRequestProperty("Connection", "close");
     }
@@ -185,24 +184,32 @@ public final class Probes {
     return socket;
   }
 
-  /// @param caPem the only certificate to trust, as PEM
-  static SSLContext trust(String caPem) throws IOException {
+  /// @param pem the only certificate to trust, which can be the server's own
+  static SSLContext trust(String pem) throws IOException {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
-      store.setCertificateEntry(
-          "authority",
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(
-                  new ByteArrayInputStream(caPem.getBytes(StandardCharsets.US_ASCII))));
+      store.setCertificateEntry("trusted", Certificates.parse(pem));
       var trust = TrustManagerFactory.getInstance("PKIX");
       trust.init(store);
+      return context(trust.getTrustManagers());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("Every JDK has PKIX", e);
+    }
+  }
+
+  /// Accepts every certificate. Use it only if no secret is sent, or through an SSH tunnel.
+  static SSLContext trustAny() {
+    return context(new AnyCertificate());
+  }
+
+  private static SSLContext context(TrustManager... trust) {
+    try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
+      context.init(null, trust, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IOException(
-          "the certificate authority for devices is damaged; restore it from a backup", e);
+      throw new IllegalStateException("Every JDK has TLS", e);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.relais.api.ApiFailure;
 import io.relais.manager.group.Dialog;
 import io.relais.manager.group.Group;
 import io.relais.manager.group.Home;
+import io.relais.manager.group.PlanDeclinedException;
 import io.relais.manager.host.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +88,17 @@ public final class Steps {
 
   public void step(Installation node, String title, Action action) throws IOException {
     step(node.name() + ": " + title, action);
+  }
+
+  /// Shows a plan, and asks the user to approve it unless this is a dry run.
+  public void approve(List<String> plan) throws PlanDeclinedException {
+    if (isDry) {
+      plan.forEach(dialog::report);
+    } else if (dialog.approves(plan)) {
+      plan.forEach(this::log);
+    } else {
+      throw new PlanDeclinedException();
+    }
   }
 
   /// Runs `work` on all instances in parallel, and reports all failures together.

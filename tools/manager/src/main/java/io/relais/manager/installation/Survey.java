@@ -1,10 +1,8 @@
 package io.relais.manager.installation;
 
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The state that the manager has observed on a host. A string is empty if the item does not exist.
 /// A release is a package with its configuration files.
@@ -19,6 +17,7 @@ import java.util.function.UnaryOperator;
 /// @param joined whether the instance has a cluster's data
 /// @param stamps the content hashes (`Release.stamp`) of the releases whose files on the host are
 ///   complete and unmodified
+/// @param otherOwner the other instance that the host belongs to, or null
 public record Survey(
     boolean claimed,
     String process,
@@ -29,39 +28,44 @@ public record Survey(
     boolean joined,
     String dashboardPort,
     List<String> packages,
-    List<String> stamps) {
-  static final Survey UNCLAIMED =
-      new Survey(false, "", "", "", "", false, false, "", List.of(), List.of());
+    List<String> stamps,
+    @Nullable Owner otherOwner,
+    ClusterFiles cluster) {
+  static final Survey UNCLAIMED = unclaimed(null, ClusterFiles.NONE);
 
-  /// @param output the output of the `survey` shell function, which is empty if the host does not
-  ///   belong to this instance
+  /// @param output the output of the `survey` shell function, which is empty if the host belongs to
+  ///   no instance
   static Survey parse(String output) throws IOException {
     if (output.isEmpty()) {
       return UNCLAIMED;
     }
-    Map<String, String> all = new HashMap<>();
-    output
-        .lines()
-        .map(line -> line.split("=", 2))
-        .filter(pair -> pair.length == 2)
-        .forEach(pair -> all.put(pair[0], pair[1]));
-    UnaryOperator<String> text = name -> all.getOrDefault(name, "");
-    if (!all.containsKey("claimed") || !text.apply("process").matches("running|stopped|failed")) {
+    ScriptOutput all = ScriptOutput.parse(output);
+    if (all.has("owner")) {
+      return unclaimed(Owner.parse(all.text("owner")), ClusterFiles.parse(all));
+    }
+    if (!all.has("claimed") || !all.text("process").matches("running|stopped|failed")) {
       throw new IOException(
           "the host's response cannot be parsed, so the state of the node is unknown: "
               + output.lines().limit(2).toList());
     }
     return new Survey(
         true,
-        text.apply("process"),
-        text.apply("current"),
-        text.apply("good"),
-        text.apply("package"),
-        all.containsKey("clustered"),
-        all.containsKey("joined"),
-        text.apply("dashboard"),
-        List.of(text.apply("packages").split(" ")),
-        List.of(text.apply("stamps").split(" ")));
+        all.text("process"),
+        all.text("current"),
+        all.text("good"),
+        all.text("package"),
+        all.has("clustered"),
+        all.has("joined"),
+        all.text("dashboard"),
+        List.of(all.text("packages").split(" ")),
+        List.of(all.text("stamps").split(" ")),
+        null,
+        ClusterFiles.parse(all));
+  }
+
+  private static Survey unclaimed(@Nullable Owner other, ClusterFiles cluster) {
+    return new Survey(
+        false, "", "", "", "", false, false, "", List.of(), List.of(), other, cluster);
   }
 
   public boolean isRunning() {

@@ -42,12 +42,16 @@ public final class PackageCache {
     return id.replaceFirst("-\\p{XDigit}+$", "");
   }
 
+  public boolean has(String id) {
+    return Files.exists(folder.resolve(id));
+  }
+
   public Path file(String id) throws IOException {
     Path file = folder.resolve(id);
     if (!Files.exists(file)
         && !(group.provider() == Group.Provider.LOCAL && addOwn(null).equals(id))) {
       throw new IOException(
-          "the package %s is no longer in %s; supply it again with `relais manager upgrade --package FILE`"
+          "the package %s is no longer in %s; supply it again with `relais manager upgrade --package FILE`, or upgrade to this program's version with `relais manager upgrade`"
               .formatted(id, folder));
     }
     return file;

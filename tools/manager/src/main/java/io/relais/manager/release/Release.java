@@ -8,6 +8,7 @@ import io.relais.manager.group.Instance;
 import io.relais.manager.group.OtherBroker;
 import io.relais.manager.group.ShortHash;
 import io.relais.manager.secrets.CertificateAuthority;
+import io.relais.manager.secrets.DeviceCertificates.Use;
 import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -102,15 +103,17 @@ public record Release(
           .putObject("tls")
           .put("certificate", folder + "/server.crt")
           .put("key", folder + "/server.key");
-      CertificateAuthority.Issued issued = secrets.serverCertificate(instance.address());
+      CertificateAuthority.Issued issued =
+          secrets.devices.certificate(Use.SERVER, instance.address());
       files.putAll(Map.of("server.crt", issued.certificatePem(), "server.key", issued.keyPem()));
     }
-    if (opensDashboard) {
+    if (group.issuesDashboardCertificate(instance)) {
       admin
           .putObject("tls")
           .put("certificate", folder + "/dashboard.crt")
           .put("key", folder + "/dashboard.key");
-      CertificateAuthority.Issued issued = secrets.dashboardCertificate(instance.address());
+      CertificateAuthority.Issued issued =
+          secrets.devices.certificate(Use.DASHBOARD, instance.address());
       files.putAll(
           Map.of("dashboard.crt", issued.certificatePem(), "dashboard.key", issued.keyPem()));
     }

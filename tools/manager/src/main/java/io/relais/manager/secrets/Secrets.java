@@ -2,23 +2,19 @@ package io.relais.manager.secrets;
 
 import static io.relais.manager.group.GroupFiles.BACKUP_PASSPHRASE;
 import static io.relais.manager.group.GroupFiles.FIRST_PASSWORD;
-import static io.relais.manager.group.GroupFiles.FOR_DEVICES;
 
 import io.relais.manager.group.GroupFiles;
-import io.relais.manager.group.PrivateFile;
-import io.relais.manager.group.ShortHash;
+import io.relais.manager.group.WrongCommandException;
+import io.relais.manager.secrets.CertificateAuthority.Issued;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The ID, passwords and certificates of a managed broker, each stored in a file and created on
@@ -27,19 +23,45 @@ import org.jspecify.annotations.Nullable;
 /// Owner: guarded by this object's lock. Only the manager process that holds the broker's lock file
 /// may create a secret.
 public final class Secrets {
+  private static final String ID = "id";
+  private static final String API_KEY = "api-key";
+  private static final String PASSWORD_SHOWN = "password-shown";
   private static final String AUTHORITY = "authority";
   private static final String NEXT = "next-authority";
   private static final String OLD = "old-authority";
 
-  private final GroupFiles files;
+  public final DeviceCertificates devices;
+  private final SecretFiles stored;
+  private final String newId = randomHex(4);
 
   public Secrets(GroupFiles files) {
-    this.files = files;
+    stored = new SecretFiles(files);
+    devices = new DeviceCertificates(stored);
   }
 
-  /// Returns a random ID that distinguishes this managed broker from others with the same name.
+  /// Returns a random ID that distinguishes this managed broker from others with the same name. A
+  /// new ID is stored only by [#keepId], so that a lost ID is not replaced just by looking at
+  /// hosts.
   public String id() throws IOException {
-    return random("id", 4);
+    return Objects.requireNonNullElse(stored.read(ID), newId);
+  }
+
+  /// Must be called before the ID is written to a host.
+  public synchronized void keepId() throws IOException {
+    if (stored.read(ID) == null) {
+      stored.write(ID, newId);
+    }
+  }
+
+  /// Takes over the ID and the initial password of a running broker.
+  ///
+  /// @param password null if no host has it
+  public synchronized void adopt(String id, @Nullable String password) throws IOException {
+    stored.replace(ID, id);
+    if (password != null) {
+      stored.replace(FIRST_PASSWORD, password);
+      var _ = showOnce();
+    }
   }
 
   public String firstPassword() throws IOException {
@@ -52,193 +74,168 @@ public final class Secrets {
     return random(BACKUP_PASSPHRASE, 16);
   }
 
+  /// Returns [#backupPassphrase], followed by the passphrases that it has replaced.
+  public synchronized List<String> backupPassphrases() throws IOException {
+    Set<String> all = new LinkedHashSet<>(List.of(backupPassphrase()));
+    for (String name : stored.namesStartingWith(BACKUP_PASSPHRASE + "-")) {
+      all.add(Objects.requireNonNull(stored.read(name)));
+    }
+    return List.copyOf(all);
+  }
+
+  /// Uses another passphrase for new backups, and keeps the current one for the existing backups.
+  public synchronized void useBackupPassphrase(String passphrase) throws IOException {
+    String current = stored.read(BACKUP_PASSPHRASE);
+    if (current != null && !current.equals(passphrase)) {
+      stored.write(BACKUP_PASSPHRASE + "-" + randomHex(4), current);
+    }
+    stored.write(BACKUP_PASSPHRASE, passphrase);
+  }
+
   /// Returns the initial password of `admin` and records that it has been shown, or returns null if
   /// it was shown before.
   public synchronized @Nullable String showOnce() throws IOException {
-    if (read("password-shown") != null) {
+    if (stored.read(PASSWORD_SHOWN) != null) {
       return null;
     }
-    write("password-shown", Instant.now().toString());
+    stored.write(PASSWORD_SHOWN, Instant.now().toString());
     return firstPassword();
   }
 
   public @Nullable String apiKey() throws IOException {
-    return read("api-key");
+    return stored.read(API_KEY);
   }
 
   public void setApiKey(String key) throws IOException {
-    write("api-key", key);
+    stored.write(API_KEY, key);
   }
 
-  private synchronized CertificateAuthority.Issued authority() throws IOException {
-    CertificateAuthority.Issued stored = issued(AUTHORITY);
-    return stored == null ? newAuthority(AUTHORITY) : stored;
-  }
-
-  private CertificateAuthority.Issued newAuthority(String name) throws IOException {
-    return store(
-        name,
-        CertificateAuthority.create(
-                "Relais group " + files.name(), CertificateAuthority.CLUSTER_LIFETIME)
-            .export());
-  }
+  // ---- the cluster's CA
 
   /// Returns the certificates that the nodes trust: the current CA and, during a CA rotation, the
-  /// next or the previous CA.
+  /// next or the previous CA. Creates the CA if necessary.
   public synchronized String trusted() throws IOException {
-    Set<String> all = new LinkedHashSet<>(List.of(authority().certificatePem()));
-    for (String other : List.of(NEXT, OLD)) {
-      String certificate = read(other + ".crt");
-      if (certificate != null) {
-        all.add(certificate + "\n");
-      }
+    if (stored.read(AUTHORITY + ".crt") == null) {
+      var _ = stored.createAuthority(AUTHORITY);
     }
-    return String.join("", all);
+    return String.join("", knownAuthorities());
+  }
+
+  /// Like [#trusted], but returns each certificate separately, and creates none.
+  public synchronized Set<String> knownAuthorities() throws IOException {
+    Set<String> all = new LinkedHashSet<>();
+    for (String name : List.of(AUTHORITY, NEXT, OLD)) {
+      all.addAll(Certificates.split(Objects.requireNonNullElse(stored.read(name + ".crt"), "")));
+    }
+    return all;
+  }
+
+  /// Whether the folder has the private key of the CA. An adopted cluster lacks it until the next
+  /// CA rotation.
+  public synchronized boolean hasAuthorityKey() throws IOException {
+    return stored.issued(AUTHORITY) != null;
+  }
+
+  /// Takes over the certificates of a running cluster. If the folder lacks a CA that the nodes
+  /// trust, this begins a CA rotation, so that the next CA can issue the certificates of new nodes.
+  ///
+  /// @param authorities the certificates that the nodes trust
+  /// @param nodes the certificates of the nodes, by name
+  public synchronized void adoptCluster(Set<String> authorities, Map<String, Issued> nodes)
+      throws IOException {
+    if (!knownAuthorities().containsAll(authorities)) {
+      for (String name : List.of(NEXT, OLD, AUTHORITY)) {
+        stored.setAside(name);
+      }
+      for (String name : stored.namesStartingWith("node-")) {
+        stored.delete(name.replaceFirst("\\.(crt|key)$", ""));
+      }
+      stored.write(AUTHORITY + ".crt", String.join("", authorities));
+    }
+    if (!hasAuthorityKey() && !hasNextAuthority()) {
+      addNextAuthority();
+    }
+    if (isChangingAuthority() && hasAuthorityKey()) {
+      return; // an interrupted rotation must not get back the certificates that it has replaced
+    }
+    for (Map.Entry<String, Issued> node : nodes.entrySet()) {
+      var _ = stored.store("node-" + node.getKey(), node.getValue());
+    }
   }
 
   // The following methods are the steps of a CA rotation. The CA files that exist show how far the
   // rotation has got, and each step can be repeated.
 
   public synchronized boolean isChangingAuthority() throws IOException {
-    return hasNextAuthority() || read(OLD + ".crt") != null;
+    return hasNextAuthority() || stored.read(OLD + ".crt") != null;
   }
 
   public synchronized boolean hasNextAuthority() throws IOException {
-    return read(NEXT + ".crt") != null;
+    return stored.read(NEXT + ".crt") != null;
   }
 
   public synchronized void addNextAuthority() throws IOException {
-    var _ = newAuthority(NEXT);
+    var _ = stored.createAuthority(NEXT);
   }
 
   public synchronized void useNextAuthority(List<String> nodes) throws IOException {
-    if (read(OLD + ".crt") == null) {
-      write(OLD + ".crt", authority().certificatePem());
+    if (stored.read(OLD + ".crt") == null) {
+      stored.write(OLD + ".crt", Objects.requireNonNull(stored.read(AUTHORITY + ".crt")));
     }
-    var _ = store(AUTHORITY, Objects.requireNonNull(issued(NEXT)));
+    var _ = stored.store(AUTHORITY, Objects.requireNonNull(stored.issued(NEXT)));
     for (String node : nodes) {
       forget(node);
     }
-    delete(NEXT);
+    stored.delete(NEXT);
   }
 
   public synchronized void dropOldAuthority() throws IOException {
-    delete(OLD);
+    stored.delete(OLD);
   }
 
   /// Deletes the CA and the node certificates. Used for a stopped cluster, which needs no gradual
   /// rotation. New certificates are issued on demand.
   public synchronized void discardAuthority(List<String> nodes) throws IOException {
     for (String name : List.of(NEXT, OLD, AUTHORITY)) {
-      delete(name);
+      stored.delete(name);
     }
     for (String node : nodes) {
       forget(node);
     }
   }
 
-  public synchronized CertificateAuthority.Issued certificate(String node) throws IOException {
-    return issueOnce("node-" + node, authority(), issuer -> issuer.issueNode(node));
-  }
-
-  /// Returns the CA that devices trust. It is separate from the cluster's CA, so that the cluster's
-  /// CA can be replaced without affecting devices.
-  public synchronized CertificateAuthority.Issued devicesAuthority() throws IOException {
-    CertificateAuthority.Issued stored = issued(FOR_DEVICES);
-    if (stored == null && read(FOR_DEVICES + ".key") != null) {
-      throw new IOException(
-          files.devicesAuthority()
-              + " is missing, and devices trust no other CA; restore the file. To create a new CA instead,"
-              + " also delete the old CA's private key");
+  public synchronized Issued certificate(String node) throws IOException {
+    Issued existing = stored.issued("node-" + node);
+    if (existing != null) {
+      return existing;
     }
-    return stored == null ? newAuthority(FOR_DEVICES) : stored;
-  }
-
-  /// Returns the certificate of the CA that devices trust, or null if this broker has never needed
-  /// that CA.
-  public @Nullable String existingDevicesAuthority() throws IOException {
-    return read(FOR_DEVICES + ".crt");
-  }
-
-  /// Returns the certificate that a node presents to devices.
-  public CertificateAuthority.Issued serverCertificate(String address) throws IOException {
-    return issueForDevices("server-", List.of(address));
-  }
-
-  /// Returns the dashboard's certificate, which is also valid at the local end of an SSH tunnel.
-  public CertificateAuthority.Issued dashboardCertificate(String address) throws IOException {
-    return issueForDevices("dashboard-", List.of(address, "127.0.0.1", "localhost"));
-  }
-
-  private synchronized CertificateAuthority.Issued issueForDevices(
-      String prefix, List<String> hosts) throws IOException {
-    CertificateAuthority.Issued ca = devicesAuthority();
-    return issueOnce(
-        prefix + ShortHash.of(hosts.getFirst() + ca.certificatePem()),
-        ca,
-        issuer -> issuer.issueServer(hosts));
-  }
-
-  private CertificateAuthority.Issued issueOnce(
-      String name,
-      CertificateAuthority.Issued ca,
-      Function<CertificateAuthority, CertificateAuthority.Issued> issue)
-      throws IOException {
-    CertificateAuthority.Issued stored = issued(name);
-    try {
-      return stored == null ? store(name, issue.apply(CertificateAuthority.of(ca))) : stored;
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new IOException(
-          "The certificate authority files in "
-              + files.folder()
-              + " are damaged; restore them from a backup",
-          e);
+    var _ = trusted(); // creates the CA
+    Issued ca = stored.issued(hasAuthorityKey() ? AUTHORITY : NEXT);
+    if (ca == null) {
+      throw new WrongCommandException(
+          "The private key of the cluster's CA is missing in %s. Restore it, or run `relais manager adopt`"
+              .formatted(stored.files().folder()));
     }
+    return stored.issue("node-" + node, ca, issuer -> issuer.issueNode(node));
   }
 
   /// Deletes a node's certificate and key, so that a later node with this name gets a new key.
   public void forget(String node) throws IOException {
-    delete("node-" + node);
-  }
-
-  private void delete(String name) throws IOException {
-    for (String ending : List.of(".crt", ".key")) {
-      Files.deleteIfExists(files.folder().resolve(name + ending));
-    }
-  }
-
-  private CertificateAuthority.@Nullable Issued issued(String name) throws IOException {
-    String certificate = read(name + ".crt");
-    return certificate == null
-        ? null
-        : new CertificateAuthority.Issued(
-            certificate + "\n", Files.readString(files.folder().resolve(name + ".key")));
-  }
-
-  private CertificateAuthority.Issued store(String name, CertificateAuthority.Issued issued)
-      throws IOException {
-    write(name + ".key", issued.keyPem());
-    write(name + ".crt", issued.certificatePem());
-    return issued;
+    stored.delete("node-" + node);
   }
 
   private synchronized String random(String name, int bytes) throws IOException {
-    String value = read(name);
+    String value = stored.read(name);
     if (value == null) {
-      byte[] bits = new byte[bytes];
-      new SecureRandom().nextBytes(bits);
-      value = HexFormat.of().formatHex(bits);
-      write(name, value);
+      value = randomHex(bytes);
+      stored.write(name, value);
     }
     return value;
   }
 
-  private @Nullable String read(String name) throws IOException {
-    Path file = files.folder().resolve(name);
-    return Files.exists(file) ? Files.readString(file).strip() : null;
-  }
-
-  private void write(String name, String text) throws IOException {
-    PrivateFile.replace(files.folder().resolve(name), text.strip() + "\n");
+  private static String randomHex(int bytes) {
+    byte[] bits = new byte[bytes];
+    new SecureRandom().nextBytes(bits);
+    return HexFormat.of().formatHex(bits);
   }
 }

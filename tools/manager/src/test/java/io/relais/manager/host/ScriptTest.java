@@ -107,6 +107,35 @@ class ScriptTest {
   }
 
   @Test
+  void missing_programs_and_the_setpriv_of_busybox_are_named() {
+    String busyBox =
+        "setpriv() { echo \"unrecognized option '$1'\" >&2; return 1; }; getent() { :; }\n";
+
+    assertThatThrownBy(() -> call(busyBox + "require_programs no-tar no-gzip"))
+        .hasMessageContaining("needs: no-tar, no-gzip. Install");
+    assertThatThrownBy(() -> call(busyBox + "require_programs")).hasMessageContaining("no --reuid");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void a_local_node_whose_folder_is_gone_is_not_taken_for_absent() throws IOException {
+    String survey =
+        Script.of(
+                Map.of("base", folder + "/gone", "instance", "lyon-1.1"), "instance.sh", "local.sh")
+            + "survey";
+    assertThat(run("", survey)).isEmpty();
+    Process node =
+        new ProcessBuilder("sh", "-c", "read -r line", folder + "/gone/current/relais.yaml")
+            .start();
+    try {
+      assertThatThrownBy(() -> run("", survey))
+          .hasMessageContaining("process " + node.pid() + " still runs");
+    } finally {
+      node.destroy();
+    }
+  }
+
+  @Test
   void apt_is_run_again_while_it_is_locked_but_not_after_other_errors() throws IOException {
     String apt =
         """

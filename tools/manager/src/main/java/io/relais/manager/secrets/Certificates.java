@@ -1,0 +1,63 @@
+package io.relais.manager.secrets;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+
+/// Inspects certificates that are given as PEM.
+public final class Certificates {
+  private static final Pattern PEM =
+      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
+
+  private Certificates() {}
+
+  /// Returns each certificate in the text as PEM.
+  public static List<String> split(String text) {
+    return PEM.matcher(text.replace("\r", "")).results().map(one -> one.group() + "\n").toList();
+  }
+
+  public static X509Certificate parse(String pem) throws IOException {
+    try {
+      return (X509Certificate)
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(
+                  new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
+    } catch (GeneralSecurityException e) {
+      throw new IOException("a certificate of the group is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  /// Returns the SHA-256 fingerprint, as `openssl x509 -fingerprint` prints it.
+  public static String fingerprint(String pem) throws IOException {
+    try {
+      return HexFormat.ofDelimiter(":")
+          .withUpperCase()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(parse(pem).getEncoded()));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("Every JDK has SHA-256", e);
+    }
+  }
+
+  public static String commonName(String pem) throws IOException {
+    X500Name subject = X500Name.getInstance(parse(pem).getSubjectX500Principal().getEncoded());
+    return subject.getRDNs(BCStyle.CN)[0].getFirst().getValue().toString();
+  }
+
+  static boolean isIssuedBy(String pem, String caPem) throws IOException {
+    try {
+      parse(pem).verify(parse(caPem).getPublicKey());
+      return true;
+    } catch (GeneralSecurityException otherIssuer) {
+      return false;
+    }
+  }
+}

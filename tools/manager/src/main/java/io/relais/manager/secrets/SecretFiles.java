@@ -1,0 +1,93 @@
+package io.relais.manager.secrets;
+
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Home;
+import io.relais.manager.group.PrivateFile;
+import io.relais.manager.secrets.CertificateAuthority.Issued;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes the secrets in a group's folder. A certificate is `NAME.crt`, and its private
+/// key is `NAME.key`.
+record SecretFiles(GroupFiles files) {
+  private static final List<String> ENDINGS = List.of(".crt", ".key");
+
+  @Nullable String read(String name) throws IOException {
+    Path file = files.folder().resolve(name);
+    return Files.exists(file) ? Files.readString(file).strip() : null;
+  }
+
+  void write(String name, String text) throws IOException {
+    PrivateFile.replace(files.folder().resolve(name), text.strip() + "\n");
+  }
+
+  /// Like [#write], but keeps a different earlier value in [GroupFiles#replaced].
+  void replace(String name, String text) throws IOException {
+    if (!text.equals(read(name))) {
+      files.keepReplaced(files.folder().resolve(name));
+      write(name, text);
+    }
+  }
+
+  List<String> namesStartingWith(String prefix) throws IOException {
+    return Home.list(files.folder()).stream()
+        .map(file -> file.getFileName().toString())
+        .filter(name -> name.startsWith(prefix))
+        .toList();
+  }
+
+  /// @return null if the certificate or its private key is missing
+  @Nullable Issued issued(String name) throws IOException {
+    String certificate = read(name + ".crt");
+    String key = read(name + ".key");
+    return certificate == null || key == null ? null : new Issued(certificate + "\n", key + "\n");
+  }
+
+  Issued store(String name, Issued issued) throws IOException {
+    write(name + ".key", issued.keyPem());
+    write(name + ".crt", issued.certificatePem());
+    return issued;
+  }
+
+  Issued createAuthority(String name) throws IOException {
+    return store(
+        name,
+        CertificateAuthority.create(
+                "Relais group " + files.name(), CertificateAuthority.CLUSTER_LIFETIME)
+            .export());
+  }
+
+  Issued issue(String name, Issued ca, Function<CertificateAuthority, Issued> issue)
+      throws IOException {
+    try {
+      return store(name, issue.apply(CertificateAuthority.of(ca)));
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw new IOException(
+          "The certificate authority files in "
+              + files.folder()
+              + " are damaged; restore them from a backup",
+          e);
+    }
+  }
+
+  /// Deletes a certificate and its private key.
+  void delete(String name) throws IOException {
+    for (String ending : ENDINGS) {
+      Files.deleteIfExists(files.folder().resolve(name + ending));
+    }
+  }
+
+  /// Moves a certificate and its private key to [GroupFiles#replaced].
+  void setAside(String name) throws IOException {
+    for (String ending : ENDINGS) {
+      Path file = files.folder().resolve(name + ending);
+      files.keepReplaced(file);
+      Files.deleteIfExists(file);
+    }
+  }
+}
