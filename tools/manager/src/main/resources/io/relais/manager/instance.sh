@@ -57,7 +57,10 @@ require_no_orphan() { :; }
 
 # Prints what the data and the configuration of the node say about its cluster. The node need not run.
 members() {
-  contents "$data/membership" | sed 's/^/membership=/'
+  # Versions up to 1.2 write only the first file, and a repair leaves only the second.
+  membership=$data/log/cluster
+  [ -s "$membership" ] || membership=$data/membership
+  contents "$membership" | sed 's/^/membership=/'
   contents "$base/current/relais.yaml" | sed -n '/^cluster:/,$s/^/configuration=/p'
   contents "$base/current/authority.crt" | sed 's/^/authority=/'
 }

@@ -7,13 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.manager.deployment.RecoveredLog;
+import io.relais.manager.installation.ClusterFiles;
+import io.relais.manager.installation.ScriptOutput;
 import io.relais.server.store.StoreFiles;
 import io.relais.storage.DataDirectory;
 import io.relais.testkit.Commands;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -88,6 +92,7 @@ class RecoverTest {
     publisher.publishRetained("good", "kept", 1).publishRetained("bad", "deadly", 1);
     cluster.kill("n1");
     Path data = cluster.home().resolve("n1");
+    assertTheManagerReadsTheMembers(data);
     DataDirectory.delete(data.resolve("state"));
     Commands.run("cp", "-a", data.toString(), data + "-copy");
     Commands.run("cp", "-a", data.toString(), data + "-json");
@@ -114,5 +119,15 @@ class RecoverTest {
     MqttSocket reader = cluster.connect("n1", "reader", options -> options).subscribe("#", 1);
     assertThat(text(reader.receive())).isEqualTo("kept");
     assertThat(cluster.api("n1").get("/api/v1/retained").get("items")).hasSize(1);
+  }
+
+  private static void assertTheManagerReadsTheMembers(Path data) throws IOException {
+    for (String file : List.of("log/cluster", "membership")) {
+      var output = new ScriptOutput(Map.of("membership", Files.readAllLines(data.resolve(file))));
+      assertThat(ClusterFiles.newestMembers(List.of(ClusterFiles.parse(output))))
+          .as(file)
+          .extracting(ClusterFiles.Member::name)
+          .contains("n1");
+    }
   }
 }

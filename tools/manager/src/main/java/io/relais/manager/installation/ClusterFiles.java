@@ -83,9 +83,12 @@ public record ClusterFiles(
     return newest.values().stream().flatMap(one -> one.members.stream()).distinct().toList();
   }
 
-  private static @Nullable Roster roster(List<String> lines) {
+  private static @Nullable Roster roster(List<String> file) {
+    // One of the node's two copies begins with a checksum.
+    List<String> lines =
+        file.stream().dropWhile(line -> !line.startsWith("relais cluster 2")).toList();
     Matcher version = VERSION.matcher(lines.size() < 6 ? "" : lines.get(4));
-    if (!version.matches() || !lines.getFirst().startsWith("relais cluster 2")) {
+    if (!version.matches()) {
       return null;
     }
     List<Member> members = new ArrayList<>();
