@@ -1,5 +1,8 @@
 package io.relais.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +21,21 @@ import org.jspecify.annotations.Nullable;
 ///   tell whether they are new.
 /// @param summarized The number of points that are not skipped, but are older than the retention
 ///   period for points. Only their 15-minute summaries (aggregated values) will remain.
+/// @param refusedLines The lines that a database cannot store, and that the import has left out.
+///   Null unless `skipRefused` was set.
 public record HistoryImport(
-    long points, long rejected, @Nullable Reading reading, long skipped, long summarized) {
+    long points,
+    long rejected,
+    @Nullable Reading reading,
+    long skipped,
+    long summarized,
+    @JsonInclude(NON_NULL) @Nullable List<RefusedLine> refusedLines) {
+  /// Creates a result with `refusedLines` set to null.
+  public HistoryImport(
+      long points, long rejected, @Nullable Reading reading, long skipped, long summarized) {
+    this(points, rejected, reading, skipped, summarized, null);
+  }
+
   /// Creates a result with `skipped` and `summarized` set to 0, for programs written for earlier
   /// releases.
   public HistoryImport(long points, long rejected, @Nullable Reading reading) {
@@ -31,6 +47,13 @@ public record HistoryImport(
   public HistoryImport(long points, long rejected) {
     this(points, rejected, null);
   }
+
+  /// A line of an imported file that a database cannot store.
+  ///
+  /// @param number The number of the line in the file, starting at 1.
+  /// @param reason Why the line cannot be stored.
+  /// @param text The whole line.
+  public record RefusedLine(long number, String reason, String text) {}
 
   /// How Relais interpreted an imported file.
   ///

@@ -74,7 +74,10 @@ import tools.jackson.databind.JsonNode;
 ///   `readings` applies.
 /// @param database Whether the rule acts as an InfluxDB database: it receives its points from
 ///   InfluxDB clients over HTTP, instead of from MQTT messages. Such a rule uses only `to`,
-///   `retentionSeconds`, `summaryRetentionSeconds` and `alarms`. If null or omitted, it is false.
+///   `retentionSeconds`, `summaryRetentionSeconds`, `retentionPolicy` and `alarms`. If null or
+///   omitted, it is false.
+/// @param retentionPolicy For a database, the name of its retention policy in InfluxDB. Queries and
+///   writes can then use this name as well as `autogen`. If null or omitted, only `autogen` works.
 public record RuleDefinition(
     String filter,
     @Nullable List<String> to,
@@ -100,7 +103,64 @@ public record RuleDefinition(
     @JsonInclude(NON_NULL) @Nullable List<Computed> computed,
     @JsonInclude(NON_NULL) @Nullable Republish republish,
     @JsonInclude(NON_NULL) @Nullable String readingPath,
-    @JsonInclude(NON_NULL) @Nullable Boolean database) {
+    @JsonInclude(NON_NULL) @Nullable Boolean database,
+    @JsonInclude(NON_NULL) @Nullable String retentionPolicy) {
+
+  /// Creates a rule with `retentionPolicy` set to null.
+  public RuleDefinition(
+      String filter,
+      @Nullable List<String> to,
+      @Nullable Long retentionSeconds,
+      @Nullable List<Field> fields,
+      @Nullable Boolean otherFields,
+      @Nullable String timeField,
+      @Nullable String timeUnit,
+      @Nullable List<Condition> alarms,
+      @Nullable String format,
+      @Nullable String proto,
+      @Nullable String protoMessage,
+      @Nullable String readings,
+      @Nullable String nameField,
+      @Nullable String valueField,
+      @Nullable List<String> tags,
+      @Nullable List<String> ignore,
+      @Nullable String timeZone,
+      @Nullable String timeFormat,
+      @Nullable Long summaryRetentionSeconds,
+      @Nullable JsonNode schema,
+      @Nullable String condition,
+      @Nullable List<Computed> computed,
+      @Nullable Republish republish,
+      @Nullable String readingPath,
+      @Nullable Boolean database) {
+    this(
+        filter,
+        to,
+        retentionSeconds,
+        fields,
+        otherFields,
+        timeField,
+        timeUnit,
+        alarms,
+        format,
+        proto,
+        protoMessage,
+        readings,
+        nameField,
+        valueField,
+        tags,
+        ignore,
+        timeZone,
+        timeFormat,
+        summaryRetentionSeconds,
+        schema,
+        condition,
+        computed,
+        republish,
+        readingPath,
+        database,
+        null);
+  }
 
   /// Creates a rule with `database` set to null, so the rule reads MQTT messages rather than writes
   /// from InfluxDB clients.

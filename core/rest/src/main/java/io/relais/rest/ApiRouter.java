@@ -55,7 +55,7 @@ public final class ApiRouter implements WebServer.Handler {
   private final List<Operation> operations;
   private final CallForwarder nodes;
   private final Map<String, ForeignEndpoint> foreignEndpoints;
-  private final Set<String> foreignScopes;
+  private final Set<String> urlScopes;
   private final Authenticator authenticator;
   private final Refusals refusals;
   private final ByteBudget largeBodies = new ByteBudget(LARGE_BYTES_MAX);
@@ -73,8 +73,10 @@ public final class ApiRouter implements WebServer.Handler {
     this.nodes = nodes;
     this.operations = List.copyOf(operations.all());
     this.foreignEndpoints = operations.foreign();
-    this.foreignScopes =
+    // An administrator's scope is too powerful for a key that appears in URLs.
+    this.urlScopes =
         operations.foreignPermissions().stream()
+            .filter(permission -> permission.role() != Role.ADMINISTRATOR)
             .map(ForeignEndpoint.Permission::scope)
             .collect(Collectors.toCollection(TreeSet::new));
     this.authenticator = new Authenticator(callers);
@@ -203,10 +205,11 @@ public final class ApiRouter implements WebServer.Handler {
     }
     List<ForeignEndpoint.Permission> permissions = endpoint.permissions();
     if (permissions.isEmpty()) {
-      sendForeign(exchange, endpoint, null, Map.of(), InputStream.nullInputStream(), 0);
+      Map<String, String> parameters = FormParameters.of(exchange, new byte[0]);
+      sendForeign(exchange, endpoint, null, parameters, InputStream.nullInputStream(), 0);
       return;
     }
-    Caller caller = authenticator.authenticateForeign(exchange, foreignScopes);
+    Caller caller = authenticator.authenticateForeign(exchange, urlScopes);
     if (caller.mustChange()) {
       throw ApiException.passwordChangeRequired();
     }

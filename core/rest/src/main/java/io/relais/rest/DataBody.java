@@ -37,7 +37,8 @@ final class DataBody implements AutoCloseable {
 
   /// @param encoding the value of the `Content-Encoding` header
   InputStream read(InputStream body, @Nullable String encoding) throws IOException {
-    if (encoding == null || encoding.equalsIgnoreCase("identity")) {
+    // Some writers name their character set here, which InfluxDB ignores.
+    if (encoding == null || encoding.matches("(?i)(identity|utf-?8)?")) {
       return readPieces(body);
     }
     if (!encoding.equalsIgnoreCase("gzip")) {

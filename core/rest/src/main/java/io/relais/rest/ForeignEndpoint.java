@@ -43,8 +43,8 @@ public interface ForeignEndpoint {
 
   /// Returns the permissions that grant access. The caller needs at least one of them.
   ///
-  /// @return an empty list if the endpoint needs no credentials. Its requests then have no caller
-  ///   and no parameters
+  /// @return an empty list if the endpoint needs no credentials. Its requests then have no caller,
+  ///   and only the parameters in the URL
   List<Permission> permissions();
 
   /// Whether the endpoint receives raw data in the request body, instead of form parameters. Such

@@ -69,10 +69,14 @@ public record TelemetryRuleConfiguration(
         @Nullable RepublishConfiguration republish,
     @Key(
             value =
-                "Whether the rule is a [database](databases.md) that InfluxDB clients write to. A database has only `to`, `retention`, `summary-retention` and `alarms`.",
+                "Whether the rule is a [database](databases.md) that InfluxDB clients write to. A database has only `to`, `retention`, `summary-retention`, `retention-policy` and `alarms`.",
             defaultValue = "false")
         @NewKey(6)
-        boolean database) {
+        boolean database,
+    @Key(
+            "For a database: the name of its retention policy in InfluxDB, which queries and writes can then use as well as `autogen`.")
+        @NewKey(7)
+        @Nullable String retentionPolicy) {
   private static final int COMPUTED_MAX = 20;
 
   private static final int ALARMS_MAX = 20;
@@ -106,7 +110,13 @@ public record TelemetryRuleConfiguration(
           !filter.isEmpty(),
           "filter",
           "is missing; write a topic filter like plant/{site}/{machine}");
+      violations.require(
+          retentionPolicy == null, "retention-policy", "applies only to a database; remove it");
     }
+    violations.require(
+        retentionPolicy == null || retentionPolicy.matches("\\P{Cc}{1,255}"),
+        "retention-policy",
+        "must have 1 to 255 characters, and no control characters");
     try {
       var unused = new NamedFilter(filter);
     } catch (IllegalArgumentException e) {
@@ -152,6 +162,42 @@ public record TelemetryRuleConfiguration(
           "is '%s', but the rule stores no field with this name".formatted(field));
     }
     violations.throwIfAny();
+  }
+
+  /// Creates a data rule without `retention-policy`.
+  public TelemetryRuleConfiguration(
+      @Nullable String filter,
+      List<String> to,
+      @Nullable Duration retention,
+      List<Field> fields,
+      boolean otherFields,
+      @Nullable String timeField,
+      @Nullable Unit timeUnit,
+      List<Alarm> alarms,
+      LayoutConfiguration layout,
+      @Nullable Duration summaryRetention,
+      @Nullable String schema,
+      @Nullable String condition,
+      List<Computed> computed,
+      @Nullable RepublishConfiguration republish,
+      boolean database) {
+    this(
+        filter,
+        to,
+        retention,
+        fields,
+        otherFields,
+        timeField,
+        timeUnit,
+        alarms,
+        layout,
+        summaryRetention,
+        schema,
+        condition,
+        computed,
+        republish,
+        database,
+        null);
   }
 
   /// Creates a data rule that reads MQTT messages. Its `database` setting is false, so InfluxDB

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.Headers;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
@@ -90,7 +91,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
 
   private static URI uri(String target) throws BadRequestException {
     try {
-      var uri = new URI(target);
+      var uri = new URI(withEncodedQuery(target));
       String path = uri.getRawPath();
       if (path != null && path.startsWith("/") && !target.startsWith("//")) {
         return uri;
@@ -99,6 +100,23 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
       // reported by the throw below
     }
     throw BadRequestException.malformed("The request URL is not encoded correctly");
+  }
+
+  /// Percent-encodes the characters that clients such as `curl` leave as they are in a query, but
+  /// that [URI] rejects or misreads.
+  private static String withEncodedQuery(String target) {
+    var encoded = new StringBuilder(target.length());
+    boolean isInQuery = false;
+    for (int i = 0; i < target.length(); i++) {
+      char next = target.charAt(i);
+      if (isInQuery && (next > 0x7F || "\"#<>\\^`{|}".indexOf(next) >= 0)) {
+        encoded.append('%').append(HexFormat.of().toHexDigits((byte) next));
+      } else {
+        encoded.append(next);
+      }
+      isInQuery |= next == '?';
+    }
+    return encoded.toString();
   }
 
   private static long length(Headers headers, boolean http11) throws BadRequestException {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Queries the node's time series database, [History]. A query that is invalid or takes too long
 /// throws [QueryException].
@@ -14,6 +15,11 @@ public interface Queries {
   /// The file of an export. Closing the export deletes the file, and lets the next export begin.
   interface Export extends Closeable {
     Path file();
+
+    /// Says what the file lacks, or returns null.
+    default @Nullable String warning() {
+      return null;
+    }
   }
 
   /// The uploaded file of an import. Only one upload or export can be open at a time.
@@ -37,6 +43,16 @@ public interface Queries {
   /// Exports CSV with times like `2027-01-31 13:00:00.000` in the query's time zone.
   default Export exportWithLocalTimes(Query query, ExportFormat format) throws IOException {
     throw new QueryException("This history cannot export local times");
+  }
+
+  /// Exports the points of a database (a data rule that InfluxDB clients write to) as line
+  /// protocol.
+  ///
+  /// @param belowMillis the end of the time range, exclusive
+  default Export exportLines(
+      String database, TagFilter tags, long fromMillis, long belowMillis, boolean isCompressed)
+      throws IOException {
+    throw new QueryException("This history cannot export line protocol");
   }
 
   Upload receive(InputStream file) throws IOException;

@@ -76,6 +76,9 @@ public interface Snapshot {
       boolean newest,
       PointConsumer consumer);
 
+  /// Whether the scan finds a value of any of the fields, as a point or in a 15-minute aggregate.
+  boolean hasValues(Scan scan, List<Column> fields);
+
   /// Fails if points of these fields in the scan's time range have expired and remain only as
   /// 15-minute aggregates.
   ///

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///   as long as the points
 /// @param schema a JSON Schema that each payload must match
 /// @param condition an expression. The rule skips messages for which it is not true
+/// @param retentionPolicy the name that a database accepts besides [#DEFAULT_RETENTION_POLICY]
 public record Rule(
     String name,
     String filter,
@@ -38,7 +39,8 @@ public record Rule(
     @Nullable String schema,
     @Nullable String condition,
     List<Computed> computed,
-    @Nullable Republish republish) {
+    @Nullable Republish republish,
+    @Nullable String retentionPolicy) {
   public static final String HISTORY = "history";
 
   /// In a rule that gets its points from InfluxDB clients (see [#isDatabase]), the tag that holds
@@ -49,6 +51,9 @@ public record Rule(
   /// MQTT messages. A rule to which InfluxDB clients write appears as a separate database, see
   /// [#isDatabase].
   public static final String DEFAULT_DATABASE = "relais";
+
+  /// The name of InfluxDB's default retention policy, which every database accepts.
+  public static final String DEFAULT_RETENTION_POLICY = "autogen";
 
   /// The maximum number of fields in a point.
   public static final int FIELDS_MAX = 200;
@@ -160,6 +165,42 @@ public record Rule(
         @Nullable Duration silence) {
       this(name, field, tags, above, below, duration, silence, List.of());
     }
+  }
+
+  /// Creates a rule without `retentionPolicy`.
+  public Rule(
+      String name,
+      String filter,
+      List<String> to,
+      @Nullable Duration retention,
+      List<Mapping> fields,
+      boolean otherFields,
+      @Nullable String timeField,
+      @Nullable TimeUnit timeUnit,
+      List<Condition> alarms,
+      Layout layout,
+      @Nullable Duration summaryRetention,
+      @Nullable String schema,
+      @Nullable String condition,
+      List<Computed> computed,
+      @Nullable Republish republish) {
+    this(
+        name,
+        filter,
+        to,
+        retention,
+        fields,
+        otherFields,
+        timeField,
+        timeUnit,
+        alarms,
+        layout,
+        summaryRetention,
+        schema,
+        condition,
+        computed,
+        republish,
+        null);
   }
 
   /// Creates a rule that detects the payload format, and has no expressions.

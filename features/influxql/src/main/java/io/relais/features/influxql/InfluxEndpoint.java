@@ -8,12 +8,15 @@ import java.util.Map;
 interface InfluxEndpoint extends ForeignEndpoint {
   Permission READ = new Permission(Role.VIEWER, "history:read");
   Permission WRITE = new Permission(Role.OPERATOR, "points:write");
+  Permission DELETE = new Permission(Role.ADMINISTRATOR, "history:write");
 
-  /// Returns the version headers, without which clients reject the server. The version is the
-  /// InfluxDB release that the tests compare against.
+  /// The InfluxDB release that the tests compare against.
+  String VERSION = "1.6.7";
+
+  /// Returns the version headers, without which clients reject the server.
   @Override
   default Map<String, String> headers() {
-    return Map.of("X-Influxdb-Version", "1.6.7", "X-Influxdb-Build", "Relais");
+    return Map.of("X-Influxdb-Version", VERSION, "X-Influxdb-Build", "Relais");
   }
 
   @Override

@@ -2,14 +2,14 @@ package io.relais.features.influxql;
 
 import static java.util.stream.Collectors.joining;
 
+import io.relais.features.telemetry.database.Databases;
 import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.Rule;
-import java.util.List;
 import java.util.stream.Stream;
 
 /// The database and the retention policy that a request specifies. An empty name means the default.
 record Namespace(String database, String retentionPolicy) {
-  static final String RETENTION_POLICY = "autogen";
+  static final Namespace DEFAULT = new Namespace("", "");
 
   Namespace withDatabase(String name) {
     return new Namespace(name, retentionPolicy);
@@ -22,23 +22,35 @@ record Namespace(String database, String retentionPolicy) {
     return !database.isEmpty() && !database.equals(Rule.DEFAULT_DATABASE);
   }
 
-  /// @param databases the names of all databases except the default database
-  void requireExists(List<String> databases) {
-    if (isDatabase() && !databases.contains(database)) {
+  void requireExists(Databases databases) {
+    if (isDatabase() && !databases.names().contains(database)) {
       throw new QueryException(
           "database not found: "
               + database
               + "; use "
-              + Stream.concat(Stream.of(Rule.DEFAULT_DATABASE), databases.stream())
+              + Stream.concat(Stream.of(Rule.DEFAULT_DATABASE), databases.names().stream())
                   .collect(joining(" or ")));
     }
-    requireRetentionPolicy();
+    requireRetentionPolicy(databases);
   }
 
-  void requireRetentionPolicy() {
-    if (!retentionPolicy.isEmpty() && !retentionPolicy.equals(RETENTION_POLICY)) {
+  /// Returns the name under which the database lists its only retention policy.
+  String ownRetentionPolicy(Databases databases) {
+    return isDatabase() ? databases.retentionPolicy(database) : Rule.DEFAULT_RETENTION_POLICY;
+  }
+
+  void requireRetentionPolicy(Databases databases) {
+    if (retentionPolicy.isEmpty() || retentionPolicy.equals(Rule.DEFAULT_RETENTION_POLICY)) {
+      return;
+    }
+    String own = ownRetentionPolicy(databases);
+    if (!retentionPolicy.equals(own)) {
       throw new QueryException(
-          "retention policy not found: " + retentionPolicy + "; use " + RETENTION_POLICY);
+          "retention policy not found: %s; use %s%s"
+              .formatted(
+                  retentionPolicy,
+                  own,
+                  isDatabase() ? ", or set retention-policy in the rule of the database" : ""));
     }
   }
 }

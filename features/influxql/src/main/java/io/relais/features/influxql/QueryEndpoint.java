@@ -5,6 +5,7 @@ import io.relais.features.telemetry.database.Databases;
 import io.relais.rest.Caller;
 import io.relais.runtime.problem.ApiException;
 import io.relais.spi.Units;
+import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.Snapshot;
@@ -34,9 +35,11 @@ final class QueryEndpoint implements InfluxEndpoint {
   private static final int HEAP_BYTES_PER_VALUE = 512;
   private static final int VALUES_MAX = 4_000_000;
 
-  /// Runs `CREATE DATABASE` for the caller.
-  interface Creation {
-    void run(Statement.CreateDatabase statement) throws InterruptedException;
+  /// Makes changes in the name of the caller.
+  interface Changes {
+    void create(Statement.CreateDatabase statement) throws InterruptedException;
+
+    void delete(String database, List<Deletion> deletions) throws IOException, InterruptedException;
   }
 
   private final History history;
@@ -62,7 +65,7 @@ final class QueryEndpoint implements InfluxEndpoint {
 
   @Override
   public List<Permission> permissions() {
-    return List.of(READ, WRITE);
+    return List.of(READ, WRITE, DELETE);
   }
 
   @Override
@@ -74,13 +77,19 @@ final class QueryEndpoint implements InfluxEndpoint {
         case Statement.Select unused -> READ.require(caller);
         case Statement.ShowSchema unused -> READ.require(caller);
         case Statement.CreateDatabase create -> authorize(create, request);
+        case Statement.Delete unused -> {
+          DELETE.require(caller);
+          if (!request.isPost()) {
+            throw ApiException.methodNotAllowed("POST");
+          }
+        }
         // These two statements need no read permission, because clients that only write use them to
         // check whether their database exists.
         case Statement.ShowDatabases unused -> {}
         case Statement.ShowRetentionPolicies unused -> {}
       }
     }
-    respond(statements, request.parameters(), create -> create(create, request), response);
+    respond(statements, request.parameters(), changes(request), response);
   }
 
   private void authorize(Statement.CreateDatabase create, Request request) {
@@ -96,19 +105,31 @@ final class QueryEndpoint implements InfluxEndpoint {
     }
   }
 
-  private void create(Statement.CreateDatabase create, Request request)
-      throws InterruptedException {
-    if (!databases.exists(create.name())) {
-      authorize(create, request); // check again, as the database may have just been deleted
-      databases.create(request.call(), create.name(), create.retention());
-    }
+  private Changes changes(Request request) {
+    return new Changes() {
+      @Override
+      public void create(Statement.CreateDatabase create) throws InterruptedException {
+        if (!databases.exists(create.name())) {
+          authorize(create, request); // check again, as the database may have just been deleted
+          databases.create(
+              request.call(), create.name(), create.retention(), create.retentionPolicy());
+        }
+      }
+
+      @Override
+      public void delete(String database, List<Deletion> deletions)
+          throws IOException, InterruptedException {
+        databases.delete(
+            request.call(), database, deletions, request.parameters().getOrDefault("q", ""));
+      }
+    };
   }
 
   /// Runs the statements and writes the response. The statements must already be authorized.
   void respond(
       List<Statement> statements,
       Map<String, String> parameters,
-      Creation creation,
+      Changes changes,
       OutputStream response)
       throws InterruptedException {
     long nowNanos = TimeLiterals.nanos(clock.get());
@@ -126,7 +147,7 @@ final class QueryEndpoint implements InfluxEndpoint {
       try {
         Set<String> warnings = new LinkedHashSet<>();
         writer.writeResult(
-            run(statement, nowNanos, creation, warnings),
+            run(statement, nowNanos, changes, warnings),
             warnings,
             statement instanceof Statement.Select select ? select.zone() : ZoneOffset.UTC);
       } catch (QueryException e) {
@@ -157,19 +178,24 @@ final class QueryEndpoint implements InfluxEndpoint {
   }
 
   private List<ResultSeries> run(
-      Statement statement, long nowNanos, Creation creation, Set<String> warnings)
+      Statement statement, long nowNanos, Changes changes, Set<String> warnings)
       throws IOException, InterruptedException {
     return switch (statement) {
       case Statement.CreateDatabase create -> {
-        creation.run(create);
+        changes.create(create);
+        yield List.of();
+      }
+      case Statement.Delete delete -> {
+        delete(delete, nowNanos, changes);
         yield List.of();
       }
       case Statement.ShowDatabases() -> ShowQuery.databases(databases.names());
       case Statement.ShowRetentionPolicies(Namespace namespace) -> {
-        namespace.requireExists(databases.names());
+        namespace.requireExists(databases);
         // Report no expiry for the default database. It has no single retention, because each of
         // its data rules has its own.
         yield ShowQuery.retentionPolicies(
+            namespace.ownRetentionPolicy(databases),
             namespace.isDatabase() ? databases.retention(namespace.database()) : Units.NEVER);
       }
       case Statement.ShowSchema show ->
@@ -192,13 +218,38 @@ final class QueryEndpoint implements InfluxEndpoint {
     };
   }
 
+  private void delete(Statement.Delete statement, long nowNanos, Changes changes)
+      throws IOException, InterruptedException {
+    Namespace namespace = statement.sources().getFirst().namespace();
+    if (!namespace.isDatabase()) {
+      throw new QueryException(
+          namespace.database().isEmpty()
+              ? "database name required; set the parameter db"
+              : "the database %s shows the data rules, and is read-only; use relais ctl history delete"
+                  .formatted(namespace.database()));
+    }
+    namespace.requireExists(databases);
+    // The series are selected on this node, so it must know all of them.
+    String warning = databases.catchUp(namespace.database());
+    if (warning != null) {
+      throw new QueryException("nothing was deleted; try again later. " + warning);
+    }
+    List<Deletion> deletions =
+        history
+            .read(snapshot -> new DeleteQuery(statement, snapshot, nowNanos, valuesMax).deletions())
+            .orElse(List.of());
+    if (!deletions.isEmpty()) {
+      changes.delete(namespace.database(), deletions);
+    }
+  }
+
   private List<ResultSeries> read(
       List<Statement.Source> sources,
       Set<String> warnings,
       Function<Snapshot, List<ResultSeries>> query)
       throws IOException, InterruptedException {
     for (Statement.Source source : sources) {
-      source.namespace().requireExists(databases.names());
+      source.namespace().requireExists(databases);
       if (source.namespace().isDatabase()) {
         Optional.ofNullable(databases.catchUp(source.namespace().database()))
             .ifPresent(warnings::add);

@@ -112,11 +112,12 @@ final class SelectList {
             ? new NameFilter.Matching(regex.pattern())
             : new NameFilter.All();
     return Stream.concat(
-            schema.fieldTypes.keySet().stream().map(name -> new Reference(name, Cast.FIELD)),
+            schema.fieldTypes.keySet().stream().map(name -> new Reference(name, Cast.LISTED_FIELD)),
             schema.tagKeys.stream()
                 .filter(key -> includesTags && !groupKeys.contains(key))
                 .map(key -> new Reference(key, Cast.TAG)))
-        .filter(reference -> cast == Cast.NONE || cast == reference.cast())
+        .filter(
+            reference -> cast == Cast.NONE || (cast == Cast.TAG) == (reference.cast() == Cast.TAG))
         .filter(reference -> schema.matches(names, reference.name()))
         .sorted(Comparator.comparing(Reference::name, Schema.ORDER))
         .toList();

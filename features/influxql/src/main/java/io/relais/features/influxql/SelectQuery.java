@@ -61,11 +61,17 @@ final class SelectQuery {
     if (statement.subqueries().isEmpty()) {
       snapshot = stored;
       schema = new Schema(stored, statement.sources());
+      schema.chooseMeanings(
+          Stream.concat(
+              statement.fields().stream().map(Statement.Field::expression),
+              Stream.ofNullable(where.rest())),
+          where.fromNanos(),
+          toNanos);
     } else {
       snapshot = runSubqueries(stored, nowNanos);
       schema =
           new Schema(
-              snapshot, List.of(new Statement.Source(new Namespace("", ""), new NameFilter.All())));
+              snapshot, List.of(new Statement.Source(Namespace.DEFAULT, new NameFilter.All())));
     }
     list = new SelectList(statement, schema);
     projection = new Projection(statement, list, schema);

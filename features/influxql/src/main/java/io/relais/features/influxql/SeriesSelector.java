@@ -48,7 +48,7 @@ final class SeriesSelector {
     this.table = table;
     this.snapshot = snapshot;
     this.budget = budget;
-    this.allSeries = List.copyOf(table.measurement().series().values());
+    this.allSeries = table.series();
   }
 
   Selection select(@Nullable Expression condition) {

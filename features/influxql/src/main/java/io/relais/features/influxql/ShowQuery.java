@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a `SHOW` statement. It reads no points, so it ignores conditions on time.
+/// Runs a `SHOW` statement. It reads no points, so conditions on time do not restrict its result.
 ///
 /// Owner: the query thread.
 final class ShowQuery {
@@ -35,8 +35,9 @@ final class ShowQuery {
     this.statement = statement;
     this.snapshot = snapshot;
     schema = new Schema(snapshot, statement.sources());
-    condition =
-        WhereClause.of(statement.condition(), new TimeLiterals(nowNanos, ZoneOffset.UTC)).rest();
+    var where = WhereClause.of(statement.condition(), new TimeLiterals(nowNanos, ZoneOffset.UTC));
+    condition = where.rest();
+    schema.chooseMeanings(Stream.ofNullable(condition), where.fromNanos(), where.toNanos());
     budget = new ValueBudget(valuesMax);
   }
 
@@ -51,7 +52,7 @@ final class ShowQuery {
                 .toList()));
   }
 
-  static List<ResultSeries> retentionPolicies(Duration retention) {
+  static List<ResultSeries> retentionPolicies(String name, Duration retention) {
     String duration =
         retention.equals(Units.NEVER)
             ? "0s"
@@ -62,7 +63,7 @@ final class ShowQuery {
         ResultSeries.untimed(
             "",
             List.of("name", "duration", "shardGroupDuration", "replicaN", "default"),
-            List.of(Row.untimed(Namespace.RETENTION_POLICY, duration, "168h0m0s", 1L, true))));
+            List.of(Row.untimed(name, duration, "168h0m0s", 1L, true))));
   }
 
   List<ResultSeries> run() {

@@ -9,7 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A parsed statement.
 sealed interface Statement {
-  record CreateDatabase(String name, Duration retention) implements Statement {}
+  record CreateDatabase(String name, Duration retention, String retentionPolicy)
+      implements Statement {}
+
+  /// `DELETE`, `DROP SERIES` or `DROP MEASUREMENT`.
+  ///
+  /// @param sources at least one. All are in the database of the request
+  record Delete(List<Source> sources, @Nullable Expression condition) implements Statement {}
 
   record ShowDatabases() implements Statement {}
 

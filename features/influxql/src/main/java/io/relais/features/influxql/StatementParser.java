@@ -9,6 +9,7 @@ import io.relais.features.influxql.Statement.Source;
 import io.relais.features.influxql.Statement.Subject;
 import io.relais.spi.Units;
 import io.relais.telemetry.history.QueryException;
+import io.relais.telemetry.rule.Rule;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -32,7 +33,7 @@ final class StatementParser {
   private static final int STATEMENTS_MAX = 100;
   private static final int NESTING_MAX = 8;
   private static final Set<String> WRITING =
-      Set.of("ALTER", "DELETE", "DROP", "GRANT", "INSERT", "KILL", "REVOKE", "SET");
+      Set.of("ALTER", "GRANT", "INSERT", "KILL", "REVOKE", "SET");
 
   private final Lexer lexer;
   private final ExpressionParser expressions;
@@ -79,16 +80,19 @@ final class StatementParser {
       return show();
     } else if (lexer.accept("CREATE")) {
       return createDatabase();
+    } else if (lexer.accept("DELETE")) {
+      return delete();
+    } else if (lexer.accept("DROP")) {
+      return drop();
     } else if (WRITING.contains(nextKeyword())) {
       throw lexer.error(
-          nextKeyword()
-              + " is not supported; change data rules and delete points with the dashboard or relais ctl",
+          nextKeyword() + " is not supported; change data rules with the dashboard or relais ctl",
           lexer.position());
     } else if (lexer.isAt("from(")) {
       throw lexer.unsupported("Flux");
     }
     refuse("EXPLAIN");
-    throw lexer.unexpected("SELECT, SHOW, CREATE");
+    throw lexer.unexpected("SELECT, SHOW, CREATE, DELETE, DROP");
   }
 
   private String nextKeyword() {
@@ -107,13 +111,13 @@ final class StatementParser {
     if (!lexer.accept("DATABASE")) {
       throw switch (nextKeyword()) {
         case "CONTINUOUS" -> lexer.unsupported("a continuous query");
-        case "RETENTION" ->
-            lexer.unsupported("a retention policy other than " + Namespace.RETENTION_POLICY);
+        case "RETENTION" -> lexer.unsupported("a second retention policy");
         default -> lexer.unsupported("CREATE " + nextKeyword());
       };
     }
     String name = lexer.identifier();
     Duration retention = Units.NEVER;
+    String retentionPolicy = Rule.DEFAULT_RETENTION_POLICY;
     if (lexer.accept("WITH")) {
       if (lexer.accept("DURATION")) {
         retention = retention();
@@ -124,14 +128,11 @@ final class StatementParser {
         lexer.expect("DURATION");
         var unusedShardDuration = retention();
       }
-      int start = lexer.position();
-      if (lexer.accept("NAME") && !lexer.identifier().equals(Namespace.RETENTION_POLICY)) {
-        throw lexer.error(
-            "a retention policy other than " + Namespace.RETENTION_POLICY + " is not supported",
-            start);
+      if (lexer.accept("NAME")) {
+        retentionPolicy = lexer.identifier();
       }
     }
-    return new Statement.CreateDatabase(name, retention);
+    return new Statement.CreateDatabase(name, retention, retentionPolicy);
   }
 
   private Duration retention() {
@@ -147,6 +148,49 @@ final class StatementParser {
               List.of(Units.NEVER, Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(nanos))));
     }
     throw lexer.error("DURATION needs INF, or a duration of at least 1h", start);
+  }
+
+  // ---- DELETE and DROP
+
+  private Statement drop() {
+    int start = lexer.position();
+    if (lexer.accept("MEASUREMENT")) {
+      var name = new NameFilter.OneOf(Set.of(lexer.identifier()));
+      return new Statement.Delete(List.of(new Source(defaults, name)), null);
+    }
+    if (!lexer.accept("SERIES")) {
+      throw lexer.error(
+          "DROP %s is not supported; use DROP SERIES or DROP MEASUREMENT, or remove data rules with the dashboard or relais ctl"
+              .formatted(nextKeyword()),
+          start);
+    }
+    Statement.Delete statement = delete();
+    Expression condition = statement.condition();
+    if (condition != null && condition.references().anyMatch(Expression::isTime)) {
+      throw lexer.error("DROP SERIES doesn't support time in WHERE clause; use DELETE", start);
+    }
+    return statement;
+  }
+
+  private Statement.Delete delete() {
+    List<Source> sources = List.of(new Source(defaults, new NameFilter.All()));
+    if (lexer.accept("FROM")) {
+      sources = list(this::deletedSource);
+    } else if (!nextKeyword().equals("WHERE")) {
+      throw lexer.unexpected("FROM, WHERE");
+    }
+    return new Statement.Delete(sources, condition());
+  }
+
+  private Source deletedSource() {
+    int start = lexer.position();
+    Source source = source(Namespace.DEFAULT);
+    if (!source.namespace().equals(Namespace.DEFAULT)) {
+      throw lexer.error(
+          "a deletion cannot name a database or a retention policy; write only the measurement, in double quotes if it has a dot",
+          start);
+    }
+    return new Source(defaults, source.measurements());
   }
 
   // ---- SELECT

@@ -68,6 +68,13 @@ final class SubqueryResults implements Snapshot {
   }
 
   @Override
+  public boolean hasValues(Scan scan, List<Column> fields) {
+    boolean[] isFound = {false};
+    points(scan, fields, 0, 1, false, (group, series, time, values) -> isFound[0] = true);
+    return isFound[0];
+  }
+
+  @Override
   public void requirePoints(Scan scan, List<Column> fields, String purpose) {}
 
   @Override

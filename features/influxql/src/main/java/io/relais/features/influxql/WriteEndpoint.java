@@ -63,7 +63,7 @@ record WriteEndpoint(Databases databases, boolean isVersion2) implements InfluxE
       throw ApiException.notFound("database not found: \"" + target.database() + "\"");
     }
     try {
-      target.requireRetentionPolicy();
+      target.requireRetentionPolicy(databases);
     } catch (QueryException e) {
       throw ApiException.badRequest(String.valueOf(e.getMessage()));
     }

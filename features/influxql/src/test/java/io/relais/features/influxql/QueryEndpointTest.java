@@ -2,9 +2,12 @@ package io.relais.features.influxql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.telemetry.history.Deletion;
+import io.relais.telemetry.history.TagFilter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -75,6 +78,16 @@ SELECT * FROM home.."°C" | [[00:00,"hall",21.5]]
 SELECT last(state) FROM home.autogen.state | [[00:02,"unavailable"]]
 SELECT * FROM home..plant | ``
 SELECT * FROM home | ``
+SHOW RETENTION POLICIES ON old | [["years","720h0m0s","168h0m0s",1,true]]
+SELECT first(state) FROM old.years.m WHERE time > now() - 4m | [[01:00,"on"]]
+SELECT first(state::field) FROM old.autogen.m WHERE time > now() - 4m | [[01:00,"on"]]
+SELECT state FROM old..m WHERE room = 'kitchen' AND time > now() - 4m | [[01:00,"on"]]
+SELECT count(state) FROM old..m WHERE state = 'on' AND time > now() - 4m AND time < now() - 3m | [["2024-01-01T00:00:30.000000001Z",1]]
+SELECT last(state) FROM (SELECT state FROM old..m WHERE room = 'kitchen') WHERE time > now() - 4m | [[01:00,"on"]]
+SELECT state FROM old..m WHERE room = 'kitchen' | [[00:00,1]]
+SELECT state, state_text FROM old..m WHERE time = '2024-01-01T00:01:00Z' | [[01:00,null,"on"]]
+SELECT * FROM old..m WHERE room = 'kitchen' AND time > now() - 4m | [[01:00,null,null,"kitchen",null,"on"]]
+SELECT mixed FROM odd WHERE time < '2024-01-01T00:00:01Z' | ``
 SELECT mixed, mixed_text FROM odd | [[00:00,null,"starting"],[00:01,1,null]]
 SELECT mixed FROM odd WHERE mixed = true | [[00:01,1]]
 SELECT twice FROM odd | [[00:01,1],[00:01,2]]
@@ -115,6 +128,8 @@ SHOW TAG VALUES FROM plant WITH KEY = site WHERE time > now() - 1s | [["site","l
 """
 SELECT temp FROM other.autogen.plant | database not found: other; use relais
 SELECT temp FROM weekly.plant | retention policy not found: weekly; use autogen
+SELECT state FROM old.weekly.m | retention policy not found: weekly; use years, or set retention-policy
+DROP MEASUREMENT plant | database name required
 SELECT mean(state) FROM plant | mean() needs numbers, but "state" has strings
 SELECT last(state) * 2 FROM plant | arithmetic needs numbers
 SELECT mean(temp), site FROM plant | mixing aggregate and non-aggregate
@@ -135,6 +150,43 @@ SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and th
     assertThat(history.query(query)).contains(error);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+"""
+relais | DROP MEASUREMENT plant | is read-only
+other | DROP MEASUREMENT m | database not found
+old | DELETE FROM m WHERE state = 1 | fields not supported in WHERE clause during deletion
+old | DELETE FROM m WHERE room = 'hall' | for the tag, write
+old | DELETE FROM m WHERE id != \"a\" | a string in single quotes
+old | DELETE FROM m WHERE id > 'a' | a string in single quotes
+old | DELETE FROM m WHERE true | a string in single quotes
+old | DELETE WHERE _name != 'm' | _name is reserved
+old | DELETE FROM m WHERE id = 'a' OR time < now() | cannot be part of an OR
+old | DELETE FROM m WHERE time > '2024-01-01T00:02:00Z' | Relais deletes whole milliseconds
+""")
+  void a_deletion_that_could_remove_the_wrong_points_is_refused(
+      String database, String query, String error) {
+    history.deletions.clear();
+
+    assertThat(history.request(1 << 30, Map.of("db", database, "q", query))).contains(error);
+    assertThat(history.deletions).isEmpty();
+  }
+
+  @Test
+  void the_series_of_a_deletion_are_combined_into_few_filters() {
+    history.deletions.clear();
+
+    history.request(1 << 30, Map.of("db", "old", "q", "DROP SERIES WHERE room::tag != 'hall'"));
+
+    assertThat(history.deletions)
+        .containsExactly(
+            Deletion.ofSeries(
+                new TagFilter(Map.of("_measurement", Set.of("m"), "room", Set.of("", "kitchen")))));
+  }
+
   @Test
   void the_response_has_the_json_of_influxdb_and_stops_at_the_first_error() {
     String query =
@@ -149,7 +201,7 @@ SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and th
         .isEqualTo(
 """
 {"results":[{"statement_id":0,"series":[{"name":"plant","tags":{"site":"oslo"},"columns":["time","t"],"values":[[1704067230,-35000003.5]]}]},\
-{"statement_id":1,"error":"database not found: x; use relais or home"},{"statement_id":2,"error":"not executed"}]}
+{"statement_id":1,"error":"database not found: x; use relais or home or old"},{"statement_id":2,"error":"not executed"}]}
 """);
   }
 

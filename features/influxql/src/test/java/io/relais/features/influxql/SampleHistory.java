@@ -11,6 +11,7 @@ import io.relais.plugins.history.HistorySettings;
 import io.relais.rest.Call;
 import io.relais.spi.Point;
 import io.relais.spi.Units;
+import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.rule.Format;
 import io.relais.telemetry.rule.Layout;
 import io.relais.telemetry.rule.Rule;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,12 +37,28 @@ final class SampleHistory implements AutoCloseable {
   private static final Instant START = Instant.parse("2024-01-01T00:00:00Z");
   private static final Instant NOW = START.plusSeconds(270);
 
+  /// The deletions that statements have asked for. They are not carried out.
+  final List<Deletion> deletions = new ArrayList<>();
+
+  private final QueryEndpoint.Changes changes =
+      new QueryEndpoint.Changes() {
+        @Override
+        public void create(Statement.CreateDatabase statement) {
+          throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void delete(String database, List<Deletion> requested) {
+          deletions.addAll(requested);
+        }
+      };
+
   private final DuckHistory history;
   private final Databases databases =
       new Databases() {
         @Override
         public List<String> names() {
-          return List.of("home");
+          return List.of("home", "old");
         }
 
         @Override
@@ -54,7 +72,22 @@ final class SampleHistory implements AutoCloseable {
         }
 
         @Override
-        public void create(Call call, String name, Duration retention) {
+        public String retentionPolicy(String name) {
+          return name.equals("old") ? "years" : "autogen";
+        }
+
+        @Override
+        public @Nullable String writeProblem() {
+          return null;
+        }
+
+        @Override
+        public void delete(Call call, String name, List<Deletion> deletions, String query) {
+          throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void create(Call call, String name, Duration retention, String retentionPolicy) {
           throw new UnsupportedOperationException();
         }
 
@@ -74,7 +107,23 @@ final class SampleHistory implements AutoCloseable {
     history = new DuckHistory(null, settings, () -> Long.MAX_VALUE, 1L << 30);
     history.change(
         settings,
-        List.of(rule("plant"), rule("odd"), rule("log"), Rule.of("home", "", Rule.HISTORY)));
+        List.of(
+            rule("plant"),
+            rule("odd"),
+            rule("log"),
+            Rule.of("home", "", Rule.HISTORY),
+            Rule.of("old", "", Rule.HISTORY)));
+    // In the first minute, `room` is a field and `state` is a number. Later, they are a tag and a
+    // string.
+    Point off = inDatabase(120, "m", "room", "hall", Point.Field.of("state", "off"));
+    write(
+        "old",
+        List.of(
+            inDatabase(
+                0, "m", "id", "a", Point.Field.of("room", "kitchen"), Point.Field.of("state", 1)),
+            inDatabase(60, "m", "room", "kitchen", Point.Field.of("state", "on")),
+            off,
+            new Point(off.timeNanos() + 10, off.tags(), off.fields())));
     write(
         "home",
         List.of(
@@ -136,11 +185,11 @@ final class SampleHistory implements AutoCloseable {
   }
 
   private static Point inDatabase(
-      int second, String measurement, String tag, String value, Point.Field field) {
+      int second, String measurement, String tag, String value, Point.Field... fields) {
     return new Point(
         TimeLiterals.nanos(START.plusSeconds(second)),
         new TreeMap<>(Map.of(Rule.MEASUREMENT_TAG, measurement, tag, value)),
-        List.of(field));
+        List.of(fields));
   }
 
   private void write(String measurement, List<Point> points) throws IOException {
@@ -156,7 +205,7 @@ final class SampleHistory implements AutoCloseable {
     var response = new ByteArrayOutputStream();
     try {
       new QueryEndpoint(history, _ -> null, databases, () -> NOW, heapBytes)
-          .respond(QueryEndpoint.parse(parameters), parameters, _ -> {}, response);
+          .respond(QueryEndpoint.parse(parameters), parameters, changes, response);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

@@ -40,10 +40,12 @@ SHOW SERIES CARDINALITY | CARDINALITY is not supported
 SHOW CONTINUOUS QUERIES | is not supported
 SHOW TAG VALUES CARDINALITY WITH KEY = a | CARDINALITY is not supported
 EXPLAIN SELECT v FROM a | EXPLAIN is not supported
-SHOW DATABASES; drop database relais | DROP is not supported
+SHOW DATABASES; drop database relais | DROP DATABASE is not supported
 CREATE CONTINUOUS QUERY q ON home BEGIN | a continuous query is not supported
-CREATE RETENTION POLICY year ON home DURATION 52w | a retention policy other than autogen is not supported
-CREATE DATABASE home WITH DURATION 1d NAME day | a retention policy other than autogen is not supported
+CREATE RETENTION POLICY year ON home DURATION 52w | a second retention policy is not supported
+DELETE | expected FROM, WHERE
+DELETE FROM autogen.a | a deletion cannot name a database or a retention policy
+DROP SERIES FROM a WHERE room = 'a' AND time < 5 | DROP SERIES doesn't support time
 CREATE DATABASE home WITH DURATION 5m | DURATION needs INF, or a duration of at least 1h
 CREATE USER ann WITH PASSWORD 'x' | CREATE USER is not supported
 SELECT v FROM living-room | put a name with a hyphen in double quotes

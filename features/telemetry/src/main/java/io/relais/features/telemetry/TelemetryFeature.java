@@ -12,6 +12,7 @@ import io.relais.features.telemetry.board.BoardEndpoints;
 import io.relais.features.telemetry.board.TileDevices;
 import io.relais.features.telemetry.database.Databases;
 import io.relais.features.telemetry.history.HistoryRepair;
+import io.relais.features.telemetry.historyapi.DatabaseExportEndpoints;
 import io.relais.features.telemetry.historyapi.HistoryDeletionEndpoints;
 import io.relais.features.telemetry.historyapi.HistoryEndpoints;
 import io.relais.features.telemetry.historyapi.HistoryImportEndpoints;
@@ -155,6 +156,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
     boards.addTo(operations);
     new HistoryDeletionEndpoints(telemetry, store, audit, clock).addTo(operations);
     new HistoryImportEndpoints(telemetry, store, audit).addTo(operations);
+    new DatabaseExportEndpoints(telemetry, clock).addTo(operations);
     ruleChanges.addTo(operations);
   }
 

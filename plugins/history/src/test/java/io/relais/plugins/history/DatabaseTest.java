@@ -8,6 +8,7 @@ import io.relais.plugins.history.table.Columns;
 import io.relais.plugins.history.table.Tables;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Deletion;
+import io.relais.telemetry.history.Queries;
 import io.relais.telemetry.history.Query;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.TagFilter;
@@ -18,6 +19,7 @@ import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -331,6 +334,56 @@ class DatabaseTest {
     history.delete("home", new Deletion(TagFilter.ALL, "value", START, START + DAY));
 
     assertThat(history.checkWrite("home", false).check(withString)).isNull();
+  }
+
+  @Test
+  void an_export_has_each_value_once_and_splits_a_point_that_is_too_long_for_a_line()
+      throws IOException {
+    String text = "x".repeat(700_000);
+    write(
+        IntStream.range(0, 40_000)
+            .mapToObj(i -> point(i, "small", Point.Field.of("v", i)))
+            .toList());
+    for (int i = 0; i < 8; i++) {
+      write(List.of(point(i, "large", Point.Field.of("a", text), Point.Field.of("b", text))));
+    }
+    write(List.of(wide(0, 1.5)));
+
+    List<String> lines = exportLines(TagFilter.ALL, 0);
+
+    assertThat(lines).hasSize(40_000 + 16 + 1).doesNotHaveDuplicates();
+    assertThat(lines.stream().mapToInt(String::length).max().orElseThrow()).isLessThan(1 << 20);
+    assertThat(lines.stream().filter(line -> line.startsWith("wide ")))
+        .singleElement()
+        .satisfies(line -> assertThat(line.split("=1.5", -1)).hasSize(FIELDS + 1));
+    assertThat(
+            exportLines(
+                new TagFilter(Map.of(Rule.MEASUREMENT_TAG, Set.of("small"))), START + 39_999))
+        .containsExactly("small v=39999.0 " + nanos(39_999));
+  }
+
+  @Test
+  void an_export_warns_of_points_that_remain_only_as_summaries() throws IOException {
+    write(List.of(point(0, "a", Point.Field.of("v", 1))));
+    for (int day = 0; day < 40; day++) {
+      wall += DAY;
+      write(List.of(point(wall - START, "a", Point.Field.of("v", 2))));
+      maintain();
+    }
+
+    try (Queries.Export export =
+        history.queries().exportLines("home", TagFilter.ALL, 0, Deletion.END_MILLIS, false)) {
+      assertThat(export.warning())
+          .startsWith("The export lacks the values from 2027-01-01T00:00:00Z to");
+    }
+  }
+
+  private List<String> exportLines(TagFilter tags, long fromMillis) throws IOException {
+    try (Queries.Export export =
+        history.queries().exportLines("home", tags, fromMillis, Deletion.END_MILLIS, false)) {
+      assertThat(export.warning()).isNull();
+      return Files.readAllLines(export.file());
+    }
   }
 
   private static long nanos(long millis) {

@@ -12,6 +12,8 @@ import io.relais.systemtests.api.Api;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -222,6 +224,51 @@ class DatabaseWritesTest {
                 .body())
         .contains("[\"autogen\",\"0s\"");
     write("/write?db=other", "m v=1 1").is(204);
+  }
+
+  @Test
+  void a_database_accepts_the_name_of_its_retention_policy_as_well_as_autogen() {
+    query(api, "CREATE DATABASE other WITH NAME \"one year\"").is(200);
+
+    write("/write?db=other&rp=one+year", "m v=1 1").is(204);
+    write("/api/v2/write?bucket=other/autogen", "m v=2 2").is(204);
+    assertThat(write("/write?db=home&rp=one+year", "m v=1").is(400).text("error"))
+        .contains("retention-policy");
+    assertThat(query(api, "SELECT sum(v) FROM other.\"one year\".m").body()).contains(",3]]");
+  }
+
+  @Test
+  void a_careless_client_can_write_and_query() throws IOException {
+    api.as(writerKey).send("POST", WRITE, "°C,id=a|b v=7", "Content-Encoding", "utf-8").is(204);
+
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), relais.api().getPort())) {
+      socket
+          .getOutputStream()
+          .write(
+              "GET /query?db=home&q=SELECT+v+FROM+\"°C\"+WHERE+id=~/^(#|a)/+AND+v>1 HTTP/1.0\r\nAuthorization: Bearer %s\r\n\r\n"
+                  .formatted(api.token())
+                  .getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8)).contains(",7]]");
+    }
+  }
+
+  @Test
+  void a_deletion_needs_a_post_from_an_administrator_and_is_audited() {
+    write(WRITE, "m v=1").is(204);
+    String cleaner = createKey("cleaner", "administrator", "history:write");
+    String drop = "/query?db=home&q=DROP+MEASUREMENT+m";
+
+    api.get(drop).is(405);
+    query(api.as(writerKey), "DROP MEASUREMENT m").is(403);
+    query(api.as(createKey("operator", "operator")), "DROP MEASUREMENT m").is(403);
+    query(api.as(createKey("reader", "administrator", "history:read")), "DROP MEASUREMENT m")
+        .is(403);
+    anonymous.send("POST", drop + "&p=" + cleaner, null).is(401);
+    assertThat(query(api, "SHOW MEASUREMENTS").body()).contains("\"m\"");
+
+    assertThat(query(api.as(cleaner), "DROP MEASUREMENT m").is(200).body()).doesNotContain("error");
+    assertThat(api.get("/api/v1/audit").body()).contains("DROP MEASUREMENT m");
+    write(WRITE, "m v=\"another type\"").is(204);
   }
 
   private String createKey(String name, String role, String... scopes) {

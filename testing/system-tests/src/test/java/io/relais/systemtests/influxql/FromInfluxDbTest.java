@@ -29,7 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("servers")
 class FromInfluxDbTest {
   /// The `state` field has different types within one database, and the `changed` field has
-  /// different types within one measurement.
+  /// different types within one measurement. `room` was a field, and is now a tag. One point is
+  /// from 1969.
   private static final String POINTS =
       """
       °C,domain=sensor,entity_id=hall value=21,friendly_name_str="Hall, \\"north\\" \\\\" 1600000000000000000
@@ -41,6 +42,10 @@ class FromInfluxDbTest {
       mixed changed=1.5 1500000000000000000
       mixed changed="text" 1600000000000000000
       mixed changed=3i 1700000000000000000
+      moved room="kitchen",v=1 1500000000000000000
+      moved,room=kitchen v=2 1600000000000000000
+      unset v=1,w=2 -1000000000
+      unset v=3 1600000000000000000
       """;
 
   @TempDir private Path folder;
@@ -51,7 +56,14 @@ class FromInfluxDbTest {
     try (var influx = new InfluxProcess(Files.createDirectory(folder.resolve("influx")));
         var relais = EmbeddedRelais.start("store=disk", "data=" + folder.resolve("relais"));
         Api api = Api.ready(relais)) {
-      influx.query("", "CREATE DATABASE homeassistant");
+      influx.query(
+          "homeassistant",
+          """
+          CREATE DATABASE homeassistant WITH NAME two_years;
+          CREATE RETENTION POLICY forever ON homeassistant DURATION INF REPLICATION 1;
+          CREATE CONTINUOUS QUERY hourly ON homeassistant BEGIN
+            SELECT mean(volts) INTO forever.meter FROM meter GROUP BY time(1h) END
+          """);
       // Imitate a writer that sends each field on a separate line.
       String meter =
           IntStream.range(0, 2_500)
@@ -83,19 +95,31 @@ class FromInfluxDbTest {
               login
                   + write
                   + "@points\n"
+                  + write.replace("?db=", "?rp=forever&db=")
+                  + "'meter mean=229 1400000000000000000'\n"
                   + commandsOfThePage().replace("http://127.0.0.1:8086", influx.url()));
 
       assertThat(output)
           .containsSubsequence(
-              "Exported 2538 points of 6 measurements",
-              "Imported 2538 points",
-              "Both servers have 5043 values in 6 measurements");
+              "Exported 2542 points of 8 measurements",
+              "the retention policy 'forever' is left out",
+              "panels that read homeassistant.forever.meter will stop updating",
+              "SELECT mean(volts) FROM homeassistant.two_years.meter WHERE $timeFilter GROUP BY time(1h)",
+              "--retention-policy 'two_years'",
+              "skipped lines: 1",
+              "Imported 2541 points",
+              "Both servers have 5047 values in 8 measurements; only InfluxDB has the 2 skipped values",
+              "Both servers have 1 values");
+      assertThat(folder.resolve("skipped.lp")).content().endsWith("\nunset v=1,w=2 -1000000000\n");
       for (String query :
           List.of(
               "SELECT * FROM \"°C\"",
               "SELECT * FROM \"light.a b\"",
               "SELECT * FROM lock",
-              "SELECT volts * amps FROM meter",
+              "SELECT volts * amps FROM two_years.meter",
+              "SELECT v FROM moved WHERE room = 'kitchen' AND time > 1550000000s",
+              "SELECT last(changed) FROM mixed WHERE time > 1550000000s AND time < 1650000000s",
+              "SELECT v FROM unset WHERE time > 0",
               "SHOW SERIES",
               "SHOW FIELD KEYS FROM /^l/")) {
         assertSame(influx, api, query);
@@ -111,8 +135,34 @@ class FromInfluxDbTest {
                       + write
                       + "'lock state=2'\nrelais ctl influxdb compare --from "
                       + influx.url()
-                      + " homeassistant || echo exit $?"))
-          .contains("The counts differ for 1 of 6 measurements: lock", "exit 1");
+                      + " homeassistant --skipped skipped.lp || echo exit $?"))
+          .contains("The counts differ for 1 of 8 measurements: lock", "exit 1");
+
+      assertThat(
+              Script.run(
+                  folder,
+                  relais,
+                  api,
+                  login
+                      + """
+                      relais ctl history export homeassistant -o all.lp.gz
+                      relais ctl data-rules set copy --database --retention never
+                      relais ctl history import copy all.lp.gz
+                      relais ctl history export copy -o copy.lp
+                      gzip -dc all.lp.gz | sort > all.lp
+                      sort copy.lp | cmp - all.lp && echo the same
+                      relais ctl influxdb compare homeassistant --as copy --from %s || echo exit $?
+                      """
+                          .formatted(influx.url())))
+          .containsSubsequence(
+              "Imported 2541 points", "the same", "must accept that name", "exit 1");
+      assertThat(folder.resolve("all.lp"))
+          .content(UTF_8)
+          .contains(
+              "mixed changed=\"text\" 1600000000000000000\n",
+              "on=true",
+              "count=9007199254740993i",
+              "°C,domain=sensor,entity_id=hall value=1.0E-7 1600000060000000001\n");
 
       api.send(
               "PATCH",

@@ -142,6 +142,39 @@ class InfluxOracleTest {
     }
   }
 
+  @Test
+  void names_that_have_changed_their_meaning_and_deletions_give_the_same_results(
+      @TempDir Path directory) throws Exception {
+    try (var relais = EmbeddedRelais.start("store=disk", "data=" + directory.resolve("relais"));
+        var influx = new InfluxProcess(Files.createDirectory(directory.resolve("influx")));
+        Endpoint expected = endpointOf(influx);
+        Api api = Api.ready(relais);
+        var actual =
+            new Endpoint(
+                Api.at(relais.api(), null),
+                api.post("/api/v1/keys", Api.json("{'name': 'all', 'role': 'administrator'}"))
+                    .text("key"))) {
+      assertSame(expected, actual, "CREATE DATABASE home");
+      expected.post("/write?db=home", "text/plain", OldPoints.CHANGING).is(204);
+      api.post("/api/v1/history/import?measurement=home", OldPoints.CHANGING).is(200);
+      OldPoints.queries().forEach(query -> assertSame(expected, actual, query));
+
+      for (String deletion : OldPoints.DELETIONS) {
+        // InfluxDB 1.6 can leave a series out of its index if it was deleted and written again.
+        expected.queryHome("DROP DATABASE home; CREATE DATABASE home");
+        actual.queryHome("DROP SERIES FROM /./");
+        for (Endpoint server : List.of(expected, actual)) {
+          server.post("/write?db=home", "text/plain", OldPoints.toDelete()).is(204);
+          assertThat(server.queryHome(deletion).findValues("error")).as(deletion).isEmpty();
+        }
+        assertSame(
+            expected,
+            actual,
+            "SELECT v FROM /./ GROUP BY id /* after " + deletion.replace('*', '_') + " */");
+      }
+    }
+  }
+
   private static void assertSamePoints(Endpoint expected, Endpoint actual) {
     for (String subject : List.of("MEASUREMENTS", "SERIES", "TAG KEYS", "FIELD KEYS")) {
       assertSame(expected, actual, "SHOW " + subject);

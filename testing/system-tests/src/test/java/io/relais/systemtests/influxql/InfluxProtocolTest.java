@@ -92,6 +92,11 @@ class InfluxProtocolTest {
     assertThat(anonymous.get("/ping").is(204).headers().firstValue("X-Influxdb-Version"))
         .contains("1.6.7");
     anonymous.send("HEAD", "/ping", null).is(204);
+    anonymous.get("/ping?verbose=false").is(204);
+    anonymous.send("HEAD", "/ping?verbose=true", null).is(200);
+    assertThat(anonymous.get("/ping?verbose=true&u=tasmota&p=any").is(200).text("version"))
+        .isEqualTo("1.6.7");
+    assertThat(anonymous.get("/health").is(200).text("status")).isEqualTo("pass");
     assertThat(anonymous.get(QUERY).is(401).text("error")).contains("API key");
     assertThat(get("/query", key).is(400).text("error")).contains("\"q\"");
     assertThat(get("/query?q=SELEC", key).is(400).text("error")).startsWith("error parsing query");

@@ -7,6 +7,7 @@ import io.relais.api.ApiClient;
 import io.relais.api.ApiFailure;
 import io.relais.api.Json;
 import io.relais.api.SqlQuery;
+import io.relais.cli.influxdb.SkippedLines;
 import io.relais.cli.text.FileArguments;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -282,7 +284,7 @@ final class HistoryCommands implements Callable<Integer> {
   @Command(
       name = "export",
       mixinStandardHelpOptions = true,
-      description = "Writes values to a CSV or Parquet file.")
+      description = "Writes values to a CSV or Parquet file, or a database to line protocol.")
   int export(
       @Mixin ApiOptions apiOptions,
       @Mixin Tags tags,
@@ -290,7 +292,8 @@ final class HistoryCommands implements Callable<Integer> {
       @Option(
               names = {"-o", "--output"},
               paramLabel = "FILE",
-              description = "Output file ending in .csv or .parquet, or - for standard output.",
+              description =
+                  "Output file ending in .csv, .parquet, .lp or .lp.gz, or - for standard output.",
               required = true)
           Path output,
       @Option(
@@ -306,6 +309,11 @@ final class HistoryCommands implements Callable<Integer> {
               description =
                   "In CSV, write fixed-width times in --time-zone, as YYYY-MM-DD hh:mm:ss.fff, for spreadsheets and pandas.")
           boolean localTime,
+      @Option(
+              names = "--line-protocol",
+              description =
+                  "Write line protocol, regardless of the output file name. It has the whole database, unless you add --from, --to or --tag.")
+          boolean lineProtocol,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(
               paramLabel = "FIELD",
@@ -314,6 +322,20 @@ final class HistoryCommands implements Callable<Integer> {
           @Nullable String field)
       throws IOException {
     Map<String, @Nullable Object> query = range.query(measurement, field);
+    String name = output.toString().toLowerCase(Locale.ROOT);
+    if (lineProtocol || (!parquet && name.matches(".*\\.lp(\\.gz)?"))) {
+      if (raw
+          || parquet
+          || localTime
+          || Stream.of(field, range.aggregate, range.step, range.previous)
+              .anyMatch(Objects::nonNull)) {
+        throw apiOptions.usageError(
+            "Line protocol has whole points, so it takes only --from, --to, --time-zone and --tag");
+      }
+      query.put("gzip", name.endsWith(".gz") ? true : null);
+      return save(
+          apiOptions, tags.addTo(ApiClient.path(PATH + "line-protocol", query)), null, output);
+    }
     query.put("localTime", localTime ? true : null);
     return download(
         apiOptions, tags.addTo(ApiClient.path(PATH + "export", query)), null, output, raw, parquet);
@@ -333,17 +355,22 @@ final class HistoryCommands implements Callable<Integer> {
         && !name.endsWith(".csv")
         && !name.endsWith(".parquet")) {
       throw apiOptions.usageError(
-          "--output is '" + output + "'; the name must end in .csv or .parquet");
+          "--output is '"
+              + output
+              + "'; the name must end in .csv or .parquet"
+              + (body == null ? ", or in .lp or .lp.gz for a database" : ""));
     }
     String ending = parquet || name.endsWith(".parquet") ? "parquet" : "csv";
     var format = raw ? Map.of("format", ending, "raw", "true") : Map.of("format", ending);
+    return save(apiOptions, ApiClient.path(path, format), body, output);
+  }
+
+  private static int save(ApiOptions apiOptions, String path, @Nullable SqlQuery body, Path output)
+      throws IOException {
     return apiOptions.run(
         api -> {
           FileArguments.write(
-              output,
-              out ->
-                  api.downloadTo(
-                      body == null ? "GET" : "POST", ApiClient.path(path, format), body, out));
+              output, out -> api.downloadTo(body == null ? "GET" : "POST", path, body, out));
           if (!FileArguments.isStream(output)) {
             apiOptions.printText("Wrote " + output);
           }
@@ -398,6 +425,12 @@ final class HistoryCommands implements Callable<Integer> {
               names = "--replace",
               description = "Replace stored values that have the same series, time and field.")
           boolean replace,
+      @Option(
+              names = "--skipped",
+              paramLabel = "FILE",
+              description =
+                  "For a database: skip the lines that it cannot store, such as points before 1970, and write them to this file.")
+          @Nullable Path skipped,
       @Option(names = "--dry-run", description = "Only show how the file is read.") boolean dryRun,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(
@@ -408,6 +441,10 @@ final class HistoryCommands implements Callable<Integer> {
     if (!Files.isRegularFile(file)) {
       throw apiOptions.usageError("'" + file + "' is not a file");
     }
+    if (skipped != null && Files.exists(skipped) && Files.isSameFile(skipped, file)) {
+      throw apiOptions.usageError(
+          "--skipped would overwrite the file to import; name another file");
+    }
     Map<String, @Nullable Object> query = of(measurement);
     query.put("timeColumn", column);
     query.put("timeZone", zone);
@@ -415,6 +452,7 @@ final class HistoryCommands implements Callable<Integer> {
     query.put("decimal", decimal);
     query.put("raw", raw ? true : null);
     query.put("replace", replace ? true : null);
+    query.put("skipRefused", skipped == null ? null : true);
     var tags = new Tags();
     tags.tags.addAll(requireNonNullElse(named, List.of()));
     return apiOptions.run(
@@ -427,30 +465,61 @@ final class HistoryCommands implements Callable<Integer> {
           for (String text : requireNonNullElse(texts, List.<String>of())) {
             path = ApiClient.path(path, Map.of("text", text));
           }
-          if (dryRun || !apiOptions.json) {
-            try {
-              JsonNode preview = api.upload("POST", path + "&dryRun=true", file);
-              ImportPreview.lines(preview.path("reading"))
-                  .forEach(dryRun ? apiOptions::printText : apiOptions::warn);
-              if (dryRun) {
-                apiOptions.printResult(preview, "Would import " + ImportPreview.counts(preview));
-                return;
-              }
-            } catch (ApiFailure e) {
-              if (dryRun || !String.valueOf(e.getMessage()).contains("dryRun")) {
-                throw e;
-              }
-              apiOptions.warn("this node is too old to show how it reads the file");
-            }
+          try (var progress = new ImportProgress(api, apiOptions::warn)) {
+            upload(apiOptions, api, path, file, skipped, dryRun, progress);
           }
-          JsonNode result = api.upload("POST", path, file);
-          if (result.get("rejected").longValue() > 0) {
-            throw new IOException(
-                "The history has rejected %s of %s points, wholly or in part; 'relais ctl sinks' says why"
-                    .formatted(result.get("rejected"), result.get("points")));
-          }
-          apiOptions.printResult(result, "Imported " + ImportPreview.counts(result));
         });
+  }
+
+  private static void upload(
+      ApiOptions apiOptions,
+      ApiClient api,
+      String path,
+      Path file,
+      @Nullable Path skipped,
+      boolean dryRun,
+      ImportProgress progress)
+      throws IOException {
+    if (dryRun || !apiOptions.json) {
+      try {
+        JsonNode preview = api.upload("POST", path + "&dryRun=true", file);
+        ImportPreview.lines(preview.path("reading"))
+            .forEach(dryRun ? apiOptions::printText : apiOptions::warn);
+        if (dryRun) {
+          saveSkipped(apiOptions, preview, skipped);
+          apiOptions.printResult(preview, "Would import " + ImportPreview.counts(preview));
+          return;
+        }
+        progress.expect(preview.path("points").asLong());
+      } catch (ApiFailure e) {
+        if (dryRun || !String.valueOf(e.getMessage()).contains("dryRun")) {
+          throw e;
+        }
+        apiOptions.warn("this node is too old to show how it reads the file");
+      }
+    }
+    JsonNode result = api.upload("POST", path, file);
+    saveSkipped(apiOptions, result, skipped);
+    if (result.get("rejected").longValue() > 0) {
+      throw new IOException(
+          "The history has rejected %s of %s points, wholly or in part; 'relais ctl sinks' says why"
+              .formatted(result.get("rejected"), result.get("points")));
+    }
+    apiOptions.printResult(result, "Imported " + ImportPreview.counts(result));
+  }
+
+  private static void saveSkipped(ApiOptions apiOptions, JsonNode result, @Nullable Path file)
+      throws IOException {
+    if (file == null) {
+      return;
+    }
+    JsonNode lines = result.path("refusedLines");
+    SkippedLines.write(file, lines);
+    if (!lines.isEmpty()) {
+      apiOptions.warn(
+          "skipped lines: %d. They are in %s, and panels will not show their points"
+              .formatted(lines.size(), file));
+    }
   }
 
   private static boolean isDatabase(ApiClient api, String rule) throws IOException {

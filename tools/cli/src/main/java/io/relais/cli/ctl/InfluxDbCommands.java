@@ -3,11 +3,13 @@ package io.relais.cli.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
+import static java.util.stream.Collectors.joining;
 
 import io.relais.api.ApiClient;
 import io.relais.api.Json;
 import io.relais.cli.influxdb.InfluxDatabase;
 import io.relais.cli.influxdb.InfluxServer;
+import io.relais.cli.influxdb.SkippedLines;
 import io.relais.cli.text.FileArguments;
 import io.relais.cli.text.Printable;
 import java.io.BufferedWriter;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,14 +84,21 @@ final class InfluxDbCommands implements Callable<Integer> {
               : user + ":" + requireNonNullElse(ApiOptions.secret("INFLUX_PASSWORD"), ""));
     }
 
-    InfluxDatabase open(InfluxServer server) throws IOException {
-      var database = new InfluxDatabase(server, retentionPolicy);
+    /// Reports the parts of a database that do not move. Call this last, because it would scroll
+    /// away among the measurements.
+    void reportWhatStays(InfluxDatabase database) {
       for (String other : database.otherPolicies()) {
         report(
-            "relais: the retention policy '%s' is left out; to keep it, move it to another database with --retention-policy"
-                .formatted(other));
+            "relais: the retention policy '%s' is left out, and may have older points than '%s'. To keep them, move it to another database with --retention-policy before you switch InfluxDB off"
+                .formatted(other, database.retentionPolicy()));
       }
-      return database;
+      try {
+        database.continuousQueries().forEach(query -> report("relais: " + query.advice()));
+      } catch (IOException e) {
+        report(
+            "relais: check for continuous queries yourself, because Relais does not run them. "
+                + e.getMessage());
+      }
     }
 
     /// Prints to standard error, because the export may be written to standard output.
@@ -119,7 +129,7 @@ final class InfluxDbCommands implements Callable<Integer> {
           Path file)
       throws IOException {
     try (InfluxServer server = source.connect(name)) {
-      InfluxDatabase database = source.open(server);
+      var database = new InfluxDatabase(server, source.retentionPolicy);
       List<String> measurements = database.measurements();
       long[] points = {0};
       FileArguments.write(
@@ -142,8 +152,21 @@ final class InfluxDbCommands implements Callable<Integer> {
           });
       source.report(
           "Exported %d points of %d measurements".formatted(points[0], measurements.size()));
+      source.reportWhatStays(database);
+      if (hasOwnPolicyName(database)) {
+        source.report("relais: " + policyAdvice(database));
+      }
     }
     return 0;
+  }
+
+  private static boolean hasOwnPolicyName(InfluxDatabase database) {
+    return database.isDefaultPolicy() && !database.retentionPolicy().equals("autogen");
+  }
+
+  private static String policyAdvice(InfluxDatabase database) {
+    return "panels and writers may name the retention policy '%1$s', so the database in Relais must accept that name. Repeat its 'relais ctl data-rules set' with --retention-policy '%1$s'"
+        .formatted(database.retentionPolicy());
   }
 
   @Command(
@@ -159,44 +182,77 @@ final class InfluxDbCommands implements Callable<Integer> {
               paramLabel = "NAME",
               description = "Name of the database in Relais. Default: the same name.")
           @Nullable String ownName,
+      @Option(
+              names = "--skipped",
+              paramLabel = "FILE",
+              description = "The file of 'history import --skipped', whose values Relais may lack.")
+          @Nullable Path skippedFile,
       @Parameters(paramLabel = "DATABASE", description = "Name of the database in InfluxDB.")
           String name)
       throws IOException {
+    SkippedLines skipped =
+        skippedFile == null ? new SkippedLines("") : SkippedLines.read(skippedFile);
     try (InfluxServer server = source.connect(name)) {
-      InfluxDatabase database = source.open(server);
+      var database = new InfluxDatabase(server, source.retentionPolicy);
       return options.run(
-          api -> compare(options, source, database, api, requireNonNullElse(ownName, name)));
+          api ->
+              compare(options, source, database, skipped, api, requireNonNullElse(ownName, name)));
     }
   }
 
   private static void compare(
-      ApiOptions options, Source source, InfluxDatabase original, ApiClient api, String relaisName)
+      ApiOptions options,
+      Source source,
+      InfluxDatabase original,
+      SkippedLines skipped,
+      ApiClient api,
+      String relaisName)
       throws IOException {
+    if (hasOwnPolicyName(original)
+        && !rows(api, relaisName, "SHOW RETENTION POLICIES")
+            .path(0)
+            .path(0)
+            .asString("")
+            .equals(original.retentionPolicy())) {
+      throw new IOException("The move is incomplete: " + policyAdvice(original));
+    }
     ArrayNode counts = Json.MAPPER.createArrayNode();
     long total = 0;
+    long totalSkipped = 0;
     List<String> different = new ArrayList<>();
     for (String measurement : original.measurements()) {
       source.report("Counting " + measurement);
       InfluxDatabase.Count expected = original.count(measurement);
       long actual = count(api, relaisName, measurement, expected.newestNanos());
+      long missing = skipped.count(measurement, expected.newestNanos());
       counts
           .addObject()
           .put("measurement", measurement)
           .put("influxdb", expected.values())
-          .put("relais", actual);
+          .put("relais", actual)
+          .put("skipped", missing);
+      totalSkipped += missing;
       total += actual;
-      if (actual != expected.values()) {
+      if (actual + missing != expected.values()) {
         different.add(measurement);
       }
     }
-    options.print(counts, "measurement", "influxdb", "relais");
+    if (totalSkipped == 0) {
+      options.print(counts, "measurement", "influxdb", "relais");
+    } else {
+      options.print(counts, "measurement", "influxdb", "relais", "skipped");
+    }
+    source.reportWhatStays(original);
     if (!different.isEmpty()) {
       throw new IOException(
-          "The counts differ for %d of %d measurements: %.500s. If InfluxDB has more, export and import again. If Relais has more, a writer has sent it further points for the same time range"
+          "The counts differ for %d of %d measurements: %.500s. If InfluxDB has more, export and import again, and give the file of skipped lines with --skipped. If Relais has more, a writer has sent it further points for the same time range"
               .formatted(different.size(), counts.size(), String.join(", ", different)));
     }
     options.printText(
-        "Both servers have %d values in %d measurements".formatted(total, counts.size()));
+        "Both servers have %d values in %d measurements".formatted(total, counts.size())
+            + (totalSkipped == 0
+                ? ""
+                : "; only InfluxDB has the %d skipped values".formatted(totalSkipped)));
   }
 
   /// Counts the values of a measurement in Relais, up to `newestNanos`. Uses one query per field,
@@ -205,10 +261,19 @@ final class InfluxDbCommands implements Callable<Integer> {
       throws IOException {
     String from = " FROM " + InfluxDatabase.identifier(measurement);
     long values = 0;
-    for (JsonNode field : rows(api, database, "SHOW FIELD KEYS" + from)) {
-      String query =
-          "SELECT count(%s::field)%s WHERE time <= %d"
-              .formatted(InfluxDatabase.identifier(field.get(0).asString()), from, newestNanos);
+    List<String> fields =
+        rows(api, database, "SHOW FIELD KEYS" + from)
+            .valueStream()
+            .map(row -> row.get(0).asString())
+            .toList();
+    for (String field : fields) {
+      // Name the strings too. Otherwise, a field without numbers in the range would stand for them.
+      String counts =
+          Stream.of(field, field + "_text")
+              .filter(fields::contains)
+              .map(name -> "count(" + InfluxDatabase.identifier(name) + "::field)")
+              .collect(joining(", "));
+      String query = "SELECT %s%s WHERE time <= %d".formatted(counts, from, newestNanos);
       values += rows(api, database, query).path(0).path(1).asLong(0);
     }
     return values;

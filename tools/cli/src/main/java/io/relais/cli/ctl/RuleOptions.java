@@ -30,6 +30,12 @@ final class RuleOptions {
   @Nullable Boolean database;
 
   @Option(
+      names = "--retention-policy",
+      paramLabel = "NAME",
+      description = "With --database: accept this name of a retention policy as well as autogen.")
+  @Nullable String retentionPolicy;
+
+  @Option(
       names = "--to",
       paramLabel = "SINK",
       description = "Sinks to write points to. Default: history, or none with --republish.",
@@ -164,6 +170,7 @@ final class RuleOptions {
     ObjectNode rule = file == null ? Json.MAPPER.createObjectNode() : JsonFile.object(file);
     override(rule, "filter", filter);
     override(rule, "database", database);
+    override(rule, "retentionPolicy", retentionPolicy);
     override(rule, "to", to);
     override(rule, "timeField", timeField);
     override(rule, "timeUnit", timeUnit);

@@ -43,24 +43,53 @@ public final class InfluxDatabase {
 
   private final InfluxServer server;
   private final String retentionPolicy;
+  private final boolean isDefaultPolicy;
   private final List<String> otherPolicies = new ArrayList<>();
 
   /// @param retentionPolicy the retention policy to read, or null for the database's default policy
   public InfluxDatabase(InfluxServer server, @Nullable String retentionPolicy) throws IOException {
     this.server = server;
-    String chosen = retentionPolicy;
+    String byDefault = null;
     for (JsonNode policy : server.rows("SHOW RETENTION POLICIES")) {
       otherPolicies.add(policy.get(0).asString());
-      if (retentionPolicy == null && policy.get(policy.size() - 1).asBoolean()) {
-        chosen = policy.get(0).asString();
+      if (policy.get(policy.size() - 1).asBoolean()) {
+        byDefault = policy.get(0).asString();
       }
     }
+    String chosen = retentionPolicy == null ? byDefault : retentionPolicy;
     if (chosen == null || !otherPolicies.remove(chosen)) {
       throw new IOException(
           "Choose one of the database's retention policies with --retention-policy: "
               + String.join(", ", otherPolicies));
     }
     this.retentionPolicy = chosen;
+    isDefaultPolicy = chosen.equals(byDefault);
+  }
+
+  public String retentionPolicy() {
+    return retentionPolicy;
+  }
+
+  /// Whether this object reads the database's default retention policy.
+  public boolean isDefaultPolicy() {
+    return isDefaultPolicy;
+  }
+
+  /// Returns the continuous queries that belong to the database, or write to it.
+  public List<ContinuousQuery> continuousQueries() throws IOException {
+    List<ContinuousQuery> found = new ArrayList<>();
+    server.query(
+        "SHOW CONTINUOUS QUERIES",
+        series -> {
+          for (JsonNode row : series.path("values")) {
+            var query = new ContinuousQuery(row.get(0).asString(), row.get(1).asString());
+            if (series.path("name").asString().equals(server.database())
+                || query.writesTo(server.database())) {
+              found.add(query);
+            }
+          }
+        });
+    return found;
   }
 
   /// The retention policies that this object does not read.

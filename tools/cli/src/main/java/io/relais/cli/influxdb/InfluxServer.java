@@ -44,6 +44,10 @@ public final class InfluxServer implements AutoCloseable {
     this.credentials = credentials;
   }
 
+  String database() {
+    return database;
+  }
+
   /// Runs a query and returns all rows. Use this only for small results.
   List<JsonNode> rows(String query) throws IOException {
     List<JsonNode> rows = new ArrayList<>();

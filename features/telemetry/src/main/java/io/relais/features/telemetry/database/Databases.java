@@ -1,6 +1,7 @@
 package io.relais.features.telemetry.database;
 
 import io.relais.rest.Call;
+import io.relais.telemetry.history.Deletion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -22,12 +23,19 @@ public interface Databases {
   /// How long a database keeps points.
   Duration retention(String name);
 
+  /// The name of a database's only retention policy.
+  String retentionPolicy(String name);
+
+  /// Returns why this node cannot accept points now, or null if it can.
+  @Nullable String writeProblem();
+
   /// Creates a database, which is stored as a data rule. Does nothing if a database with exactly
   /// this name exists. Never changes an existing rule.
   ///
   /// @throws QueryException if the name is invalid, or if it is used (ignoring case) by another
   ///   database, a data rule, or the remaining points of a deleted data rule
-  void create(Call call, String name, Duration retention) throws InterruptedException;
+  void create(Call call, String name, Duration retention, String retentionPolicy)
+      throws InterruptedException;
 
   /// Writes lines of line protocol, and returns when the accepted lines are stored durably.
   ///
@@ -35,6 +43,14 @@ public interface Databases {
   /// @param unitNanos the precision of the timestamps
   /// @throws IOException if the database cannot accept points now. The request can be retried
   WriteResult write(String name, InputStream lines, long bytes, long unitNanos)
+      throws IOException, InterruptedException;
+
+  /// Deletes points on all nodes, and notes that in the audit log.
+  ///
+  /// @param query the text of the request, for the audit log
+  /// @throws QueryException if a deletion covers only a part of a 15-minute summary. Nothing is
+  ///   deleted then
+  void delete(Call call, String name, List<Deletion> deletions, String query)
       throws IOException, InterruptedException;
 
   /// Waits until queries can read the points that were written so far.

@@ -26,6 +26,7 @@ import io.relais.telemetry.history.TagFilter;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -114,7 +115,7 @@ public record HistoryDeletionEndpoints(
               .flatMap(found -> found.series().values().stream())
               .filter(tags::matches)
               .count();
-      telemetry.delete(name, Deletion.ofSeries(tags));
+      telemetry.delete(name, List.of(Deletion.ofSeries(tags)));
     } else {
       deleted = telemetry.delete(name, tags);
     }
@@ -150,7 +151,7 @@ public record HistoryDeletionEndpoints(
             Instant.ofEpochMilli(extent.fromMillis()),
             Instant.ofEpochMilli(extent.belowMillis()));
     if (!call.flag("dryRun")) {
-      telemetry.delete(name, deletion);
+      telemetry.delete(name, List.of(deletion));
       audit.note(
           call,
           Map.of(

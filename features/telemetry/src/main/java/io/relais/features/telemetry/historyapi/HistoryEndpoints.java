@@ -28,6 +28,7 @@ import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.TagFilter;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -482,20 +483,23 @@ public final class HistoryEndpoints {
   private static void send(Call call, String name, Queries.Export export) throws IOException {
     try (export) {
       boolean isCsv = format(call) != ExportFormat.PARQUET;
-      Exchange exchange = call.exchange();
-      exchange
-          .getResponseHeaders()
-          .set(
-              "Content-Type", isCsv ? "text/csv; charset=utf-8" : "application/vnd.apache.parquet");
-      exchange
-          .getResponseHeaders()
-          .set(
-              "Content-Disposition",
-              "attachment; filename=\"%s.%s\"".formatted(name, isCsv ? "csv" : "parquet"));
-      exchange.getResponseHeaders().set("Cache-Control", "no-store");
-      exchange.sendResponseHeaders(200, Files.size(export.file()));
-      Files.copy(export.file(), exchange.getResponseBody());
-      exchange.getResponseBody().close();
+      sendFile(
+          call,
+          name + (isCsv ? ".csv" : ".parquet"),
+          isCsv ? "text/csv; charset=utf-8" : "application/vnd.apache.parquet",
+          export.file());
     }
+  }
+
+  static void sendFile(Call call, String name, String type, Path file) throws IOException {
+    Exchange exchange = call.exchange();
+    exchange.getResponseHeaders().set("Content-Type", type);
+    exchange
+        .getResponseHeaders()
+        .set("Content-Disposition", "attachment; filename=\"" + name + '"');
+    exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    exchange.sendResponseHeaders(200, Files.size(file));
+    Files.copy(file, exchange.getResponseBody());
+    exchange.getResponseBody().close();
   }
 }

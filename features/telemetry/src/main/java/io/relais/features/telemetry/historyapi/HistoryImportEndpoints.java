@@ -57,6 +57,10 @@ public final class HistoryImportEndpoints {
             "replace",
             boolean.class,
             "Replace stored values that have the same series, time and field as values in the file")
+        .query(
+            "skipRefused",
+            boolean.class,
+            "For a database: leave out the lines that it cannot store, and list them in the response")
         .query("dryRun", boolean.class, "Only show how the file would be read")
         .query(
             "timeColumn",
@@ -114,7 +118,11 @@ public final class HistoryImportEndpoints {
     }
     try {
       HistoryImport result =
-          importer.run(call.exchange().getRequestBody(), options, call.flag("dryRun"));
+          importer.run(
+              call.exchange().getRequestBody(),
+              options,
+              call.flag("skipRefused"),
+              call.flag("dryRun"));
       if (!call.flag("dryRun")) {
         audit.note(
             call,

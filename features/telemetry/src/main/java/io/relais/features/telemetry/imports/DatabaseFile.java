@@ -17,12 +17,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
 /// Reads an InfluxDB export in line protocol, for import into a database (a data rule that InfluxDB
 /// clients write to). Unlike [FilePoints], it does not convert or infer anything.
@@ -32,11 +35,23 @@ final class DatabaseFile implements PointSource {
   /// A smaller timestamp is in January 1970, and most likely not in nanoseconds.
   private static final long PLAUSIBLE_NANOS_MIN = 2_000_000_000_000_000L;
 
+  /// The limit on the refused lines that one import can skip, because its response contains them.
+  private static final int REFUSED_CHARS_MAX = 4 << 20;
+
+  private static final String SKIP_ADVICE =
+      " To import the other lines, add --skipped FILE, or skipRefused in the API.";
+
   private final Path file;
   private final WriteCheck limits;
+  private final boolean skipsRefused;
+  private final List<HistoryImport.RefusedLine> refused = new ArrayList<>();
+  private long refusedChars;
   private boolean mayHaveSplitPoints;
 
-  DatabaseFile(Path file, WriteCheck limits) {
+  /// @param skipsRefused whether a line that a database cannot store is listed in the result,
+  ///   instead of failing the import
+  DatabaseFile(Path file, WriteCheck limits, boolean skipsRefused) {
+    this.skipsRefused = skipsRefused;
     this.file = file;
     this.limits = limits;
   }
@@ -86,7 +101,13 @@ final class DatabaseFile implements PointSource {
     if (newest != null && newest.isBefore(Instant.EPOCH.plusNanos(PLAUSIBLE_NANOS_MIN))) {
       throw PointSource.refusal("All timestamps are in January 1970. Export them in nanoseconds.");
     }
-    return summary;
+    if (summary.points() == 0 && !refused.isEmpty()) {
+      throw PointSource.refusal(
+          "No line of the file can be stored. Line %d: %s."
+              .formatted(refused.getFirst().number(), refused.getFirst().reason()));
+    }
+    return new HistoryImport(
+        summary.points(), 0, summary.reading(), 0, 0, skipsRefused ? List.copyOf(refused) : null);
   }
 
   private static String typeOf(Point.Field field) {
@@ -109,8 +130,12 @@ final class DatabaseFile implements PointSource {
         readLines(scanner, taker);
       } catch (InvalidLineException e) {
         throw PointSource.refusal(
-            "Line %d is not line protocol (%s): %.200s. A database takes an export in line protocol, as 'relais ctl influxdb export' writes it."
-                .formatted(scanner.lineNumber(), e.getMessage(), scanner.text()));
+            "Line %d is not line protocol (%s): %.200s. A database takes an export in line protocol, as 'relais ctl influxdb export' writes it.%s"
+                .formatted(
+                    scanner.lineNumber(),
+                    e.getMessage(),
+                    scanner.text(),
+                    skipsRefused ? "" : SKIP_ADVICE));
       } catch (Unreadable e) {
         throw PointSource.refusal("Line " + scanner.lineNumber() + ": " + e.getMessage());
       }
@@ -123,6 +148,8 @@ final class DatabaseFile implements PointSource {
     var parser = new LineParser(new SeriesKeyCache(0), 1, LineParser.NO_TIME);
     var context = new ExportContext();
     var points = new SeriesLines(taker);
+    refused.clear();
+    refusedChars = 0;
     boolean isInStatements = false;
     while (scanner.next()) {
       if (scanner.isComment()) {
@@ -131,18 +158,54 @@ final class DatabaseFile implements PointSource {
         isInStatements = comment.equals("# DDL") || (isInStatements && !comment.equals("# DML"));
       } else if (!isInStatements) {
         context.onPoint();
-        Point point = parser.parse(scanner);
-        String problem =
-            point.timeNanos() == LineParser.NO_TIME
-                ? "It has no timestamp"
-                : LineParser.problem(point);
-        if (problem != null) {
-          throw FileText.invalid(problem + ".");
+        Point point = parse(scanner, parser);
+        if (point != null) {
+          points.add(point, scanner.lineNumber());
         }
-        points.add(point, scanner.lineNumber());
       }
     }
     points.flush();
     mayHaveSplitPoints = points.mayHaveSplitPoints();
+  }
+
+  /// @return null if the line is skipped
+  private @Nullable Point parse(LineScanner scanner, LineParser parser)
+      throws InvalidLineException, Unreadable {
+    Point point;
+    try {
+      point = parser.parse(scanner);
+    } catch (InvalidLineException e) {
+      if (skip(scanner, String.valueOf(e.getMessage()))) {
+        return null;
+      }
+      throw e;
+    }
+    String problem = LineParser.problem(point);
+    if (point.timeNanos() < 0) {
+      problem =
+          point.timeNanos() == LineParser.NO_TIME
+              ? "It has no timestamp"
+              : "Its time is before 1970, which the history cannot store";
+    }
+    if (problem != null && !skip(scanner, problem)) {
+      throw FileText.invalid(problem + "." + SKIP_ADVICE);
+    }
+    return problem == null ? point : null;
+  }
+
+  /// @return whether the line can be skipped. A line that is too long to be listed cannot
+  private boolean skip(LineScanner scanner, String reason) throws Unreadable {
+    String text = skipsRefused ? scanner.wholeText() : null;
+    if (text == null) {
+      return false;
+    }
+    refusedChars += reason.length() + text.length();
+    if (refusedChars > REFUSED_CHARS_MAX) {
+      throw FileText.invalid(
+          "%s. More than %d MiB of lines cannot be stored, which is too much to skip. Remove them from the file."
+              .formatted(reason, REFUSED_CHARS_MAX >> 20));
+    }
+    refused.add(new HistoryImport.RefusedLine(scanner.lineNumber(), reason, text));
+    return true;
   }
 }

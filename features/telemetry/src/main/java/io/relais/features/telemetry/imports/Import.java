@@ -80,9 +80,14 @@ public final class Import {
 
   /// Runs the import, and returns when this node's time series database contains the points.
   ///
+  /// @param skipsRefused whether to leave out the lines that a database cannot store
   /// @throws QueryException if the file is invalid
-  public HistoryImport run(InputStream upload, Options options, boolean isDryRun)
+  public HistoryImport run(
+      InputStream upload, Options options, boolean skipsRefused, boolean isDryRun)
       throws IOException, InterruptedException {
+    if (skipsRefused && !rule.isDatabase()) {
+      throw new QueryException("Only an import into a database can skip lines");
+    }
     if (rule.isDatabase() && !options.equals(Options.NONE)) {
       throw new QueryException(
           "A database imports line protocol as it is; leave out the options for tags, times and numbers");
@@ -91,7 +96,7 @@ public final class Import {
     try (Queries.Upload file =
         rule.isDatabase() ? queries.receiveLarge(upload) : queries.receive(upload)) {
       long oldestMillis = clock.millis() - history.keptMillis(rule.name());
-      PointSource points = open(file, options);
+      PointSource points = open(file, options, skipsRefused);
       var losses = new SummaryLosses(history, rule.name(), replaces, clock.millis());
       HistoryImport checked =
           points.check(
@@ -125,15 +130,17 @@ public final class Import {
           rule.isDatabase() ? Math.max(0, rejected - losses.skipped()) : rejected,
           withNotes(read, notes),
           losses.skipped(),
-          losses.summarized());
+          losses.summarized(),
+          checked.refusedLines());
     }
   }
 
-  private PointSource open(Queries.Upload file, Options options) throws IOException {
+  private PointSource open(Queries.Upload file, Options options, boolean skipsRefused)
+      throws IOException {
     if (rule.isDatabase()) {
       // Pass true to tolerate a field with several types, because InfluxDB allows a field's type to
       // differ between shards.
-      return new DatabaseFile(file.file(), history.checkWrite(rule.name(), true));
+      return new DatabaseFile(file.file(), history.checkWrite(rule.name(), true), skipsRefused);
     }
     Measurement stored =
         history.queries().measurements().stream()

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Splits line protocol into lines, and skips blank lines. A string value can contain line breaks.
 ///
@@ -127,6 +128,11 @@ public final class LineScanner {
     return length <= QUOTED_CHARS_MAX
         ? new String(line, 0, length, UTF_8)
         : new String(line, 0, QUOTED_CHARS_MAX, UTF_8) + "...";
+  }
+
+  /// Returns the current line, or null if it was truncated.
+  public @Nullable String wholeText() {
+    return length > LINE_BYTES_MAX ? null : new String(line, 0, length, UTF_8);
   }
 
   /// Returns the buffer that contains the current line. It is valid up to [#length], and only until

@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.rule;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.Json;
 import io.relais.cluster.Store;
 import io.relais.features.telemetry.database.Databases;
@@ -11,14 +13,19 @@ import io.relais.rest.QuorumCheck;
 import io.relais.runtime.problem.ApiException;
 import io.relais.spi.Units;
 import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Implements [Databases] with data rules. A database is a rule with `database: true`, which gets
 /// its points from InfluxDB clients instead of from MQTT messages.
@@ -48,7 +55,25 @@ public record RuleDatabases(
   }
 
   @Override
-  public void create(Call call, String name, Duration retention) throws InterruptedException {
+  public String retentionPolicy(String name) {
+    return telemetry.settings().rules().stream()
+        .filter(rule -> rule.name().equals(name))
+        .flatMap(rule -> Stream.ofNullable(rule.retentionPolicy()))
+        .findAny()
+        .orElse(Rule.DEFAULT_RETENTION_POLICY);
+  }
+
+  @Override
+  public @Nullable String writeProblem() {
+    if (!store.hasQuorum()) {
+      return "this node cannot reach a majority of its cluster";
+    }
+    return telemetry.history().hasRoomFor(0) ? null : "the disk is nearly full";
+  }
+
+  @Override
+  public void create(Call call, String name, Duration retention, String retentionPolicy)
+      throws InterruptedException {
     QuorumCheck.require(store);
     requireFinalized(telemetry);
     // Prevent other configuration changes between the checks and the creation of the rule.
@@ -57,13 +82,15 @@ public record RuleDatabases(
         return;
       }
       requireUnused(name);
-      rules.put(
-          call,
-          name,
+      ObjectNode rule =
           Json.MAPPER
               .createObjectNode()
               .put("database", true)
-              .put("retention", Units.duration(retention)));
+              .put("retention", Units.duration(retention));
+      if (!retentionPolicy.equals(Rule.DEFAULT_RETENTION_POLICY)) {
+        rule.put("retention-policy", retentionPolicy);
+      }
+      rules.put(call, name, rule);
     }
     api.catchUp().awaitOthers();
   }
@@ -97,6 +124,34 @@ public record RuleDatabases(
     requireFinalized(telemetry);
     QuorumCheck.require(store);
     return telemetry.write(name, lines, bytes, unitNanos);
+  }
+
+  @Override
+  public void delete(Call call, String name, List<Deletion> deletions, String query)
+      throws IOException, InterruptedException {
+    requireFinalized(telemetry);
+    QuorumCheck.require(store);
+    for (Deletion deletion : deletions) {
+      if (!deletion.isOfWholeSeries()) {
+        requireWholeSummaries(name, deletion);
+      }
+    }
+    // The note comes first, because a deletion that times out is still carried out.
+    api.audit().note(call, Map.of("database", name, "query", query), null);
+    telemetry.delete(name, deletions);
+  }
+
+  private void requireWholeSummaries(String name, Deletion deletion) throws IOException {
+    Deletion.Extent extent =
+        requireNonNull(telemetry.history().corrections()).preview(name, deletion);
+    if (extent.fromMillis() < deletion.fromMillis()
+        || extent.belowMillis() > deletion.belowMillis()) {
+      throw new QueryException(
+          "the time range ends within a 15-minute summary, which cannot be deleted in part; to delete that summary too, write time >= '%s' AND time < '%s'"
+              .formatted(
+                  Instant.ofEpochMilli(extent.fromMillis()),
+                  Instant.ofEpochMilli(extent.belowMillis())));
+    }
   }
 
   public static void requireFinalized(Telemetry telemetry) {

@@ -545,7 +545,7 @@ public final class Telemetry implements AutoCloseable {
     return history.corrections() != null && store.format() >= ClusterFormats.FIFTH;
   }
 
-  /// Whether [#delete(String, Deletion)] reaches the other nodes of a cluster.
+  /// Whether [#delete(String, List)] reaches the other nodes of a cluster.
   public boolean deletesOnAllNodes(String measurement) {
     return store.isShared() && canCorrect() && ruleOf(measurement) != null;
   }
@@ -553,18 +553,22 @@ public final class Telemetry implements AutoCloseable {
   /// Deletes recorded values, including those of messages that are still waiting to be written. The
   /// deletion is replicated together with the data rule's messages, so if the measurement has no
   /// rule, only this node deletes the values. Requires [#canCorrect].
-  public void delete(String measurement, Deletion deletion)
+  public void delete(String measurement, List<Deletion> deletions)
       throws IOException, InterruptedException {
     String rule = ruleOf(measurement);
     // Delete directly if the measurement has no data rule, or if the time series database of a
     // single node is failing. When the disk is full, a queued deletion would not be processed, but
     // a direct deletion can free space.
     if (rule == null || (!store.isShared() && historyFollower.problem() != null)) {
-      requireNonNull(history.corrections()).delete(measurement, deletion);
+      for (Deletion deletion : deletions) {
+        requireNonNull(history.corrections()).delete(measurement, deletion);
+      }
       return;
     }
     HistoryFeed feed = feedOf(rule);
-    feed.add(DeletionEntry.of(deletion));
+    for (Deletion deletion : deletions) {
+      feed.add(DeletionEntry.of(deletion));
+    }
     try {
       feed.awaitHistory();
     } catch (IOException e) {

@@ -109,6 +109,7 @@ class DatabaseFileTest {
           """
           m v=1 T0;name,time,v | Line 2 is not line protocol
           m v=1 T0;m v=2 | Line 2: It has no timestamp
+          m v=1 T0;m v=2 -1 | cannot store. To import the other lines, add --skipped FILE
           m v=1 T0;m extra=1 T1;n v=1 T0 | Line 2: too many fields
           m v=1 1772366400 | Export them in nanoseconds
           ;# CONTEXT-DATABASE:a;m v=1 T0;# CONTEXT-DATABASE:b;m v=1 T0 | has both a and b
@@ -119,12 +120,43 @@ class DatabaseFileTest {
         .hasMessageContainingAll(reason, "Nothing was imported");
   }
 
+  @Test
+  void on_request_the_lines_that_cannot_be_stored_are_skipped_and_listed_whole() throws Exception {
+    HistoryImport result =
+        check("m v=1 T0\nm v=\"a\nb\" -5\nm,_measurement=x v=2 T0\nm v=3 T1", true);
+
+    assertThat(points)
+        .extracting(point -> point.fields().getFirst().number())
+        .containsExactly(1.0, 3.0);
+    assertThat(result.refusedLines())
+        .containsExactly(
+            new HistoryImport.RefusedLine(
+                2, "Its time is before 1970, which the history cannot store", "m v=\"a\nb\" -5"),
+            new HistoryImport.RefusedLine(
+                4, "the tag key _measurement is reserved", "m,_measurement=x v=2 " + NANOS));
+  }
+
+  @Test
+  void skipping_never_hides_the_wrong_file_or_a_line_that_cannot_be_listed() {
+    assertThatThrownBy(() -> check("name,time,v\nm,1,2", true))
+        .hasMessageContaining("No line of the file");
+    assertThatThrownBy(() -> check("m v=1 T0\nm v=\"" + "x".repeat(2 << 20) + "\" T1", true))
+        .hasMessageContaining("longer than 1 MiB");
+    assertThatThrownBy(() -> check("m v=1 T0\n" + "m v=1 -1\n".repeat(100_000), true))
+        .hasMessageContaining("too much to skip");
+  }
+
   private HistoryImport check(String lines) throws IOException, InterruptedException {
+    return check(lines, false);
+  }
+
+  private HistoryImport check(String lines, boolean skipsRefused)
+      throws IOException, InterruptedException {
     Path file =
         Files.writeString(
             folder.resolve("export.lp"),
             lines.replace(" T0", " " + NANOS).replace(" T1", " " + (NANOS + 1)));
-    return new DatabaseFile(file, new Limits()).check(points::add);
+    return new DatabaseFile(file, new Limits(), skipsRefused).check(points::add);
   }
 
   private static List<String> notes(HistoryImport result) {

@@ -36,7 +36,7 @@ class ImportFuzzTest implements FuzzTarget {
     Path file = Files.write(Files.createTempFile("relais-fuzz", ""), input);
     try {
       check(FilePointsTest.open(file, ""));
-      check(new DatabaseFile(file, new DatabaseFileTest.Limits()));
+      check(new DatabaseFile(file, new DatabaseFileTest.Limits(), input.length % 2 == 0));
     } finally {
       Files.delete(file);
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.duckdb.Failures;
+import io.relais.plugins.history.duckdb.TimeRange;
 import io.relais.plugins.history.file.HistoryFile;
 import io.relais.plugins.history.write.Catalog;
 import io.relais.plugins.history.write.Deleter;
@@ -24,6 +25,8 @@ import io.relais.telemetry.history.TagFilter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -49,6 +52,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs user queries against the built-in time series database. It uses its own platform threads,
@@ -77,6 +81,12 @@ public final class DuckQueries implements Queries {
 
   private final class ExportFile implements Upload {
     private boolean isJson;
+    private @Nullable String warning;
+
+    @Override
+    public @Nullable String warning() {
+      return warning;
+    }
 
     @Override
     public boolean isJson() {
@@ -198,6 +208,34 @@ public final class DuckQueries implements Queries {
         null);
   }
 
+  @Override
+  public Export exportLines(
+      String name, TagFilter tags, long fromMillis, long belowMillis, boolean isCompressed)
+      throws IOException {
+    requireHistory();
+    var range = new TimeRange(fromMillis, belowMillis);
+    return filled(
+        export -> {
+          try (OutputStream bytes = Files.newOutputStream(export.file());
+              var text =
+                  new OutputStreamWriter(
+                      isCompressed ? new GZIPOutputStream(bytes, 64 << 10) : bytes, UTF_8)) {
+            writeWithinLimits(
+                threads,
+                (catalog, database) -> {
+                  MeasurementWriter found = catalog.find(name);
+                  if (found != null) {
+                    var lines = new LineExport(database, found.measurement, tags, range);
+                    export.warning = lines.warning();
+                    lines.writeTo(text);
+                  }
+                  return true;
+                },
+                export.file());
+          }
+        });
+  }
+
   private Export copy(
       ExecutorService executor,
       Work<String> select,
@@ -288,8 +326,7 @@ public final class DuckQueries implements Queries {
 
   private void write(ExecutorService executor, Work<String> select, String options, Path to)
       throws IOException {
-    long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
-    read(
+    writeWithinLimits(
         executor,
         (catalog, database) -> {
           database.run(
@@ -297,6 +334,15 @@ public final class DuckQueries implements Queries {
                   .formatted(select.run(catalog, database), Database.text(to.toString()), options));
           return true;
         },
+        to);
+  }
+
+  private void writeWithinLimits(ExecutorService executor, Work<Boolean> work, Path to)
+      throws IOException {
+    long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
+    read(
+        executor,
+        work,
         timeout.get().multipliedBy(EXPORT_TIMEOUT_FACTOR),
         () ->
             to.toFile().length() > bytesMax
@@ -451,6 +497,7 @@ public final class DuckQueries implements Queries {
             throw new QueryException(exceeded == null ? describe(failure) : exceeded);
         case QueryException failure -> throw failure;
         case IOException failure -> throw failure;
+        case UncheckedIOException failure -> throw new IOException(failure.getMessage(), failure);
         case null, default -> throw new IllegalStateException("A query of the history failed", e);
       }
     }

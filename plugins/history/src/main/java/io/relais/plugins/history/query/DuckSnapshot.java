@@ -152,6 +152,41 @@ final class DuckSnapshot implements Snapshot {
   }
 
   @Override
+  public boolean hasValues(Scan scan, List<Column> fields) {
+    // The latest values decide this for a range that reaches the present, without a statement.
+    List<Series> undecided = new ArrayList<>();
+    for (Series series : scan.groups().stream().flatMap(List::stream).toList()) {
+      boolean hasLater = false;
+      for (Column field : fields) {
+        Series.Value latest = ((StoredSeries) series).latest(field);
+        if (latest != null && latest.timeNanos() >= scan.fromNanos()) {
+          if (latest.timeNanos() <= scan.toNanos() && scan.filter() == null) {
+            return true;
+          }
+          hasLater = true;
+        }
+      }
+      if (hasLater) {
+        undecided.add(series);
+      }
+    }
+    var sql = new ScanSql(scan.withGroups(List.of(undecided)));
+    try {
+      return !sql.isEmpty()
+          && (hasRows(sql.points(fields), sql.parameters())
+              || (sql.measurement.mayHaveQuarters(database) && hasRows(sql.quarters(fields))));
+    } catch (SQLException e) {
+      throw new UncheckedSqlException(e);
+    }
+  }
+
+  private boolean hasRows(String table, Object... parameters) throws SQLException {
+    boolean[] isFound = {false};
+    database.each("SELECT 1 FROM " + table + " LIMIT 1", row -> isFound[0] = true, parameters);
+    return isFound[0];
+  }
+
+  @Override
   public void requirePoints(Scan scan, List<Column> fields, String purpose) {
     var sql = new ScanSql(scan);
     if (!sql.isEmpty()) {

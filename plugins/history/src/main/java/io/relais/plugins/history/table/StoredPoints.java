@@ -1,22 +1,14 @@
 package io.relais.plugins.history.table;
 
-import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
-
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.ValueType;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Reads or deletes the stored points of a measurement at given moments. A moment is a series and a
 /// timestamp.
@@ -110,49 +102,17 @@ GROUP BY series, time ORDER BY min(place)
   }
 
   public void read(BiConsumer<Moment, List<Point.Field>> reader) throws SQLException {
-    Tables tables = measurement.tables;
-    List<Column> fields = measurement.fields();
-    List<Column> inColumns = fields.stream().filter(field -> !tables.isMapped(field)).toList();
-    Map<Integer, Column> bySlot =
-        fields.stream().collect(Collectors.toMap(Column::slot, field -> field));
+    var fields = new RowFields(measurement);
     database.each(
-        "SELECT series, epoch_ns(time)%s%s FROM %s LIMIT %s"
+        "SELECT series, epoch_ns(time)%s FROM %s LIMIT %s"
             .formatted(
-                inColumns.stream()
-                    .map(field -> ", " + tables.column(field, isInteger(field)))
-                    .collect(joining()),
-                tables.hasMaps() ? ", " + FieldMaps.NAMES : "",
+                fields.sql(),
                 pointsAt(measurement, moments),
                 isTooLarge()
                     ? BYTES_MAX / sizes.getFirst().largestBytes
                     : sizes.stream().mapToLong(Size::points).sum()),
-        row -> {
-          List<Point.Field> values = new ArrayList<>();
-          for (int i = 0; i < inColumns.size(); i++) {
-            add(values, inColumns.get(i), row.getObject(i + 3));
-          }
-          if (tables.hasMaps()) {
-            FieldMaps.read(row, inColumns.size() + 3)
-                .forEach((slot, value) -> add(values, requireNonNull(bySlot.get(slot)), value));
-          }
-          reader.accept(new Moment(row.getInt(1), row.getLong(2)), values);
-        },
+        row -> reader.accept(new Moment(row.getInt(1), row.getLong(2)), fields.read(row, 3)),
         parameters);
-  }
-
-  private boolean isInteger(Column field) {
-    return measurement.typeOf(field) == ValueType.INTEGER;
-  }
-
-  private void add(List<Point.Field> values, Column field, @Nullable Object value) {
-    if (value instanceof Number number) {
-      values.add(
-          isInteger(field)
-              ? Point.Field.ofInteger(field.name(), number.longValue())
-              : Point.Field.of(field.name(), number.doubleValue()));
-    } else if (value != null) {
-      values.add(Point.Field.of(field.name(), value.toString()));
-    }
   }
 
   /// Deletes the points and their [Spacers].
