@@ -404,7 +404,7 @@ final class Messages {
   /// them.
   private boolean isFull(Queue queue, int spared, Message message) {
     StoreLimits limits = usage.limits();
-    long others = queue.count() - spared;
+    long others = (long) queue.count() - spared;
     boolean fitsReserve =
         spared > 0
             && others < RESERVE_MESSAGES

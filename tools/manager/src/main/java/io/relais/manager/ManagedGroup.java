@@ -231,7 +231,7 @@ public final class ManagedGroup implements AutoCloseable {
     if (fleet.isUp()) {
       RebuildProgress.NONE.write(files, List.of());
       fleet.ensureKey();
-    } else if (group().image() == null) {
+    } else if (group().image() == null && secrets.apiKey() == null) {
       steps.dialog.report(
           "No instance is ready, so the manager has no API key yet. `relais manager start` creates one.");
     }
@@ -469,6 +469,7 @@ public final class ManagedGroup implements AutoCloseable {
       group = group().withPackage(ready.get().packageId());
     }
     Survivors survivors = findSurvivors(lost);
+    survivors.requireReached(hosts);
     requireLostAreLost(survivors, lost, force);
     group = group().withPackage(given == null ? availablePackage(survivors.reached()) : given);
     Rebuild rebuild = planRebuild(survivors);
@@ -715,11 +716,17 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// See [Renewal#runForDevices].
   public void renewForDevices() throws IOException {
-    Fleet fleet = surveyed();
-    var _ = installed(List.of());
+    lock();
     if (!group().needsDevicesAuthority() && secrets.devices.isUnused()) {
       throw new WrongCommandException("This group has no certificates for devices or browsers");
     }
+    if (secrets.devices.authority() == null
+        && Survivors.find(chosen(List.of()), steps).reached().isEmpty()) {
+      Renewal.runForDevicesWithoutHosts(files, secrets, steps);
+      return;
+    }
+    Fleet fleet = surveyed();
+    var _ = installed(List.of());
     new Renewal(secrets, List.of(), steps, () -> deployment(group(), fleet)).runForDevices(files);
   }
 

@@ -63,6 +63,7 @@ members() {
   contents "$membership" | sed 's/^/membership=/'
   contents "$base/current/relais.yaml" | sed -n '/^cluster:/,$s/^/configuration=/p'
   contents "$base/current/authority.crt" | sed 's/^/authority=/'
+  for use in server dashboard; do contents "$base/current/$use.crt"; done | sed 's/^/presented=/'
 }
 
 # Prints the files from which the group can be rebuilt, whichever instance this host belongs to. They contain private keys.

@@ -238,6 +238,48 @@ class AdoptionTest {
   }
 
   @Test
+  void an_older_folder_does_not_bring_back_the_old_ca_of_the_devices() throws IOException {
+    install(TLS, "a");
+    Path copy = user.copiesState();
+    loseEverything();
+    user.runs(adopt("a"));
+    user.runs(ManagedGroup::renewForDevices);
+    String renewed = user.host("a").file("server.crt");
+    user.replacesState(copy);
+
+    assertThat(user.fails(ManagedGroup::apply))
+        .contains("certificates for devices", "manager adopt");
+
+    user.runs(adopt());
+    user.runs(ManagedGroup::apply);
+    assertThat(user.host("a").file("server.crt")).isEqualTo(renewed);
+  }
+
+  @Test
+  void without_an_export_all_hosts_can_still_be_replaced_with_a_new_ca() throws Exception {
+    install(TLS, "a");
+    loseEverything();
+    user.runs(adopt("a"));
+    Path file = user.folder.resolve("backup.zip");
+    user.runs(group -> group.backUp(file));
+    user.host("a").destroy();
+    user.host("mistyped").destroy();
+    var backup = new Backup(file, new Backup.Passphrase("ofanexport"));
+    List<String> lost = List.of("lyon-1");
+    User.Command restore = group -> group.restore(backup, lost, false, List.of("root@b"), null);
+
+    assertThat(
+            user.fails(group -> group.restore(backup, lost, false, List.of("root@mistyped"), null)))
+        .contains("Each host in --hosts must respond")
+        .doesNotContain("--lost");
+    assertThat(user.fails(restore)).contains("renew --devices");
+    user.runs(ManagedGroup::renewForDevices);
+    user.runs(restore);
+
+    assertIssuedBy(Files.readString(user.files.devicesAuthority()), "b");
+  }
+
+  @Test
   void a_failed_restore_does_not_keep_its_package() throws IOException {
     user.installs("a");
     user.upgrade("2.0");

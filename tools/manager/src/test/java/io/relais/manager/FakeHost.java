@@ -284,7 +284,8 @@ public final class FakeHost implements Host {
         + prefixed(
             "configuration=",
             isClustered() ? file("relais.yaml").replaceFirst("(?s).*\n(cluster:)", "$1") : "")
-        + prefixed("authority=", file("authority.crt"));
+        + prefixed("authority=", file("authority.crt"))
+        + prefixed("presented=", file("server.crt") + file("dashboard.crt"));
   }
 
   private static String prefixed(String prefix, String text) {

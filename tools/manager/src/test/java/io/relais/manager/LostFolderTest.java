@@ -178,6 +178,30 @@ class LostFolderTest {
   }
 
   @Test
+  void lost_instances_do_not_stand_for_newer_members_of_the_same_names() throws IOException {
+    user.installs("a", "b", "c");
+    Path copy = user.copiesState();
+    user.runs(group -> group.remove("lyon-3", false));
+    user.runs(group -> group.remove("lyon-2", false));
+    user.runs(User.add("d", "e"));
+    User.Command restore = restore("lyon-2", "lyon-3");
+    user.host("b").destroy();
+    user.host("c").destroy();
+    user.replacesState(copy);
+
+    assertThat(user.fails(restore)).contains("lyon-2 (d:7883), lyon-3 (e:7883) belong");
+  }
+
+  @Test
+  void a_planned_node_does_not_keep_its_certificate_from_a_replaced_ca() throws IOException {
+    user.installs("a", "b", "c");
+    user.plans(User.add("d"));
+    user.runs(group -> group.renew(true));
+
+    assertThat(user.files.folder().resolve("node-lyon-4.crt")).doesNotExist();
+  }
+
+  @Test
   void a_node_that_was_stopped_during_a_removal_does_not_block_later_commands() throws IOException {
     user.installs("a", "b", "c", "d");
     user.host("b").destroy();

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -82,6 +83,7 @@ public final class Adoption {
     steps.runReadOnly("read the files on the hosts", () -> read(hosts));
     String id = requireOneGroup();
     leaveOutRemovedNodes();
+    warnOfSeveralClusters();
     Group adopted = definition();
     boolean hadPassphrase = Files.exists(files.backupPassphrase());
     steps.step("write the group's file and keys", () -> write(id, adopted));
@@ -198,12 +200,7 @@ public final class Adoption {
                       .collect(joining(", ")),
                   files.file()));
     }
-    for (GroupFiles other : files.home().groups()) {
-      if (!other.equals(files) && new Secrets(other).id().equals(ids.getFirst())) {
-        throw new WrongCommandException(
-            "These hosts belong to the group '%s' on this machine".formatted(other.name()));
-      }
-    }
+    requireNoOtherGroupHas(ids.getFirst(), files);
     if (earlier == null && found.values().stream().anyMatch(HostFiles::isInCloud)) {
       throw cloudRefusal("its files are not on this machine");
     }
@@ -213,6 +210,36 @@ public final class Adoption {
               .formatted(files.name()));
     }
     return ids.getFirst();
+  }
+
+  /// Two groups with one ID would both change the same hosts.
+  static void requireNoOtherGroupHas(String id, GroupFiles files) throws IOException {
+    for (GroupFiles other : files.home().groups()) {
+      if (!other.equals(files) && new Secrets(other).id().equals(id)) {
+        throw new WrongCommandException(
+            "These hosts belong to the group '%s' on this machine. If that name was a mistake, move %s and %s away. Do not destroy that group, because that deletes the broker"
+                .formatted(other.name(), other.file(), other.folder()));
+      }
+    }
+  }
+
+  /// This is not an error, because an interrupted restore or recovery leaves such hosts too.
+  private void warnOfSeveralClusters() {
+    Map<String, List<String>> namesByCluster = new TreeMap<>();
+    for (HostFiles host : found.values()) {
+      ClusterFiles.Roster roster = host.cluster().roster();
+      if (roster != null) {
+        namesByCluster.computeIfAbsent(roster.cluster(), _ -> new ArrayList<>()).add(host.name());
+      }
+    }
+    if (namesByCluster.size() > 1) {
+      steps.dialog.report(
+          "warning: the hosts have the data of different clusters: %s. If a restore or a recovery was interrupted, run it again. Otherwise, stop the hosts with the old data, because they may serve it to devices"
+              .formatted(
+                  namesByCluster.values().stream()
+                      .map(names -> String.join(" and ", names))
+                      .collect(joining("; "))));
+    }
   }
 
   /// Returns the names of the members, or null if no host knows a cluster.

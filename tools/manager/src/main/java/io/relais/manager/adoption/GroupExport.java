@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -113,6 +114,7 @@ public record GroupExport(String group, String definition, Map<String, byte[]> f
       importKeys(to, secrets, steps);
       return;
     }
+    Adoption.requireNoOtherGroupHas(Objects.requireNonNullElse(text("id"), "").strip(), to);
     steps.step("write the group's file and keys", () -> writeAll(to));
     steps.dialog.report(
         "If the hosts are running, update the group from them with `relais manager adopt`. If all are lost, use `relais manager restore` with a backup.");

@@ -194,10 +194,25 @@ public final class HostCheck {
               unknown.stream().map(one -> "USER@" + one.host()).collect(joining(",")),
               unknown.getFirst().name());
     }
+    if (hasReplacedDevicesAuthority()) {
+      return "The nodes' certificates for devices are not from the CA in %s, so that folder is an outdated copy. To update it, run `relais manager adopt`"
+          .formatted(files.folder());
+    }
     return hasReplacedAuthority()
         ? "The nodes trust another CA than the one in %s, so that folder is an outdated copy. To update it, run `relais manager adopt`"
             .formatted(files.folder())
         : null;
+  }
+
+  private boolean hasReplacedDevicesAuthority() throws IOException {
+    for (Installation node : witnesses()) {
+      for (String certificate : node.lastSurvey().cluster().presented()) {
+        if (!secrets.devices.knows(certificate)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// A restore or a recovery replaces the CA in the folder before it does on the hosts.
@@ -231,10 +246,9 @@ public final class HostCheck {
     return List.copyOf(unknown.values());
   }
 
-  /// Whether the cluster may know a member at another address: its own host has responded, so the
-  /// address has changed, or the member is lost.
+  /// Whether the host of a member has responded, so that another address means that it has moved.
   private boolean isKnownByNameAlone(String name) {
-    return hasName(lost, name) || witnesses().stream().anyMatch(node -> node.name().equals(name));
+    return witnesses().stream().anyMatch(node -> node.name().equals(name));
   }
 
   private List<Installation> witnesses() {

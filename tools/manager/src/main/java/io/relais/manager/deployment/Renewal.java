@@ -47,11 +47,7 @@ public final class Renewal {
   /// then give it to the devices before the nodes use it.
   public void runForDevices(GroupFiles files) throws IOException {
     if (secrets.devices.authority() == null) {
-      steps.step(
-          "create a new CA for devices",
-          () -> {
-            var _ = secrets.devices.createAuthority();
-          });
+      createDevicesAuthority(secrets, steps);
     }
     steps.approve(
         List.of(
@@ -64,6 +60,25 @@ public final class Renewal {
     deployments.now().requireNoOtherChange();
     steps.step("issue new certificates", secrets.devices::forgetCertificates);
     deployments.now().writeCertificates("write the new certificate");
+  }
+
+  /// Replaces a lost CA for devices while no host responds, so that a restore can use new hosts.
+  public static void runForDevicesWithoutHosts(GroupFiles files, Secrets secrets, Steps steps)
+      throws IOException {
+    steps.approve(
+        List.of(
+            "No host responds, so the manager will only create a new CA for devices, in %s."
+                .formatted(files.devicesAuthority()),
+            "Nodes on new hosts, as after `relais manager restore`, get their certificates from it. Every TLS device then needs that file."));
+    createDevicesAuthority(secrets, steps);
+  }
+
+  private static void createDevicesAuthority(Secrets secrets, Steps steps) throws IOException {
+    steps.step(
+        "create a new CA for devices",
+        () -> {
+          var _ = secrets.devices.createAuthority();
+        });
   }
 
   private void forgetCertificates() throws IOException {
@@ -79,7 +94,7 @@ public final class Renewal {
     }
     if (begins || secrets.hasNextAuthority()) {
       deployments.now().writeCertificates("trust both the old and the new CA");
-      steps.step("issue new certificates", () -> secrets.useNextAuthority(nodes));
+      steps.step("issue new certificates", secrets::useNextAuthority);
     }
     deployments.now().writeCertificates("write the new certificate");
     steps.step("remove the old CA", secrets::dropOldAuthority);

@@ -86,6 +86,21 @@ public record Survivors(
     }
   }
 
+  /// Fails if one of these hosts, which are to replace lost ones, does not respond.
+  public void requireReached(List<String> newHosts) throws IOException {
+    List<Installation> missing =
+        lost.stream().filter(node -> isNamed(node.instance, newHosts)).toList();
+    if (!missing.isEmpty()) {
+      throw new WrongCommandException(
+          problems.stream()
+                  .filter(
+                      line ->
+                          missing.stream().anyMatch(node -> line.startsWith(node.name() + ": ")))
+                  .collect(joining("\n"))
+              + "\nEach host in --hosts must respond. Nothing was changed.");
+    }
+  }
+
   /// Requires the user to have declared exactly the unreachable hosts as permanently lost.
   ///
   /// @param named the instances declared lost, each given by its name, host or address
@@ -103,7 +118,7 @@ public record Survivors(
     if (reached.isEmpty()) {
       throw new WrongCommandException(
           String.join("\n", problems)
-              + "\nNo host responds. If all are lost, restore a backup onto new hosts, which keeps the settings and the CA of the devices: `relais manager restore FILE --lost %s --hosts HOSTS`. In a cloud, first create new machines with `relais manager apply`"
+              + "\nNo host responds. If the problems above can be fixed, run this command again then. If all hosts are lost, restore a backup onto new hosts, which keeps the settings and the CA of the devices: `relais manager restore FILE --lost %s --hosts HOSTS`. In a cloud, first create new machines with `relais manager apply`"
                   .formatted(names(lost, ",")));
     }
     if (!lost.stream().allMatch(node -> isNamed(node.instance, named))) {

@@ -80,6 +80,14 @@ public final class DeviceCertificates {
     return authority() == null || isAuthority(ca);
   }
 
+  /// Whether a host's certificate comes from this folder: from its CA, or from a time before the
+  /// folder's certificates were set aside.
+  public synchronized boolean knows(String certificate) throws IOException {
+    String caPem = stored.read(FOR_DEVICES + ".crt");
+    return (caPem != null && Certificates.isIssuedBy(certificate, caPem))
+        || stored.hasOrHadCertificate(certificate);
+  }
+
   /// Replaces the CA, which is set aside.
   public synchronized void useAuthority(Issued ca) throws IOException {
     stored.setAside(FOR_DEVICES);

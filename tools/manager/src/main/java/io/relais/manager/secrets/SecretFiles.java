@@ -41,6 +41,18 @@ record SecretFiles(GroupFiles files) {
         .toList();
   }
 
+  boolean hasOrHadCertificate(String pem) throws IOException {
+    for (Path folder : List.of(files.folder(), files.replaced())) {
+      for (Path file : Home.list(folder)) {
+        if (file.toString().endsWith(".crt")
+            && Files.readString(file).strip().equals(pem.strip())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /// @return null if the certificate or its private key is missing
   @Nullable Issued issued(String name) throws IOException {
     String certificate = read(name + ".crt");

@@ -147,9 +147,7 @@ public final class Secrets {
       for (String name : List.of(NEXT, OLD, AUTHORITY)) {
         stored.setAside(name);
       }
-      for (String name : stored.namesStartingWith("node-")) {
-        stored.delete(name.replaceFirst("\\.(crt|key)$", ""));
-      }
+      forgetAll();
       stored.write(AUTHORITY + ".crt", String.join("", authorities));
     }
     if (!hasAuthorityKey() && !hasNextAuthority()) {
@@ -178,14 +176,12 @@ public final class Secrets {
     var _ = stored.createAuthority(NEXT);
   }
 
-  public synchronized void useNextAuthority(List<String> nodes) throws IOException {
+  public synchronized void useNextAuthority() throws IOException {
     if (stored.read(OLD + ".crt") == null) {
       stored.write(OLD + ".crt", Objects.requireNonNull(stored.read(AUTHORITY + ".crt")));
     }
     var _ = stored.store(AUTHORITY, Objects.requireNonNull(stored.issued(NEXT)));
-    for (String node : nodes) {
-      forget(node);
-    }
+    forgetAll();
     stored.delete(NEXT);
   }
 
@@ -195,12 +191,17 @@ public final class Secrets {
 
   /// Deletes the CA and the node certificates. Used for a stopped cluster, which needs no gradual
   /// rotation. New certificates are issued on demand.
-  public synchronized void discardAuthority(List<String> nodes) throws IOException {
+  public synchronized void discardAuthority() throws IOException {
     for (String name : List.of(NEXT, OLD, AUTHORITY)) {
       stored.delete(name);
     }
-    for (String node : nodes) {
-      forget(node);
+    forgetAll();
+  }
+
+  /// Deletes the certificates of all nodes, including those that were only planned.
+  private void forgetAll() throws IOException {
+    for (String name : stored.namesStartingWith("node-")) {
+      stored.delete(name.replaceFirst("\\.(crt|key)$", ""));
     }
   }
 
