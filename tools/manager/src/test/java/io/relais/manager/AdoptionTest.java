@@ -1,5 +1,6 @@
 package io.relais.manager;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.manager.adoption.GroupExport;
@@ -131,7 +132,7 @@ class AdoptionTest {
 
     assertThat(Certificates.split(both)).hasSize(2).contains(oldCa);
     assertThat(user.host("a").configured)
-        .anyMatch(files -> files.get("authority.crt").equals(both));
+        .anyMatch(files -> requireNonNull(files.get("authority.crt")).equals(both));
     assertThat(user.host("a").file("authority.crt")).isEqualTo(both.replace(oldCa, ""));
     assertThat(user.surroundings.hosts()).allMatch(host -> host.starts == 1);
   }
@@ -264,7 +265,7 @@ class AdoptionTest {
     user.runs(group -> group.backUp(file));
     user.host("a").destroy();
     user.host("mistyped").destroy();
-    var backup = new Backup(file, new Backup.Passphrase("ofanexport"));
+    var backup = new Backup(file, new Backup.Passphrase(null));
     List<String> lost = List.of("lyon-1");
     User.Command restore = group -> group.restore(backup, lost, false, List.of("root@b"), null);
 

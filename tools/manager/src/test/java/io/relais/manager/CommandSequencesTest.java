@@ -1,6 +1,7 @@
 package io.relais.manager;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.manager.adoption.GroupExport;
@@ -356,7 +357,7 @@ class CommandSequencesTest {
     GroupExport export = GroupExport.of(old, new Secrets(old));
     user.runs(group -> group.importFrom(export));
     for (Path backup : keptBackups) {
-      Home.createPrivate(backup.getParent());
+      Home.createPrivate(requireNonNull(backup.getParent()));
       Files.copy(kept.resolve("backups").resolve(backup.getFileName()), backup, REPLACE_EXISTING);
       backups.add(backup);
     }

@@ -1,6 +1,7 @@
 package io.relais.manager;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -147,7 +148,7 @@ final class FakeNodes {
     return "%s %s %d\n"
         .formatted(
             name,
-            members.get(name).replaceFirst("\\[?(.*?)]?:(\\d+)$", "$1 $2"),
+            requireNonNull(members.get(name)).replaceFirst("\\[?(.*?)]?:(\\d+)$", "$1 $2"),
             joinedAt.getOrDefault(name, 1));
   }
 

@@ -1,5 +1,6 @@
 package io.relais.manager;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.manager.group.Backup;
@@ -65,7 +66,8 @@ class LostFolderTest {
     assertUntouched();
     assertThat(user.names()).hasSize(3);
     assertThat(user.files.folder().resolve("id")).doesNotExist();
-    assertThat(user.status()).allMatch(entry -> entry.problem().contains("manager adopt"));
+    assertThat(user.status())
+        .allMatch(entry -> requireNonNull(entry.problem()).contains("manager adopt"));
   }
 
   @Test

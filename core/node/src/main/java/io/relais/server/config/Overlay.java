@@ -29,6 +29,8 @@ final class Overlay {
           "RELAIS_MANAGER_HOME",
           "RELAIS_PASSWORD",
           "RELAIS_PASSPHRASE",
+          "RELAIS_EXPORT_PASSPHRASE",
+          "RELAIS_SUDO_PASSWORD",
           "RELAIS_NEW_PASSWORD",
           "RELAIS_KEY",
           "RELAIS_URL");

@@ -27,7 +27,7 @@ final class ExportFile {
       names = "--passphrase-file",
       paramLabel = "FILE",
       description =
-          "File with the passphrase of the export, or set RELAIS_PASSPHRASE. Default: prompt.")
+          "File with the passphrase of the export, or set RELAIS_EXPORT_PASSPHRASE. Default: prompt.")
   @Nullable Path passphraseFile;
 
   /// Returns the passphrase for a new file. A file is never overwritten, because it may be the only
@@ -77,7 +77,7 @@ final class ExportFile {
   private String passphrase(boolean mayAsk, boolean isNew) throws IOException {
     String given =
         passphraseFile == null
-            ? System.getenv("RELAIS_PASSPHRASE")
+            ? System.getenv("RELAIS_EXPORT_PASSPHRASE")
             : PassphraseOption.read(passphraseFile);
     if (given != null && !given.isBlank()) {
       return given;
@@ -85,7 +85,7 @@ final class ExportFile {
     Console console = Terminal.console();
     if (given != null || console == null || !mayAsk) {
       throw new InvalidInputException(
-          "give the passphrase of the export with --passphrase-file or RELAIS_PASSPHRASE");
+          "give the passphrase of the export with --passphrase-file or RELAIS_EXPORT_PASSPHRASE");
     }
     String typed = ask(console, "Passphrase of the export: ");
     if (isNew && !typed.equals(ask(console, "Repeat it: "))) {

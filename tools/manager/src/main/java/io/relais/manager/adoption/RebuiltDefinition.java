@@ -162,10 +162,10 @@ final class RebuiltDefinition {
     }
     List<String> order = before.instances().stream().map(Instance::name).toList();
     all.sort(
-        Comparator.comparing(
+        Comparator.comparingInt(
                 (Instance one) ->
                     order.contains(one.name()) ? order.indexOf(one.name()) : order.size())
-            .thenComparing(one -> one.name().length())
+            .thenComparingInt(one -> one.name().length())
             .thenComparing(Instance::name));
     return model.withInstances(all).withSettings(orNull(shared));
   }

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /// Prepares the hosts for a new cluster, in a restore or a recovery. One host gets the data of a
 /// backup, or keeps its own data if that is the newest among the remaining nodes. The other hosts
@@ -128,8 +127,7 @@ public final class Rebuild {
   /// Returns the passphrases to try. An empty string stands for none.
   private List<String> passphrases(Backup backup) throws IOException {
     if (backup.key() instanceof Backup.Passphrase(String text)) {
-      // The given one may be that of an export, because both can come from RELAIS_PASSPHRASE.
-      return Stream.concat(Stream.ofNullable(text), secrets.backupPassphrases().stream()).toList();
+      return text == null ? secrets.backupPassphrases() : List.of(text);
     }
     return List.of("");
   }
