@@ -226,7 +226,7 @@ public final class DuckQueries implements Queries {
                   MeasurementWriter found = catalog.find(name);
                   if (found != null) {
                     var lines = new LineExport(database, found.measurement, tags, range);
-                    export.warning = lines.warning();
+                    export.warning = lines.warning().orElse(null);
                     lines.writeTo(text);
                   }
                   return true;

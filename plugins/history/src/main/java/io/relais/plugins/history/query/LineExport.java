@@ -21,8 +21,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Writes the points of a database (a data rule that InfluxDB clients write to) as line protocol,
 /// from which an import restores the same points. The points are in the order of the table, because
@@ -64,20 +64,19 @@ final class LineExport {
                 : StoredMeasurement.isOneOf(series.values()));
   }
 
-  /// Says which of the selected points have expired and remain only as summaries.
-  ///
-  /// @return null if there are none
-  @Nullable String warning() throws SQLException {
+  /// Says which of the selected points have expired and remain only as summaries, if there are any.
+  Optional<String> warning() throws SQLException {
     return database.read(
         "SELECT count(*), epoch_ms(min(since)), epoch_ms(max(time)) FROM %s WHERE %s"
             .formatted(measurement.quarters(), condition),
         row ->
             !row.next() || row.getLong(1) == 0
-                ? null
-                : "The export lacks the values from %s to %s that remain only as 15-minute summaries. A backup includes them"
-                    .formatted(
-                        Instant.ofEpochMilli(row.getLong(2)),
-                        Instant.ofEpochMilli(row.getLong(3))));
+                ? Optional.empty()
+                : Optional.of(
+                    "The export lacks the values from %s to %s that remain only as 15-minute summaries. A backup includes them"
+                        .formatted(
+                            Instant.ofEpochMilli(row.getLong(2)),
+                            Instant.ofEpochMilli(row.getLong(3)))));
   }
 
   /// @throws UncheckedIOException if the output fails
