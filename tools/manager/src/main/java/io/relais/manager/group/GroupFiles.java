@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -111,11 +110,15 @@ public record GroupFiles(Home home, String name) {
     return folder().resolve("replaced");
   }
 
-  /// Copies a file to [#replaced], if it exists.
+  /// Copies a file to [#replaced], if it exists. The copies are numbered, starting with the oldest.
   public void keepReplaced(Path file) throws IOException {
     if (Files.exists(file)) {
-      String time = Instant.now().toString().replace(':', '-');
-      Files.copy(file, Home.createPrivate(replaced()).resolve(time + "-" + file.getFileName()));
+      Path folder = Home.createPrivate(replaced());
+      int number = 1;
+      while (Files.exists(folder.resolve(number + "-" + file.getFileName()))) {
+        number++;
+      }
+      Files.copy(file, folder.resolve(number + "-" + file.getFileName()));
     }
   }
 
