@@ -42,7 +42,7 @@ final class DatabaseLoad {
   /// passes.
   private static final Duration IDLE = Duration.ofSeconds(11);
 
-  private interface Sender {
+  interface Sender {
     void post(String path, String body) throws IOException, InterruptedException;
   }
 

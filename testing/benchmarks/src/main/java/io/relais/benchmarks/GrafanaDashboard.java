@@ -15,16 +15,26 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 
-/// A dashboard for the [BuildingYear] data, which queries one server in the same way as Grafana's
-/// InfluxDB data source.
+/// Queries one server in the same way as Grafana's InfluxDB data source. [#PANELS] is a dashboard
+/// for the [BuildingYear] data.
 ///
 /// Owner: any thread. Limits: a query times out after five minutes.
-record GrafanaDashboard(String server, HttpClient http, int port, String password) {
+record GrafanaDashboard(
+    String server, HttpClient http, int port, String database, String password) {
   /// @param interval Grafana's `$__interval` for a panel of about 800 pixels
   /// @param barInterval the grouping interval of the bar charts
   record Range(String name, int days, String interval, String barInterval) {}
 
   record Panel(String title, String template) {
+    /// @param lines one `TITLE: QUERY` per line
+    static List<Panel> parse(String lines) {
+      return lines
+          .lines()
+          .map(line -> line.split(": ", 2))
+          .map(parts -> new Panel(parts[0], parts[1]))
+          .toList();
+    }
+
     String query(Range range) {
       long from = BuildingYear.END_MILLIS - range.days() * BuildingYear.DAY_MILLIS;
       return template
@@ -53,7 +63,8 @@ record GrafanaDashboard(String server, HttpClient http, int port, String passwor
       List.of(new Range("day", 1, "2m", "1h"), new Range("year", BuildingYear.DAYS, "12h", "1d"));
 
   static final List<Panel> PANELS =
-      """
+      Panel.parse(
+          """
       current power: SELECT last("power") FROM "grid" WHERE $timeFilter
       solar yield: SELECT spread("energy") FROM "solar" WHERE $timeFilter
       grid power: SELECT mean("power") FROM "grid" WHERE $timeFilter GROUP BY time($__interval) fill(null)
@@ -66,11 +77,7 @@ record GrafanaDashboard(String server, HttpClient http, int port, String passwor
       CO2 percentile: SELECT percentile("co2", 95) FROM "climate" WHERE ("device"::tag = 'climate3') AND $timeFilter GROUP BY time($bar) fill(null)
       heat pump: SELECT mean("flow") AS "flow", mean("return") AS "return" FROM "heatpump" WHERE $timeFilter GROUP BY time($__interval) fill(linear)
       door events: SELECT "state", "device"::tag FROM "door" WHERE $timeFilter ORDER BY time DESC LIMIT 50
-      """
-          .lines()
-          .map(line -> line.split(": ", 2))
-          .map(parts -> new Panel(parts[0], parts[1]))
-          .toList();
+      """);
 
   /// Sends all queries at once, and waits for the last response.
   Refresh refresh(List<Panel> panels, Range range) throws IOException, InterruptedException {
@@ -100,8 +107,8 @@ record GrafanaDashboard(String server, HttpClient http, int port, String passwor
   private HttpRequest request(String query) {
     return HttpRequest.newBuilder(
             URI.create(
-                "http://127.0.0.1:%d/query?db=relais&epoch=ms&q=%s"
-                    .formatted(port, URLEncoder.encode(query, UTF_8))))
+                "http://127.0.0.1:%d/query?db=%s&epoch=ms&q=%s"
+                    .formatted(port, database, URLEncoder.encode(query, UTF_8))))
         .header(
             "Authorization",
             "Basic " + Base64.getEncoder().encodeToString(("grafana:" + password).getBytes(UTF_8)))

@@ -114,8 +114,9 @@ final class GrafanaLoad {
     try (RunningBroker node = start(relais());
         RunningBroker influxd = start(new Broker.Influx(false))) {
       var relais =
-          new GrafanaDashboard("relais", http, node.adminPort().orElseThrow(), createKey(node));
-      var influx = new GrafanaDashboard("influxd", http, influxd.port(), "");
+          new GrafanaDashboard(
+              "relais", http, node.adminPort().orElseThrow(), "relais", createKey(node));
+      var influx = new GrafanaDashboard("influxd", http, influxd.port(), "relais", "");
       awaitIdle(Duration.ofSeconds(3), List.of(node, influxd));
       warmUp(influx);
       warmUp(relais);
@@ -224,7 +225,7 @@ final class GrafanaLoad {
 
   // ---- queries
 
-  private static String createKey(RunningBroker node) throws IOException, InterruptedException {
+  static String createKey(RunningBroker node) throws IOException, InterruptedException {
     String request =
         "{\"name\":\"grafana-%d\",\"role\":\"viewer\"}".formatted(System.currentTimeMillis());
     Matcher key =
