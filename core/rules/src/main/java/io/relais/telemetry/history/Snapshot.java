@@ -105,6 +105,20 @@ public interface Snapshot {
       List<Aggregate> aggregates,
       BucketConsumer consumer);
 
+  /// Like [#aggregate], but for several fields in one scan, if that is faster than a scan for each
+  /// field. A value is null in a bucket that lacks its field.
+  ///
+  /// @param fields the field of each aggregate
+  /// @return false if nothing was read
+  default boolean aggregateTogether(
+      Scan scan,
+      long[] bucketStarts,
+      List<Column> fields,
+      List<Aggregate> aggregates,
+      BucketConsumer consumer) {
+    return false;
+  }
+
   /// Reads the area under the curve of a numeric field, for each group of series and each time
   /// bucket that has values.
   void areas(Scan scan, long[] bucketStarts, Column field, AreaConsumer consumer);

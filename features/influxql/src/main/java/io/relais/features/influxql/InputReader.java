@@ -1,6 +1,8 @@
 package io.relais.features.influxql;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 
 import io.relais.features.influxql.Expression.Reference;
 import io.relais.telemetry.history.Aggregate;
@@ -29,8 +31,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the query thread.
 final class InputReader {
-  /// A grouping key. Functions with the same key can be computed in a single scan.
-  private record Batch(Column field, int earlierBuckets) {}
+  /// A function that aggregates a field.
+  ///
+  /// @param rows receives the result
+  private record Aggregation(FieldFunction function, Column field, GroupedRows rows) {
+    Aggregate aggregate() {
+      return requireNonNull(function.aggregate());
+    }
+  }
 
   private final Statement.Select statement;
   private final Snapshot snapshot;
@@ -71,26 +79,22 @@ final class InputReader {
       return List.of(selectedRows(projection.functions.getFirst(), projection.references));
     }
     Map<FieldFunction, GroupedRows> rows = new LinkedHashMap<>();
-    Map<Batch, List<FieldFunction>> batches = new LinkedHashMap<>();
+    // Functions that read the same number of earlier buckets can share a scan.
+    Map<Integer, List<Aggregation>> byRange = new LinkedHashMap<>();
     for (FieldFunction function : projection.functions) {
       Column field = columnOf(function);
       boolean isRaw = function.aggregate() == null;
-      rows.put(function, field != null && isRaw ? rawInput(function) : new GroupedRows());
+      GroupedRows input = field != null && isRaw ? rawInput(function) : new GroupedRows();
       if (field != null && function.isIntegral()) {
-        rows.put(function, integralRows(function, field));
+        input = integralRows(function, field);
       } else if (field != null && !isRaw) {
-        batches
-            .computeIfAbsent(
-                new Batch(field, function.earlierBuckets()), unused -> new ArrayList<>())
-            .add(function);
+        byRange
+            .computeIfAbsent(function.earlierBuckets(), unused -> new ArrayList<>())
+            .add(new Aggregation(function, field, input));
       }
+      rows.put(function, input);
     }
-    batches.forEach(
-        (batch, functions) ->
-            aggregate(
-                batch,
-                functions,
-                functions.stream().map(function -> requireNonNull(rows.get(function))).toList()));
+    byRange.forEach((earlierBuckets, all) -> aggregate(withEarlierBuckets(earlierBuckets), all));
     rows.forEach(
         (function, input) ->
             input.replace(values -> statement.rows().of(transform(function, values))));
@@ -280,31 +284,48 @@ final class InputReader {
 
   // ---- aggregates
 
-  /// @param results receives the rows of each function
-  private void aggregate(Batch batch, List<FieldFunction> functions, List<GroupedRows> results) {
-    Scan extended = withEarlierBuckets(batch.earlierBuckets);
-    long[] starts = bucketStarts(extended, batch.field);
-    if (functions.stream().anyMatch(FieldFunction::needsExactBuckets)
-        && snapshot.splitsSummary(extended, starts, batch.field)) {
+  private void aggregate(Scan range, List<Aggregation> all) {
+    Map<Column, List<Aggregation>> byField =
+        all.stream().collect(groupingBy(Aggregation::field, LinkedHashMap::new, toList()));
+    // Without a start time, the buckets of each field begin with its first value.
+    if (byField.size() > 1 && (buckets == null || range.fromNanos() != WhereClause.NO_START)) {
+      long[] starts = bucketStarts(range, all.getFirst().field);
+      if (snapshot.aggregateTogether(
+          range,
+          starts,
+          all.stream().map(Aggregation::field).toList(),
+          all.stream().map(Aggregation::aggregate).toList(),
+          distributor(starts, all))) {
+        all.forEach(each -> sortAndFill(each.rows, starts, each.field, each.aggregate()));
+        return;
+      }
+    }
+    byField.forEach((field, ofField) -> aggregateField(range, field, ofField));
+  }
+
+  private void aggregateField(Scan range, Column field, List<Aggregation> all) {
+    long[] starts = bucketStarts(range, field);
+    if (all.stream().anyMatch(each -> each.function.needsExactBuckets())
+        && snapshot.splitsSummary(range, starts, field)) {
       throw splitSummaries();
     }
-    List<Aggregate> aggregates =
-        functions.stream().map(function -> requireNonNull(function.aggregate())).toList();
     snapshot.aggregate(
-        extended,
+        range,
         starts,
-        batch.field,
-        aggregates,
-        (group, bucket, values) -> {
-          for (int i = 0; i < values.length; i++) {
-            if (values[i] != null) {
-              results.get(i).add(group, Row.of(starts[bucket], values[i]));
-            }
-          }
-        });
-    for (int i = 0; i < results.size(); i++) {
-      sortAndFill(results.get(i), starts, batch.field, aggregates.get(i));
-    }
+        field,
+        all.stream().map(Aggregation::aggregate).toList(),
+        distributor(starts, all));
+    all.forEach(each -> sortAndFill(each.rows, starts, field, each.aggregate()));
+  }
+
+  private static Snapshot.BucketConsumer distributor(long[] starts, List<Aggregation> all) {
+    return (group, bucket, values) -> {
+      for (int i = 0; i < values.length; i++) {
+        if (values[i] != null) {
+          all.get(i).rows.add(group, Row.of(starts[bucket], values[i]));
+        }
+      }
+    };
   }
 
   private GroupedRows integralRows(FieldFunction function, Column field) {

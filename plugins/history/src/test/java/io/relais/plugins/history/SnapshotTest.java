@@ -19,6 +19,7 @@ import io.relais.telemetry.history.ValueBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,48 @@ class SnapshotTest {
         });
 
     assertThat(sums).isEqualTo(Map.of(0, 200.0, 1, 400.0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, north", "false, south", "true, south"})
+  void fields_that_are_aggregated_together_ignore_each_others_points(
+      boolean isSmall, String secondSite) throws IOException {
+    meter.isSmall = isSmall;
+    meter.restart();
+    meter.write(
+        List.of(
+            MeterHistory.point(FIRST, "north", "a", 1),
+            MeterHistory.point(FIRST + 1, secondSite, "b", 20),
+            MeterHistory.point(FIRST + 2, "north", "a", 3),
+            MeterHistory.point(FIRST + HOUR, secondSite, "b", 40)));
+    Map<Integer, String> rows = new TreeMap<>();
+
+    read(
+        FIRST,
+        null,
+        (snapshot, scan) -> {
+          List<Column> fields = new ArrayList<>();
+          List<Aggregate> aggregates = new ArrayList<>();
+          for (Column field : scan.measurement().columns(Column.Kind.NUMBER)) {
+            for (Kind kind : List.of(Kind.COUNT, Kind.MEAN, Kind.FIRST, Kind.LAST)) {
+              fields.add(field);
+              aggregates.add(new Aggregate(kind, 0));
+            }
+          }
+          assertThat(
+                  snapshot.aggregateTogether(
+                      scan,
+                      BUCKETS,
+                      fields,
+                      aggregates,
+                      (_, bucket, values) -> rows.put(bucket, Arrays.toString(values))))
+              .isTrue();
+        });
+
+    assertThat(rows.values())
+        .containsExactly(
+            "[2, 2.0, 1.0, 3.0, 1, 20.0, 20.0, 20.0]",
+            "[null, null, null, null, 1, 40.0, 40.0, 40.0]");
   }
 
   private void writeEightHours() throws IOException {

@@ -92,6 +92,7 @@ public final class HistoryFeed implements Import.Destination {
       if (clock.nanos() - deadline > 0) {
         throw new IOException("the backlog of the history is too high");
       }
+      history.wake();
       Thread.sleep(POLL);
     }
   }
@@ -140,8 +141,9 @@ public final class HistoryFeed implements Import.Destination {
 
   @Override
   public void awaitHistory() throws IOException, InterruptedException {
-    long end = stream().next();
-    history.schedule.request(stream(), end);
+    StreamState stream = stream();
+    long end = stream.next();
+    var unused = history.request(stream);
     long deadline = clock.nanos() + TIMEOUT.toNanos();
     while (position().offset() < end) {
       String problem = history.problem();

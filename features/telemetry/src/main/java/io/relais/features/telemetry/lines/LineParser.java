@@ -45,8 +45,7 @@ public final class LineParser {
   private static final int EXACT_DIGITS_MAX = 15;
 
   private final SeriesKeyCache keys;
-  // field names of the previous line, by position
-  private final List<String> previousNames = new ArrayList<>();
+  private final FieldNameCache names = new FieldNameCache();
   private final long unitNanos;
   private final long timeMax; // the largest valid timestamp, in the unit of `unitNanos`
   private final long defaultNanos;
@@ -54,6 +53,7 @@ public final class LineParser {
   private int length;
   private int position;
   private int fieldsEnd;
+  private int previousFields;
   private boolean hasTimestamp;
 
   /// @param unitNanos the precision of timestamps
@@ -191,14 +191,10 @@ public final class LineParser {
   // ---- fields
 
   private List<Point.Field> fields() throws InvalidLineException {
-    List<Point.Field> fields = new ArrayList<>(previousNames.size());
-    boolean hasNewNames = false;
+    List<Point.Field> fields = new ArrayList<>(previousFields);
+    names.beginLine();
     do {
-      String name = repeatedName(fields.size());
-      if (name == null) {
-        name = fieldName();
-        hasNewNames = true;
-      }
+      String name = fieldName();
       position++;
       require(position < length && !isAt(' ') && !isAt(','), "missing field value");
       fields.add(isAt('"') ? Point.Field.of(name, string()) : unquoted(name));
@@ -206,13 +202,8 @@ public final class LineParser {
         fields = new ArrayList<>(byName(fields).values());
       }
     } while (skip(','));
-    if (!hasNewNames) {
-      return fields;
-    }
-    Map<String, Point.Field> byName = byName(fields);
-    previousNames.clear();
-    byName.keySet().stream().takeWhile(LineParser::isPlain).forEach(previousNames::add);
-    return new ArrayList<>(byName.values());
+    previousFields = fields.size();
+    return names.hasUniqueNames() ? fields : new ArrayList<>(byName(fields).values());
   }
 
   /// Returns the last field of each name.
@@ -225,41 +216,20 @@ public final class LineParser {
     return byName;
   }
 
-  /// Reads a field name if the previous line had the same name at the same index, which is true for
-  /// most lines. Otherwise, returns null.
-  private @Nullable String repeatedName(int index) {
-    String name = index < previousNames.size() ? previousNames.get(index) : null;
-    if (name == null
-        || position + name.length() >= length
-        || line[position + name.length()] != '=') {
-      return null;
-    }
-    for (int i = 0; i < name.length(); i++) {
-      if (line[position + i] != name.charAt(i)) {
-        return null;
-      }
-    }
-    position += name.length();
-    return name;
-  }
-
-  /// Whether a name is written without escapes.
-  private static boolean isPlain(String name) {
-    for (int i = 0; i < name.length(); i++) {
-      if (name.charAt(i) == '\\' || ESCAPED_IN_NAMES.indexOf(name.charAt(i)) >= 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   private String fieldName() throws InvalidLineException {
     int start = position;
     require(!isAt('='), "missing field key");
     skipName(true);
     require(isAt('='), "invalid field format");
     require(position - start <= NAME_BYTES_MAX, "a field key is longer than 1,024 bytes");
-    return name(start, ESCAPED_IN_NAMES);
+    String name = names.get(line, start, position);
+    if (name == null) {
+      name = name(start, ESCAPED_IN_NAMES);
+      if (!name.equals("time")) {
+        names.put(line, start, position, name);
+      }
+    }
+    return name;
   }
 
   private String string() throws InvalidLineException {

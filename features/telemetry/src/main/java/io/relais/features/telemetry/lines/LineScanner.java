@@ -51,20 +51,35 @@ public final class LineScanner {
     return true;
   }
 
-  /// Copies the line if it is completely in the buffer and contains no quotes. Otherwise, returns
-  /// false.
+  /// Copies the line if it is completely in the buffer, and its only quotes enclose field values
+  /// without escapes and line breaks. Otherwise, returns false.
   private boolean copyPlainLine() {
+    boolean isInFields = false;
     int end = position;
-    while (end < limit && buffer[end] != '\n' && buffer[end] != '"') {
-      end++;
+    for (; end < limit && buffer[end] != '\n'; end++) {
+      if (buffer[end] == ' ') {
+        isInFields |= buffer[end - 1] != '\\';
+      } else if (buffer[end] == '"') {
+        boolean beginsValue = isInFields && buffer[end - 1] == '=' && buffer[end - 2] != '\\';
+        end = beginsValue ? endOfPlainString(end + 1) : limit;
+      }
     }
-    if (end == limit || buffer[end] == '"' || end - position > line.length) {
+    if (end >= limit || end - position > line.length) {
       return false;
     }
     length = end - position;
     System.arraycopy(buffer, position, line, 0, length);
     position = end;
     return true;
+  }
+
+  /// Returns the index of the closing quote, or `limit` if the string is not plain.
+  private int endOfPlainString(int start) {
+    int end = start;
+    while (end < limit && buffer[end] != '"' && buffer[end] != '\\' && buffer[end] != '\n') {
+      end++;
+    }
+    return end < limit && buffer[end] == '"' ? end : limit;
   }
 
   private void copyLine() throws IOException {

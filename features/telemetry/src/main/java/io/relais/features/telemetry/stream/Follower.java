@@ -209,12 +209,18 @@ public final class Follower implements Worker.Task {
 
   @Override
   public Duration step() throws InterruptedException {
+    long startNanos = clock.nanos();
     Duration pause = ignoresWakes() ? task.batchTime : IDLE;
     if (turn()) {
       return Duration.ZERO;
     }
     if (rules.isEmpty()) {
       return sink instanceof History history && !history.isUsed() ? UNUSED_HISTORY : WITHOUT_RULES;
+    }
+    // On a quiet node, waking up costs more than writing. A long turn means that the sink has
+    // maintenance to do.
+    if (schedule.isQuietFor(task.batchTime) && clock.nanos() - startNanos < IDLE.toNanos()) {
+      pause = task.batchTime;
     }
     // Pause longer if there are many rules, because checking thousands of them takes time.
     return pause.multipliedBy(1 + rules.size() / 200);

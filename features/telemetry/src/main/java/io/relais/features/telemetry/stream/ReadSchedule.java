@@ -17,6 +17,9 @@ import java.util.function.Supplier;
 public final class ReadSchedule {
   private static final long LARGE_BACKLOG_BYTES = 1 << 20;
 
+  /// How long after a large backlog the next one is expected.
+  private static final Duration BUSY_TIME = Duration.ofMinutes(1);
+
   private final Store store;
   private final Clock clock;
   private final Follower.Task task;
@@ -24,6 +27,7 @@ public final class ReadSchedule {
   private final Map<Long, Long> requested = new ConcurrentHashMap<>();
   private volatile Supplier<Duration> writeInterval = () -> Duration.ZERO;
   private long nextWriteNanos;
+  private long busyUntilNanos;
   private boolean isWriteDue;
 
   ReadSchedule(Store store, Clock clock, Follower.Task task) {
@@ -31,6 +35,7 @@ public final class ReadSchedule {
     this.clock = clock;
     this.task = task;
     nextWriteNanos = clock.nanos();
+    busyUntilNanos = nextWriteNanos;
   }
 
   /// Sets the minimum interval between regular writes to the sink. Even messages that the store has
@@ -65,10 +70,11 @@ public final class ReadSchedule {
   /// Returns the offset (exclusive) up to which the messages in `stream` may now be read for the
   /// sink.
   long end(StreamState stream, long offset) {
-    if (offset >= stream.next()
-        || task.forcesSyncs()
-        || store.syncDelay().isZero()
-        || isBacklogLarge(stream, offset)) {
+    if (offset >= stream.next() || task.forcesSyncs() || store.syncDelay().isZero()) {
+      return stream.next();
+    }
+    if (isBacklogLarge(stream, offset)) {
+      busyUntilNanos = clock.nanos() + BUSY_TIME.toNanos();
       return stream.next();
     }
     long synced = store.streams().syncedOffset(stream);
@@ -78,6 +84,12 @@ public final class ReadSchedule {
       return Math.max(end, synced);
     }
     return end;
+  }
+
+  /// Whether few messages arrive, and no regular write is due within the given time.
+  boolean isQuietFor(Duration time) {
+    long now = clock.nanos();
+    return now - busyUntilNanos >= 0 && nextWriteNanos - now >= time.toNanos();
   }
 
   /// Whether a full batch is waiting, or so much data that a further delay could make the backlog

@@ -96,6 +96,41 @@ class LineParserTest {
   }
 
   @Test
+  void a_name_counts_once_in_any_spelling_and_among_any_number_of_names() throws IOException {
+    String many = IntStream.range(0, 600).mapToObj(i -> "k" + i + "=1.0").collect(joining(","));
+
+    assertThat(parse("m a\\\"b=1,a\"b=2\n".repeat(2))).containsOnly("a\"b=2.0 7");
+    assertThat(parse("m %1$s,%1$s\n".formatted(many).repeat(2))).containsOnly(many + " 7");
+  }
+
+  @Test
+  void lines_end_at_the_same_places_if_the_input_arrives_byte_by_byte() throws IOException {
+    List<String> parts = List.of("a", " ", "=", "\"", "=\"", "\\", ",", "\n", "#", " f=\"x\"");
+    var random = new Random(1);
+    for (int i = 0; i < 20_000; i++) {
+      byte[] text =
+          random.ints(12, 0, parts.size()).mapToObj(parts::get).collect(joining()).getBytes(UTF_8);
+      var trickle =
+          new ByteArrayInputStream(text) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+              return super.read(into, offset, 1);
+            }
+          };
+
+      assertThat(lines(new ByteArrayInputStream(text))).isEqualTo(lines(trickle));
+    }
+  }
+
+  private static List<String> lines(ByteArrayInputStream input) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (var scanner = new LineScanner(input); scanner.next(); ) {
+      lines.add(scanner.lineNumber() + ": " + scanner.text());
+    }
+    return lines;
+  }
+
+  @Test
   void numbers_and_timestamps_of_any_length_are_exact() throws IOException {
     var random = new Random(1);
     var text = new StringBuilder();

@@ -251,6 +251,25 @@ class FollowerTest {
   }
 
   @Test
+  void a_sink_polls_rarely_between_regular_writes_unless_many_messages_arrive() throws Exception {
+    batchSyncs();
+    follower.schedule.setWriteInterval(() -> Duration.ofMinutes(3));
+    Duration beforeFirstWrite = follower.step();
+    publish(0, 1);
+    follower.step();
+    publish(1, 2);
+    assertThat(follower.step())
+        .isEqualTo(follower.task.batchTime())
+        .isGreaterThan(beforeFirstWrite);
+
+    publish(2, 101);
+    follower.step();
+
+    assertThat(accepted).hasSize(101);
+    assertThat(follower.step()).isEqualTo(beforeFirstWrite);
+  }
+
+  @Test
   void the_retry_waits_for_the_pause_that_the_destination_requests() throws Exception {
     failure = new Sink.TryLater("busy", Duration.ofMinutes(3));
     failsAt = _ -> writes == 1;

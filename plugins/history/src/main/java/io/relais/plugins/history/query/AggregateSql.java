@@ -1,8 +1,6 @@
 package io.relais.plugins.history.query;
 
-import io.relais.plugins.history.table.Columns;
 import io.relais.telemetry.history.Aggregate;
-import io.relais.telemetry.history.Column;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,11 +21,12 @@ final class AggregateSql {
     };
   }
 
+  /// @param value the expression for the field. It may be NULL in some points only if the aggregate
+  ///   [#isInSummaries]
   /// @param isOneSeries whether all values of each result row come from the same series
-  static String ofPoints(Aggregate aggregate, Column field, boolean isOneSeries) {
-    String value = Columns.sql(field);
+  static String ofPoints(Aggregate aggregate, String value, boolean isOneSeries) {
     return switch (aggregate.kind()) {
-      case COUNT -> "count(*)";
+      case COUNT -> "nullif(count(%s), 0)".formatted(value);
       case COUNT_DISTINCT -> "count(DISTINCT %s)".formatted(value);
       case SUM -> "sum(%s)".formatted(value);
       case MEAN -> "avg(%s::DOUBLE)".formatted(value);
@@ -69,7 +68,10 @@ final class AggregateSql {
   /// Returns SQL for the value at the largest key. Ties are broken only when there are several
   /// series, because tie-breaking is several times slower and ties within one series are rare.
   private static String valueAtMaximum(String value, String key, boolean isOneSeries) {
-    return (isOneSeries ? "arg_max(%s, %s)" : "max({k: %2$s, v: %1$s}).v").formatted(value, key);
+    return (isOneSeries
+            ? "arg_max(%s, %s)"
+            : "(max({k: %2$s, v: %1$s}) FILTER (%1$s IS NOT NULL)).v")
+        .formatted(value, key);
   }
 
   /// Returns the columns with the time and value that a selector, such as `min()` or `first()`,
@@ -108,12 +110,16 @@ final class AggregateSql {
   /// Returns an SQL expression for the index of the bucket that contains `time`. Buckets have equal
   /// lengths except where a time zone changes its offset. So the expression needs only a few cases,
   /// each of which divides the time by one bucket length.
-  static String bucketIndex(long[] starts) {
-    List<Integer> runs = new ArrayList<>(); // the first bucket of each run of equal lengths
-    for (int i = 0; i < starts.length; i++) {
-      if (i == 0
-          || i == starts.length - 1
-          || starts[i + 1] - starts[i] != starts[i] - starts[i - 1]) {
+  ///
+  /// @param toNanos the latest value of `time`
+  static String bucketIndex(long[] starts, long toNanos) {
+    List<Integer> runs =
+        new ArrayList<>(List.of(0)); // the first bucket of each run of equal lengths
+    for (int i = 1; i < starts.length; i++) {
+      long before = starts[i] - starts[i - 1];
+      if (i == starts.length - 1
+          ? toNanos - before >= starts[i]
+          : starts[i + 1] - starts[i] != before) {
         runs.add(i);
       }
     }
@@ -125,8 +131,11 @@ final class AggregateSql {
       int first = runs.getFirst();
       return first == starts.length - 1
           ? Integer.toString(first)
-          : "(epoch_ns(time) - %s) // %s + %s"
-              .formatted(starts[first], starts[first + 1] - starts[first], first);
+          : "(epoch_ns(time) - %s) // %s%s"
+              .formatted(
+                  starts[first],
+                  starts[first + 1] - starts[first],
+                  first == 0 ? "" : " + " + first);
     }
     int middle = runs.size() / 2;
     return "CASE WHEN time < make_timestamp_ns(%s) THEN %s ELSE %s END"

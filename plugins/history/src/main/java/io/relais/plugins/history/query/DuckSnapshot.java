@@ -45,6 +45,10 @@ final class DuckSnapshot implements Snapshot {
   static final String OUT_OF_MEMORY =
       "the running queries need more memory than telemetry.history.memory-bytes allows; select a shorter time range or fewer series, or raise that setting";
 
+  /// The maximum number of aggregates of different fields in one statement. Each needs memory in
+  /// every time bucket.
+  private static final int TOGETHER_MAX = 16;
+
   /// Wraps a DuckDB error so that it can pass through code that does not declare `SQLException`.
   private static final class UncheckedSqlException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -91,9 +95,7 @@ final class DuckSnapshot implements Snapshot {
   @Override
   public List<Measurement> measurementsOf(String name) {
     MeasurementWriter writer = catalog.find(name);
-    return writer == null
-        ? List.of()
-        : List.copyOf(DatabaseMeasurement.allIn(writer.measurement).values());
+    return writer == null ? List.of() : DatabaseMeasurement.allIn(writer.measurement);
   }
 
   @Override
@@ -200,7 +202,7 @@ final class DuckSnapshot implements Snapshot {
     if (sql.isEmpty() || AggregateSql.fitsBuckets(bucketStarts, TimeRange.QUARTER)) {
       return false;
     }
-    String bucket = AggregateSql.bucketIndex(bucketStarts);
+    String bucket = sql.bucketIndex(bucketStarts);
     String statement =
 """
 SELECT 1 FROM (SELECT %1$s AS last_bucket, greatest(since, make_timestamp_ns(%2$s)) AS time FROM (SELECT time, since FROM %3$s))
@@ -273,8 +275,7 @@ WHERE %1$s < last_bucket LIMIT 1
       List<Aggregate> aggregates,
       BucketConsumer consumer) {
     Scan rest = withField(scan, field);
-    if (bucketStarts.length == 1
-        && aggregates.stream().allMatch(aggregate -> aggregate.kind() == Aggregate.Kind.LAST)) {
+    if (bucketStarts.length == 1 && aggregates.stream().allMatch(DuckSnapshot::isLast)) {
       rest =
           LastValues.read(
               rest,
@@ -297,6 +298,36 @@ WHERE %1$s < last_bucket LIMIT 1
         (key, bucket, values) -> consumer.accept(sql.groupOfKey(key), (int) bucket, values));
   }
 
+  @Override
+  public boolean aggregateTogether(
+      Scan scan,
+      long[] bucketStarts,
+      List<Column> fields,
+      List<Aggregate> aggregates,
+      BucketConsumer consumer) {
+    var sql = new ScanSql(scan);
+    if (sql.isEmpty()
+        || aggregates.size() > TOGETHER_MAX
+        || !aggregates.stream().allMatch(AggregateSql::isInSummaries)
+        || (bucketStarts.length == 1 && aggregates.stream().anyMatch(DuckSnapshot::isLast))
+        || hasExpiredPoints(sql, fields, null)
+        || summaries(sql, bucketStarts, fields.getFirst(), false) != null) {
+      return false;
+    }
+    readRows(
+        sql,
+        ofPoints(sql, bucketStarts, fields, aggregates),
+        IntStream.range(0, fields.size())
+            .mapToObj(i -> sql.measurement.typeOf(fields.get(i)).after(aggregates.get(i)))
+            .toList(),
+        (key, bucket, values) -> consumer.accept(sql.groupOfKey(key), (int) bucket, values));
+    return true;
+  }
+
+  private static boolean isLast(Aggregate aggregate) {
+    return aggregate.kind() == Aggregate.Kind.LAST;
+  }
+
   /// Returns a statement with the columns `group_key` and `bucket`, followed by `v0`, `v1` and so
   /// on for the aggregates.
   private String aggregation(
@@ -309,19 +340,41 @@ WHERE %1$s < last_bucket LIMIT 1
         field.kind() == Column.Kind.NUMBER && needsPoints(sql.scan, aggregates) == null
             ? summaries(sql, bucketStarts, field, hasExpired)
             : null;
-    List<String> columns =
-        aggregates.stream()
-            .map(
-                aggregate ->
-                    summaries == null
-                        ? AggregateSql.ofPoints(aggregate, field, sql.isGroupedBySeries)
-                        : AggregateSql.ofSummaries(aggregate, sql.isGroupedBySeries))
-            .toList();
-    return "SELECT group_key, %s AS bucket, %s FROM %s GROUP BY 1, 2"
-        .formatted(
-            AggregateSql.bucketIndex(bucketStarts),
-            named(columns),
-            sql.withGroupKey(summaries == null ? sql.points(List.of(field)) : summaries));
+    return summaries == null
+        ? ofPoints(sql, bucketStarts, Collections.nCopies(aggregates.size(), field), aggregates)
+        : grouped(
+            sql,
+            bucketStarts,
+            aggregates.stream()
+                .map(aggregate -> AggregateSql.ofSummaries(aggregate, sql.isGroupedBySeries))
+                .toList(),
+            sql.withGroups(summaries));
+  }
+
+  /// Returns an [#aggregation] of raw points. It has no subquery, because DuckDB spends more time
+  /// planning a short query than running it.
+  ///
+  /// @param fields the field of each aggregate
+  private static String ofPoints(
+      ScanSql sql, long[] bucketStarts, List<Column> fields, List<Aggregate> aggregates) {
+    return grouped(
+        sql,
+        bucketStarts,
+        IntStream.range(0, fields.size())
+            .mapToObj(
+                i ->
+                    AggregateSql.ofPoints(
+                        aggregates.get(i),
+                        sql.measurement.value(fields.get(i)),
+                        sql.isGroupedBySeries))
+            .toList(),
+        sql.withGroups(sql.measurement.tables.points()) + " WHERE " + sql.selects(fields));
+  }
+
+  private static String grouped(
+      ScanSql sql, long[] bucketStarts, List<String> columns, String from) {
+    return "SELECT %s AS group_key, %s AS bucket, %s FROM %s GROUP BY 1, 2"
+        .formatted(sql.groupKey(), sql.bucketIndex(bucketStarts), named(columns), from);
   }
 
   /// Returns a table expression with the usable summaries (precomputed aggregates) and the raw
@@ -366,7 +419,7 @@ FROM (
 GROUP BY 1, 2
 """
             .formatted(
-                AggregateSql.bucketIndex(bucketStarts),
+                sql.bucketIndex(bucketStarts),
                 Columns.sql(field),
                 sql.withGroupKey(sql.points(List.of(field))));
     readRows(
@@ -490,14 +543,14 @@ GROUP BY 1, 2
     String candidates =
         "SELECT %s AS bucket, series, time, %s FROM %s"
             .formatted(
-                AggregateSql.bucketIndex(bucketStarts),
+                sql.bucketIndex(bucketStarts),
                 fields.stream().map(Columns::sql).distinct().collect(joining(", ")),
                 sql.points(List.of(field), fields));
     if (hasExpired) {
       candidates +=
           " UNION ALL SELECT %s, series, %s FROM %s"
               .formatted(
-                  AggregateSql.bucketIndex(bucketStarts),
+                  sql.bucketIndex(bucketStarts),
                   AggregateSql.pointOfSummary(selector),
                   sql.quarters(List.of(field)));
     }
@@ -529,7 +582,7 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
                     (long) selector.argument());
     return "(SELECT *, %s AS bucket FROM %s) QUALIFY row_number() OVER (PARTITION BY group_key, bucket%s"
         .formatted(
-            AggregateSql.bucketIndex(bucketStarts),
+            sql.bucketIndex(bucketStarts),
             sql.withGroupKey(sql.points(List.of(fields.getFirst()), fields)),
             window);
   }

@@ -74,7 +74,7 @@ final class Readings {
     this.database = database;
     this.measurement = measurement;
     this.column = column;
-    spans = measurement.tables.hasOldFormat ? new Spans() : Spans.read(database, measurement.id);
+    spans = measurement.mayHaveSummaries ? Spans.read(database, measurement.id) : new Spans();
   }
 
   /// Returns a table expression for aggregates that do not depend on the order of the values.

@@ -14,12 +14,11 @@ import io.relais.telemetry.history.Scan;
 import io.relais.telemetry.history.Series;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -35,15 +34,13 @@ final class ScanSql {
   final Scan scan;
   final StoredMeasurement measurement;
 
-  /// Whether each `GROUP BY` group of the query has at most one series. The `group_key` column is
-  /// then the series ID.
+  /// Whether each `GROUP BY` group of the query has at most one series.
   final boolean isGroupedBySeries;
 
   private record Member(StoredSeries series, int group) {}
 
   private final Map<Integer, Member> members = new LinkedHashMap<>(); // by series ID
   private final List<String> parameters = new ArrayList<>();
-  private final Set<Column> filteredFields = new HashSet<>();
 
   ScanSql(Scan scan) {
     this.scan = scan;
@@ -74,18 +71,31 @@ final class ScanSql {
 
   /// @param others additional fields to include in the table
   String points(List<Column> fields, List<Column> others) {
-    PointFilter filter = scan.filter();
-    String condition = filter == null ? "" : " AND " + condition(filter);
-    return "(FROM %s WHERE %s AND %s AND (%s)%s)"
+    return "(SELECT series, time%s FROM %s WHERE %s)"
         .formatted(
-            measurement.points(
-                Stream.of(fields, others, filteredFields).flatMap(Collection::stream).toList()),
-            inRange(),
-            inSeries(),
-            fields.stream()
-                .map(field -> Columns.sql(field) + " IS NOT NULL")
-                .collect(joining(" OR ")),
-            condition);
+            Stream.concat(fields.stream(), others.stream())
+                .distinct()
+                .map(field -> ", " + measurement.value(field) + " AS " + Columns.sql(field))
+                .collect(joining()),
+            measurement.tables.points(),
+            selects(fields));
+  }
+
+  /// Returns a condition on the points table for the selected points that have a value in at least
+  /// one of the fields.
+  String selects(List<Column> fields) {
+    PointFilter filter = scan.filter();
+    var all = new StringJoiner(" AND ").add(inRange()).add(inSeries());
+    if (measurement.tables.isShared) {
+      all.add(measurement.isOwn());
+    }
+    String hasValue =
+        fields.stream()
+            .distinct()
+            .map(field -> measurement.value(field) + " IS NOT NULL")
+            .collect(joining(" OR "));
+    all.add(fields.size() == 1 ? hasValue : "(" + hasValue + ")");
+    return (filter == null ? all : all.add(condition(filter))).toString();
   }
 
   /// Returns a table expression with the 15-minute aggregates that remain of expired points, for
@@ -100,7 +110,7 @@ final class ScanSql {
   }
 
   String inRange() {
-    return "time >= make_timestamp_ns(%s) AND time <= make_timestamp_ns(%s)"
+    return "time BETWEEN make_timestamp_ns(%s) AND make_timestamp_ns(%s)"
         .formatted(clamp(scan.fromNanos()), clamp(scan.toNanos()));
   }
 
@@ -119,6 +129,9 @@ final class ScanSql {
   }
 
   private static String inSeries(Collection<Integer> ids) {
+    if (ids.size() == 1) {
+      return "series = " + ids.iterator().next();
+    }
     IntSummaryStatistics bounds = ids.stream().mapToInt(id -> id).summaryStatistics();
     if (bounds.getMax() - bounds.getMin() + 1 == ids.size()) {
       return "series BETWEEN " + bounds.getMin() + " AND " + bounds.getMax();
@@ -142,19 +155,37 @@ final class ScanSql {
 
   /// Adds a `group_key` column to a table that has a `series` column.
   String withGroupKey(String table) {
-    if (isGroupedBySeries || scan.groups().size() == 1) {
-      return "(SELECT *, %s AS group_key FROM %s)"
-          .formatted(isGroupedBySeries ? "series" : "0", table);
-    }
-    return "(FROM %s JOIN (SELECT %s AS series, %s AS group_key) USING (series))"
-        .formatted(
-            table,
-            unnest(members.keySet().stream()),
-            unnest(members.values().stream().map(Member::group)));
+    return "(SELECT *%s FROM %s)"
+        .formatted(needsJoin() ? "" : ", " + groupKey() + " AS group_key", withGroups(table));
+  }
+
+  /// Returns the expression that identifies the group of a row in a table from [#withGroups].
+  String groupKey() {
+    return needsJoin() ? "group_key" : scan.groups().size() == 1 ? "0" : "series";
+  }
+
+  /// Joins a table that has a `series` column with the groups, if [#groupKey] needs them.
+  String withGroups(String table) {
+    return needsJoin()
+        ? "%s JOIN (SELECT %s AS series, %s AS group_key) USING (series)"
+            .formatted(
+                table,
+                unnest(members.keySet().stream()),
+                unnest(members.values().stream().map(Member::group)))
+        : table;
+  }
+
+  private boolean needsJoin() {
+    return !isGroupedBySeries && scan.groups().size() > 1;
   }
 
   int groupOfKey(int groupKey) {
-    return isGroupedBySeries ? groupOfSeries(groupKey) : groupKey;
+    return isGroupedBySeries && scan.groups().size() > 1 ? groupOfSeries(groupKey) : groupKey;
+  }
+
+  /// Returns an expression for the index of the time bucket that contains `time`.
+  String bucketIndex(long[] starts) {
+    return AggregateSql.bucketIndex(starts, scan.toNanos());
   }
 
   int groupOfSeries(int id) {
@@ -184,10 +215,7 @@ final class ScanSql {
 
   private String operand(PointFilter.Operand operand) {
     return switch (operand) {
-      case PointFilter.Field field -> {
-        filteredFields.add(field.column());
-        yield Columns.sql(field.column());
-      }
+      case PointFilter.Field field -> measurement.value(field.column());
       case PointFilter.Constant(Long integer) -> "'" + integer + "'::BIGINT";
       case PointFilter.Constant(Double number) -> "'" + number + "'::DOUBLE";
       case PointFilter.Constant(Object string) -> {

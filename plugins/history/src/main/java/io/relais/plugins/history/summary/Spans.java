@@ -61,6 +61,10 @@ public final class Spans {
     }
   }
 
+  boolean hasBuckets() {
+    return byStart.values().stream().anyMatch(span -> span.buckets.millis > 0);
+  }
+
   private void put(long from, long below, Buckets buckets) {
     if (from < below) {
       byStart.put(from, new Span(from, below, buckets));

@@ -60,6 +60,7 @@ public final class SummaryCache {
     this.database = database;
     this.measurement = measurement;
     spans = measurement.tables.hasOldFormat ? new Spans() : Spans.read(database, measurement.id);
+    measurement.mayHaveSummaries = spans.hasBuckets();
   }
 
   /// Must be called in the transaction that stores the rows.
@@ -149,6 +150,7 @@ public final class SummaryCache {
         () -> {
           measurement.delete(database, measurement.tables.cache(), range.sql());
           if (buckets.millis() > 0) {
+            measurement.mayHaveSummaries = true;
             insert(range, buckets);
           }
           if (slice == null) {

@@ -6,10 +6,8 @@ import io.relais.telemetry.history.Series;
 import io.relais.telemetry.rule.Rule;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,27 +21,21 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseMeasurement implements Measurement {
   private final StoredMeasurement database;
   private final String name;
-  private final List<StoredSeries> members = new ArrayList<>();
+  private final Set<StoredSeries> members; // changes while the writer adds and removes series
   private @Nullable NavigableMap<String, Series> series;
   private @Nullable List<Column> columns;
 
-  private DatabaseMeasurement(StoredMeasurement database, String name) {
+  private DatabaseMeasurement(StoredMeasurement database, String name, Set<StoredSeries> members) {
+    this.members = members;
     this.database = database;
     this.name = name;
   }
 
-  /// Returns the InfluxDB measurements, by name, of a data rule that InfluxDB clients write to.
-  public static Map<String, DatabaseMeasurement> allIn(StoredMeasurement database) {
-    Map<String, DatabaseMeasurement> found = new HashMap<>();
-    for (StoredSeries series : database.series.values()) {
-      String name = Series.tag(series.key(), Rule.MEASUREMENT_TAG);
-      if (name != null) {
-        found
-            .computeIfAbsent(name, unused -> new DatabaseMeasurement(database, name))
-            .members
-            .add(series);
-      }
-    }
+  /// Returns the InfluxDB measurements of a data rule that InfluxDB clients write to.
+  public static List<Measurement> allIn(StoredMeasurement database) {
+    List<Measurement> found = new ArrayList<>();
+    database.seriesByMeasurement.forEach(
+        (name, members) -> found.add(new DatabaseMeasurement(database, name, members)));
     return found;
   }
 
@@ -77,9 +69,9 @@ public final class DatabaseMeasurement implements Measurement {
     if (columns == null) {
       Set<String> tags = new HashSet<>();
       var slots = new BitSet();
-      for (StoredSeries member : members) {
+      for (Series member : series().values()) {
         tags.addAll(member.tags().keySet());
-        member.values().forEach(value -> slots.set(value.column().slot()));
+        ((StoredSeries) member).values().forEach(value -> slots.set(value.column().slot()));
       }
       tags.remove(Rule.MEASUREMENT_TAG);
       columns =

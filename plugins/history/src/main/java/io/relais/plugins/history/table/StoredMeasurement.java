@@ -9,6 +9,7 @@ import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.TagFilter;
 import io.relais.telemetry.history.ValueType;
+import io.relais.telemetry.rule.Rule;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,9 +44,16 @@ public final class StoredMeasurement implements Measurement {
 
   public final FieldsInUse fieldsInUse = new FieldsInUse();
 
+  /// Whether the `SummaryCache` may have summaries. Slow sensors have none, and their queries need
+  /// no statement to find that out.
+  public volatile boolean mayHaveSummaries;
+
   /// A hash index of the series. Keys share long prefixes, which makes lookups in the sorted map
   /// slow.
   private final Map<String, StoredSeries> seriesByKey = new ConcurrentHashMap<>();
+
+  /// The series of a database, by the name of their InfluxDB measurement.
+  final Map<String, Set<StoredSeries>> seriesByMeasurement = new ConcurrentHashMap<>();
 
   private final String name;
   private volatile List<Column> columns = List.of();
@@ -85,11 +93,23 @@ public final class StoredMeasurement implements Measurement {
   public void add(StoredSeries added) {
     series.put(added.key(), added);
     seriesByKey.put(added.key(), added);
+    String measurement = Series.tag(added.key(), Rule.MEASUREMENT_TAG);
+    if (measurement != null) {
+      seriesByMeasurement
+          .computeIfAbsent(measurement, unused -> ConcurrentHashMap.newKeySet(1))
+          .add(added);
+    }
   }
 
   public void remove(StoredSeries ended) {
     series.remove(ended.key());
     seriesByKey.remove(ended.key());
+    String measurement = Series.tag(ended.key(), Rule.MEASUREMENT_TAG);
+    if (measurement != null) {
+      seriesByMeasurement.computeIfPresent(
+          measurement,
+          (unused, members) -> members.remove(ended) && members.isEmpty() ? null : members);
+    }
   }
 
   public List<Column> columns() {
@@ -138,6 +158,11 @@ public final class StoredMeasurement implements Measurement {
       return ValueType.STRING;
     }
     return integers.contains(field) ? ValueType.INTEGER : ValueType.FLOAT;
+  }
+
+  /// Returns the SQL expression for a field's value in the points table.
+  public String value(Column field) {
+    return tables.column(field, integers.contains(field));
   }
 
   /// Returns a table expression for reading the points. It has the columns `time`, `series` and

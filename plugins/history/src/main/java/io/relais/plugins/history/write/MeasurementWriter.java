@@ -28,6 +28,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -300,6 +301,8 @@ public final class MeasurementWriter {
     // fields of other measurements.
     Point.@Nullable Field[] bySlot =
         new Point.Field[Math.max(slots, Columns.FIELDS_MAX + Columns.TAGS_MAX)];
+    var inColumns = new BitSet();
+    fields.forEach(field -> inColumns.set(field.slot()));
     var maps = new FieldMaps();
     for (Row row : rows) {
       for (Point.Field field : row.point().fields()) {
@@ -307,10 +310,10 @@ public final class MeasurementWriter {
         if (column == null || !row.series().has(column)) {
           continue;
         }
-        if (tables.isMapped(column)) {
-          maps.put(column, field, columns.isInteger(column));
-        } else {
+        if (inColumns.get(column.slot())) {
           bySlot[column.slot()] = field;
+        } else {
+          maps.put(column, field, columns.isInteger(column));
         }
       }
       long nanos = row.point().timeNanos();
