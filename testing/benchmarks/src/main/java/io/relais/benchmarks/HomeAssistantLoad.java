@@ -50,6 +50,7 @@ final class HomeAssistantLoad {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Map<String, Costs> costs = new LinkedHashMap<>();
+  private final List<Double> sortMicros = new ArrayList<>();
   private final Bench bench;
   private final long points;
   private final int rounds;
@@ -104,6 +105,9 @@ final class HomeAssistantLoad {
         points,
         rounds,
         new Table(List.of("load", "relais", "influxd", "relais:influxd"), rows, 1, 0).text());
+    System.out.printf(
+        "Sorting after the first long query, µs per point: %s%n%n",
+        Table.spread(Spread.of(sortMicros)));
     System.out.println(versions + machine.text().stripTrailing());
   }
 
@@ -137,6 +141,12 @@ final class HomeAssistantLoad {
     }
     for (Range range : RANGES) {
       requireSameSizes(relais, influx, range);
+      if (range.days() == HomeAssistantStates.DAYS) {
+        // The first query over a long range makes Relais sort the points.
+        double before = relais.cpuMillis();
+        GrafanaLoad.awaitIdle(Duration.ofSeconds(3), List.of(relais.process));
+        sortMicros.add((relais.cpuMillis() - before) * 1000 / (double) points);
+      }
       for (Server server : servers) {
         var _ = refresh(server, range);
         costsOf("ten panels, " + range.name() + ", ms", server == relais)

@@ -90,7 +90,7 @@ public final class DuckHistory implements History, Corrections {
             clock);
     this.spareBytes = spareBytes;
     this.clock = clock;
-    this.maintenance = new Maintenance(clock);
+    this.maintenance = new Maintenance(clock, () -> folder == null ? 0 : sortBytesMax());
     this.settings = new Current(limits, Map.of());
     this.queries =
         new DuckQueries(file, () -> settings.limits.queryTimeout(), spareBytes, clock::wallMillis);
@@ -270,6 +270,11 @@ public final class DuckHistory implements History, Corrections {
               + (SPARE_BYTES_MIN >> 20)
               + " MiB are free beyond limits.disk-reserve-bytes");
     }
+  }
+
+  /// A sort leaves half of the memory to queries, and needs disk space for a copy of its rows.
+  private long sortBytesMax() {
+    return hasRoomFor(file.memoryBytes) ? file.memoryBytes / 2 : 0;
   }
 
   private CardinalityBudget room(Catalog catalog, Current now) {

@@ -6,12 +6,18 @@ import com.sun.management.ThreadMXBean;
 import io.relais.plugins.history.retention.RetentionClock;
 import io.relais.plugins.history.table.Columns;
 import io.relais.plugins.history.table.Tables;
+import io.relais.plugins.history.write.MeasurementWriter;
 import io.relais.spi.Point;
+import io.relais.telemetry.history.Aggregate;
+import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Deletion;
+import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Queries;
 import io.relais.telemetry.history.Query;
+import io.relais.telemetry.history.Scan;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.history.ValueBudget;
 import io.relais.telemetry.history.WriteCheck;
 import io.relais.telemetry.rule.Format;
 import io.relais.telemetry.rule.Layout;
@@ -388,6 +394,80 @@ class DatabaseTest {
 
   private static long nanos(long millis) {
     return (START + millis) * 1_000_000;
+  }
+
+  @Test
+  void a_long_query_for_few_series_has_the_full_chunks_sorted_and_no_value_changes(
+      @TempDir Path crashed) throws IOException {
+    write(List.of(wide(0, 1)));
+    for (int first = 0; first < MeasurementWriter.CHUNK_ROWS + 5_000; first += 5_000) {
+      write(
+          IntStream.range(first, first + 5_000)
+              .mapToObj(
+                  i ->
+                      point(
+                          i,
+                          "m" + i % 20,
+                          Point.Field.of("f0", i),
+                          Point.Field.of("state", "s" + i)))
+              .toList());
+      maintain();
+    }
+    String checksum =
+        "SELECT count(*), sum(f20), count(*) FILTER (state = 's' || f0::BIGINT AND _measurement = 'm' || f0::BIGINT % 20), sum(epoch_ms(time) % 1000 * f0) FROM home";
+    String firstRows =
+        "SELECT count(DISTINCT _measurement) FROM (FROM home LIMIT 5000 OFFSET 9000)";
+    String before = sql(checksum);
+    List<Series.Value> latest = latest();
+    assertThat(count("m3", DAY)).isEqualTo(10_250L);
+    maintain();
+    assertThat(sql(firstRows)).isEqualTo("[[20]]");
+
+    assertThat(count("m3", 7 * DAY)).isEqualTo(10_250L);
+    assertThat(history.maintainOnce()).isFalse();
+    history.lend(
+        files -> {
+          for (Path file : files) {
+            Files.copy(file, crashed.resolve(file.getFileName()));
+          }
+        });
+
+    assertThat(sql(firstRows)).isEqualTo("[[1]]");
+    assertThat(sql(checksum)).isEqualTo(before);
+    folder = crashed;
+    reopen();
+    assertThat(sql(checksum)).isEqualTo(before);
+    assertThat(latest()).isEqualTo(latest);
+    write(List.of(point(3, "m3", Point.Field.of("f1", 1))));
+    assertThat(count("m3", 7 * DAY)).isEqualTo(10_250L);
+    assertThat(sql("SELECT f0, state FROM home WHERE f1 = 1 AND _measurement = 'm3'"))
+        .isEqualTo("[[3.0, s3]]");
+  }
+
+  private Object count(String name, long millis) throws IOException {
+    List<Object> counts = new ArrayList<>();
+    history.read(
+        snapshot -> {
+          Measurement measurement =
+              snapshot.measurementsOf("home").stream()
+                  .filter(candidate -> candidate.name().equals(name))
+                  .findAny()
+                  .orElseThrow();
+          snapshot.aggregate(
+              new Scan(
+                  measurement,
+                  List.of(List.copyOf(measurement.series().values())),
+                  nanos(0),
+                  nanos(millis),
+                  null,
+                  new ValueBudget(100)),
+              new long[] {0},
+              measurement.columns(Column.Kind.TEXT).getFirst(),
+              List.of(new Aggregate(Aggregate.Kind.COUNT, 0)),
+              (_, _, values) -> counts.add(values[0]));
+          return true;
+        });
+    return counts.getFirst();
   }
 
   private static Point point(long millis, String measurement, Point.Field... fields) {

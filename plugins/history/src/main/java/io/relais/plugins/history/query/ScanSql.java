@@ -31,6 +31,12 @@ final class ScanSql {
   /// plan longer lists of literals.
   private static final int LITERALS_MAX = 100;
 
+  /// A scan gains from sorted chunks if it selects at most one in this many series, and covers at
+  /// least [#LONG_RANGE_NANOS].
+  private static final int FEW_SERIES_SHARE = 10;
+
+  private static final long LONG_RANGE_NANOS = TimeUnit.DAYS.toNanos(6);
+
   final Scan scan;
   final StoredMeasurement measurement;
 
@@ -84,6 +90,9 @@ final class ScanSql {
   /// Returns a condition on the points table for the selected points that have a value in at least
   /// one of the fields.
   String selects(List<Column> fields) {
+    if (gainsFromSorting()) {
+      measurement.needsSorting = true;
+    }
     PointFilter filter = scan.filter();
     var all = new StringJoiner(" AND ").add(inRange()).add(inSeries());
     if (measurement.tables.isShared) {
@@ -96,6 +105,12 @@ final class ScanSql {
             .collect(joining(" OR "));
     all.add(fields.size() == 1 ? hasValue : "(" + hasValue + ")");
     return (filter == null ? all : all.add(condition(filter))).toString();
+  }
+
+  private boolean gainsFromSorting() {
+    return scan.measurement() instanceof DatabaseMeasurement
+        && clamp(scan.toNanos()) - clamp(scan.fromNanos()) >= LONG_RANGE_NANOS
+        && members.size() <= measurement.seriesCount() / FEW_SERIES_SHARE;
   }
 
   /// Returns a table expression with the 15-minute aggregates that remain of expired points, for

@@ -48,6 +48,9 @@ public final class StoredMeasurement implements Measurement {
   /// no statement to find that out.
   public volatile boolean mayHaveSummaries;
 
+  /// Whether a query has read a few of the series over a long time range. Any thread may set this.
+  public volatile boolean needsSorting;
+
   /// A hash index of the series. Keys share long prefixes, which makes lookups in the sorted map
   /// slow.
   private final Map<String, StoredSeries> seriesByKey = new ConcurrentHashMap<>();
@@ -88,6 +91,10 @@ public final class StoredMeasurement implements Measurement {
 
   public @Nullable StoredSeries find(String key) {
     return seriesByKey.get(key);
+  }
+
+  public int seriesCount() {
+    return seriesByKey.size();
   }
 
   public void add(StoredSeries added) {

@@ -7,6 +7,7 @@ import io.relais.plugins.history.table.Tables;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes expired data and precomputes aggregates for each measurement in turn, in steps that are
@@ -25,13 +26,16 @@ public final class Maintenance {
   private static final long PAUSE_AFTER_DAMAGE_MILLIS = TimeRange.DAY;
 
   private final RetentionClock clock;
+  private final LongSupplier sortBytesMax;
   private final Map<String, Long> pausedUntilMillis = new HashMap<>(); // by measurement
   private String current = ""; // the measurement that was maintained last
   private long restUntilMillis = Long.MIN_VALUE;
   private boolean hasNewPoints;
   private boolean hasWorkedInRound;
 
-  public Maintenance(RetentionClock clock) {
+  /// @param sortBytesMax supplies the size of the largest chunk that may be sorted now
+  public Maintenance(RetentionClock clock, LongSupplier sortBytesMax) {
+    this.sortBytesMax = sortBytesMax;
     this.clock = clock;
   }
 
@@ -92,7 +96,7 @@ public final class Maintenance {
     }
     writer.retention.endHoldIfDue(clock);
     writer.expiry.countPending(clock);
-    while (writer.maintain(clock)) {
+    while (writer.maintain(clock, sortBytesMax)) {
       hasWorkedInRound = true;
       if (!hasTime(start)) {
         return;

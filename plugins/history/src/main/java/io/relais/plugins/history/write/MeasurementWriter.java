@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBAppender;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// `points_N` has one row per point, in order of arrival, and [Spacers] after large points. The
 /// rows are grouped into chunks. When a chunk is full, the latest values are stored, so only the
-/// newest chunk has to be read at startup.
+/// newest chunk has to be read at startup. The [ChunkSorter] may reorder full chunks.
 ///
 /// Owner: the history's writer. After an exception, the in-memory state may be ahead of the tables,
 /// so the object must not be used again.
@@ -59,6 +60,7 @@ public final class MeasurementWriter {
   public final Expiry expiry;
   private final Database database;
   private final Columns columns;
+  private final ChunkSorter sorter;
   private long stream;
   private long offset;
   private long lastMillis;
@@ -74,6 +76,7 @@ public final class MeasurementWriter {
     retention = new Retention(database, row);
     latest = new LatestValues(database, measurement);
     cache = new SummaryCache(database, measurement);
+    sorter = new ChunkSorter(database, measurement);
     expiry = new Expiry(database, measurement, retention, latest, cache, this::removeEmptySeries);
     stream = row.getLong("stream");
     offset = row.getLong("stream_offset");
@@ -361,9 +364,13 @@ public final class MeasurementWriter {
 
   /// Runs one step of whichever maintenance task is due.
   ///
+  /// @param sortBytesMax see [ChunkSorter#step]
   /// @return false if there was nothing to do
-  boolean maintain(RetentionClock clock) throws SQLException {
-    return closeFullChunk() || expiry.step(clock) || cache.step(clock.wallMillis());
+  boolean maintain(RetentionClock clock, LongSupplier sortBytesMax) throws SQLException {
+    return closeFullChunk()
+        || expiry.step(clock)
+        || cache.step(clock.wallMillis())
+        || sorter.step(chunk, sortBytesMax);
   }
 
   private boolean closeFullChunk() throws SQLException {
