@@ -55,9 +55,9 @@ public final class RelaisBuilder {
   private static final long MEMORY_BYTES_MIN = 16L << 20;
   private static final Pattern FEATURE =
       Pattern.compile(
-          "(?:^|^authentication\\.(?!http)|\\.type is ')(bridges|influxdb|http|postgresql|sql|kafka|rabbitmq|redis|ldap)[ ']");
+          "(?:^|^authentication\\.(?!http)|\\.type is ')(bridges|influxdb|http|postgresql|mysql|sql|kafka|rabbitmq|redis|ldap)[ ']");
   private static final Map<String, String> PLUGIN_OF =
-      Map.of("bridges", "bridge", "influxdb", "http", "postgresql", "sql");
+      Map.of("bridges", "bridge", "influxdb", "http", "postgresql", "sql", "mysql", "sql");
 
   private final Map<String, String> keys = new LinkedHashMap<>();
   private final List<String> listeners = new ArrayList<>();

@@ -101,6 +101,44 @@ public final class RealServer implements AutoCloseable {
                 "mariadb", command, directory, line -> line.contains("ready for connections")));
   }
 
+  /// Starts Oracle's MySQL.
+  ///
+  /// @param setup SQL statements to run at each start, one per line
+  public static RealServer mySql(Path program, Path directory, String setup, String... options)
+      throws IOException {
+    int port = ServerProcess.freePort();
+    Files.writeString(directory.resolve("setup.sql"), setup);
+    Files.writeString(
+        directory.resolve("my.cnf"),
+        """
+        [mysqld]
+        datadir=%1$s/data
+        socket=socket
+        port=%2$d
+        bind-address=127.0.0.1
+        user=%3$s
+        skip-mysqlx
+        skip-log-bin
+        performance-schema=off
+        innodb-flush-method=nosync
+        innodb-buffer-pool-size=32M
+        innodb-redo-log-capacity=16M
+        %4$s
+        """
+            .formatted(
+                directory, port, System.getProperty("user.name"), String.join("\n", options)));
+    String server = program.toRealPath().toString();
+    String file = "--defaults-file=" + directory.resolve("my.cnf");
+    prepare(directory, List.of(server, file, "--initialize-insecure"));
+    List<String> command = List.of(server, file, "--init-file=" + directory.resolve("setup.sql"));
+    return new RealServer(
+        "mysql",
+        port,
+        () ->
+            ServerProcess.start(
+                "mysql", command, directory, line -> line.contains("ready for connections")));
+  }
+
   /// Starts OpenLDAP with the suffix `dc=example`. It also listens on 127.0.0.2.
   ///
   /// @param tlsPort the port for `ldaps`

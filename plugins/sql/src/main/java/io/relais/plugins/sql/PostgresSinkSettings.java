@@ -1,7 +1,6 @@
 package io.relais.plugins.sql;
 
 import io.relais.broker.access.Loopback;
-import io.relais.formats.Urls;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Sink;
@@ -9,11 +8,8 @@ import io.relais.spi.Violations;
 import io.relais.spi.toolkit.ConnectionKeys;
 import io.relais.spi.toolkit.Secret;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a sink that writes to a PostgreSQL schema, with or without TimescaleDB.
@@ -41,7 +37,8 @@ public record PostgresSinkSettings(
 
   public PostgresSinkSettings {
     var violations = new Violations();
-    violations.parses("url", () -> checkUrl(url));
+    violations.parses(
+        "url", () -> SinkUrls.check(url, "postgres(ql)?", "postgresql://example.com:5432"));
     violations.text("database", database);
     violations.text("schema", schema);
     violations.text("password", password);
@@ -50,32 +47,12 @@ public record PostgresSinkSettings(
     violations.throwIfAny();
   }
 
-  private static void checkUrl(String url) {
-    URI parsed;
-    try {
-      parsed = new URI(url);
-    } catch (URISyntaxException e) {
-      throw new IllegalArgumentException("is not a URL: " + e.getReason(), e);
-    }
-    if (Urls.port(parsed) == 0 || Urls.port(parsed) > 65_535) {
-      throw new IllegalArgumentException(
-          "has the port %d; it must be 1 to 65535".formatted(Urls.port(parsed)));
-    }
-    // Reject URL parameters, because they would reach the driver, which can load classes and read
-    // files.
-    if (Urls.host(parsed) == null || !url.matches("postgres(ql)?://[^/?#@%]+/?")) {
-      throw new IllegalArgumentException(
-          "must look like postgresql://example.com:5432; database, username and password are separate settings");
-    }
-  }
-
   String host() {
-    return Objects.requireNonNull(Urls.host(URI.create(url)));
+    return SinkUrls.host(url);
   }
 
   int port() {
-    int port = Urls.port(URI.create(url));
-    return port < 0 ? PORT : port;
+    return SinkUrls.port(url, PORT);
   }
 
   Secret secret() {

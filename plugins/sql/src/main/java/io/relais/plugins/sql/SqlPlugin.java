@@ -4,8 +4,7 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// Provides PostgreSQL as a sink, and PostgreSQL, MySQL or MariaDB as a user directory or a
-/// permission source.
+/// Provides PostgreSQL, MySQL and MariaDB as a sink, a user directory or a permission source.
 public final class SqlPlugin implements Plugin {
   @Override
   public String name() {
@@ -16,6 +15,7 @@ public final class SqlPlugin implements Plugin {
   public List<Extension> extensions() {
     return List.of(
         new Extension("postgresql", "PostgreSQL / TimescaleDB", PostgresSinkSettings.class),
+        new Extension("mysql", "MySQL / MariaDB", MysqlSinkSettings.class),
         new Extension("sql", "Users in PostgreSQL, MySQL or MariaDB", SqlDirectorySettings.class),
         new Extension(
             "sql", "Permissions in PostgreSQL, MySQL or MariaDB", SqlPermissionsSettings.class));

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
-import javax.net.ssl.SSLException;
 import org.slf4j.LoggerFactory;
 
 /// Connects to PostgreSQL, MySQL or MariaDB, for short queries.
@@ -74,45 +73,14 @@ record SqlServer(Remote remote, boolean isVerified) {
     return PostgresDriver.connect("jdbc:postgresql://" + address + "/" + database, properties);
   }
 
-  /// Connects with TLS, and falls back to plain text if TLS fails and verification is not required.
-  /// The driver has no mode that uses TLS only if the server supports it.
   private Connection mysql(ServerUrl.Address address, Properties properties) throws SQLException {
-    try {
-      return mysql(address, properties, isVerified ? "verify-full" : "trust");
-    } catch (SQLException e) {
-      for (Throwable at = e; at != null && !isVerified; at = at.getCause()) {
-        if (at instanceof SSLException
-            || String.valueOf(at.getMessage()).contains("ssl not enabled")) {
-          return mysql(address, properties, "disable");
-        }
-      }
-      throw e;
-    }
-  }
-
-  private Connection mysql(ServerUrl.Address address, Properties properties, String sslMode)
-      throws SQLException {
     properties.setProperty("database", remote.url().path());
-    properties.setProperty("sslMode", sslMode);
-    Path ca = remote.tls().ca();
-    if (ca != null) {
-      properties.setProperty("serverSslCert", ca.toAbsolutePath().toString());
-    }
     // otherwise the driver inserts the parameters into the SQL text
     properties.setProperty("useServerPrepStmts", "true");
-    // The server must not be able to read local files, redirect the connection, or request the
-    // password in plain text.
-    properties.setProperty("allowLocalInfile", "false");
-    properties.setProperty("permitRedirect", "false");
-    properties.setProperty(
-        "restrictedAuth", "mysql_native_password,caching_sha2_password,client_ed25519,parsec");
-    // Without TLS, MySQL 8 accepts a login only if the driver may fetch the server's public key.
-    properties.setProperty("allowPublicKeyRetrieval", String.valueOf(!isVerified));
     properties.setProperty("connectTimeout", String.valueOf(remote.timeoutMillis()));
     properties.setProperty("socketTimeout", String.valueOf((timeoutSeconds() + 1) * 1_000));
     properties.setProperty("maxAllowedPacket", RESPONSE_BYTES_MAX);
-    return requireNonNull(
-        new org.mariadb.jdbc.Driver().connect("jdbc:mariadb://" + address + "/", properties));
+    return MysqlDriver.connect(address.toString(), properties, isVerified, remote.tls().ca());
   }
 
   int timeoutSeconds() {
