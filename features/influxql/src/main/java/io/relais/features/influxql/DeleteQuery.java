@@ -155,7 +155,7 @@ final class DeleteQuery {
     }
     if (hasPoints(first, from - 1) || hasPoints(to + 1, last)) {
       throw new QueryException(
-          "Relais deletes whole milliseconds, and the millisecond at %s has points both inside and outside the time range; include or exclude all of it"
+          "Relais deletes whole milliseconds and whole 15-minute summaries, but the time range divides the points or the summary at %s; write time >= x AND time < y, and include or exclude all of them"
               .formatted(Instant.ofEpochMilli(millis)));
     }
     return true;

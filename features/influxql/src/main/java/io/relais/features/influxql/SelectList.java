@@ -71,14 +71,17 @@ final class SelectList {
             .forEach(tag -> columns.add(new Field(tag, null)));
       }
     } else if (expression instanceof Call call) {
-      boolean acceptsStrings =
+      FieldFunction function =
           MathFunction.named(call.name()) == null
-              && FieldFunction.of(
-                      withField(call, new Reference("", Cast.FIELD)), groupBy.intervalNanos())
-                  .acceptsStrings();
+              ? FieldFunction.of(
+                  withField(call, new Reference("", Cast.FIELD)), groupBy.intervalNanos())
+              : null;
+      boolean acceptsStrings = function != null && function.acceptsStrings();
+      boolean acceptsBooleans = acceptsStrings || call.name().matches("(?i)min|max");
       for (Reference reference : matching(innermost)) {
         if (schema.isField(reference)
-            && (acceptsStrings || schema.typeOf(reference) != ValueType.STRING)) {
+            && (acceptsStrings || schema.typeOf(reference) != ValueType.STRING)
+            && (acceptsBooleans || !schema.isBoolean(reference))) {
           columns.add(
               new Field(
                   withField(call, reference),

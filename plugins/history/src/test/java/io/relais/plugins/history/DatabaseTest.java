@@ -237,6 +237,8 @@ class DatabaseTest {
     assertThat(sql("SELECT count(*) FROM home")).isEqualTo("[[0]]");
     write(List.of(wide(5_000, 0)));
 
+    assertThat(List.of(hasValues(0), hasValues(300_000), hasValues(7_200_000)))
+        .containsExactly(true, true, false);
     assertThat(rejected).singleElement().asString().contains("only a summary remains");
     assertThat(List.of(total("f0"), total("f" + (FIELDS - 1)))).containsOnly(sum);
   }
@@ -442,6 +444,19 @@ class DatabaseTest {
     assertThat(count("m3", 7 * DAY)).isEqualTo(10_250L);
     assertThat(sql("SELECT f0, state FROM home WHERE f1 = 1 AND _measurement = 'm3'"))
         .isEqualTo("[[3.0, s3]]");
+  }
+
+  private boolean hasValues(long millis) throws IOException {
+    return history
+        .read(
+            snapshot -> {
+              Measurement only = snapshot.measurementsOf("home").getFirst();
+              List<List<Series>> all = List.of(List.copyOf(only.series().values()));
+              return snapshot.hasValues(
+                  new Scan(only, all, nanos(millis), nanos(millis), null, new ValueBudget(0)),
+                  only.columns(Column.Kind.NUMBER));
+            })
+        .orElseThrow();
   }
 
   private Object count(String name, long millis) throws IOException {

@@ -79,6 +79,14 @@ class DatabaseWritesTest {
   }
 
   @Test
+  void a_wildcard_in_an_arithmetic_function_leaves_out_booleans() {
+    write("/write?db=home", "m on=true,v=2").is(204);
+
+    assertThat(query(api, "SELECT mean(*), count(*), max(*) FROM m").is(200).body())
+        .contains("[\"time\",\"mean_v\",\"count_on\",\"count_v\",\"max_on\",\"max_v\"]");
+  }
+
+  @Test
   void a_new_alarm_uses_the_current_values_and_ignores_future_points() {
     long inAnHour = Instant.now().plusSeconds(3_600).getEpochSecond();
     query(api, "CREATE DATABASE other").is(200);

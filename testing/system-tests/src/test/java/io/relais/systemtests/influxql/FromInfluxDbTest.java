@@ -109,7 +109,8 @@ class FromInfluxDbTest {
               "skipped lines: 1",
               "Imported 2541 points",
               "Both servers have 5047 values in 8 measurements; only InfluxDB has the 2 skipped values",
-              "Both servers have 1 values");
+              "Both servers have 1 values")
+          .doesNotContain("'two_years' is left out");
       assertThat(folder.resolve("skipped.lp")).content().endsWith("\nunset v=1,w=2 -1000000000\n");
       for (String query :
           List.of(

@@ -87,7 +87,9 @@ final class InfluxDbCommands implements Callable<Integer> {
     /// Reports the parts of a database that do not move. Call this last, because it would scroll
     /// away among the measurements.
     void reportWhatStays(InfluxDatabase database) {
-      for (String other : database.otherPolicies()) {
+      // A further policy is moved after the default policy, whose move has listed the others.
+      for (String other :
+          database.isDefaultPolicy() ? database.otherPolicies() : List.<String>of()) {
         report(
             "relais: the retention policy '%s' is left out, and may have older points than '%s'. To keep them, move it to another database with --retention-policy before you switch InfluxDB off"
                 .formatted(other, database.retentionPolicy()));
@@ -165,7 +167,7 @@ final class InfluxDbCommands implements Callable<Integer> {
   }
 
   private static String policyAdvice(InfluxDatabase database) {
-    return "panels and writers may name the retention policy '%1$s', so the database in Relais must accept that name. Repeat its 'relais ctl data-rules set' with --retention-policy '%1$s'"
+    return "panels and writers may name the retention policy '%1$s', so the database in Relais must accept that name. If it does not yet, repeat its 'relais ctl data-rules set' with --retention-policy '%1$s'"
         .formatted(database.retentionPolicy());
   }
 

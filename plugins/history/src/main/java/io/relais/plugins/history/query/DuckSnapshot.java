@@ -176,7 +176,8 @@ final class DuckSnapshot implements Snapshot {
     try {
       return !sql.isEmpty()
           && (hasRows(sql.points(fields), sql.parameters())
-              || (sql.measurement.mayHaveQuarters(database) && hasRows(sql.quarters(fields))));
+              || (sql.measurement.mayHaveQuarters(database)
+                  && hasRows(sql.overlappingQuarters(fields))));
     } catch (SQLException e) {
       throw new UncheckedSqlException(e);
     }

@@ -124,6 +124,17 @@ final class ScanSql {
             commaSeparated(fields.stream().map(Column::slot)));
   }
 
+  /// Like [#quarters], but includes an aggregate that ends after the scan's time range.
+  String overlappingQuarters(List<Column> fields) {
+    return "(FROM %s WHERE time >= make_timestamp_ns(%s) AND since <= make_timestamp_ns(%s) AND %s AND slot IN (%s))"
+        .formatted(
+            measurement.quarters(),
+            clamp(scan.fromNanos()),
+            clamp(scan.toNanos()),
+            inSeries(),
+            commaSeparated(fields.stream().map(Column::slot)));
+  }
+
   String inRange() {
     return "time BETWEEN make_timestamp_ns(%s) AND make_timestamp_ns(%s)"
         .formatted(clamp(scan.fromNanos()), clamp(scan.toNanos()));
