@@ -150,7 +150,7 @@ final class UserFile {
           row = reader.next()) {
         List<String> columns = row.stream().map(UserFile::column).toList();
         if (columns.contains("username") && columns.contains("password")) {
-          rows(reader, columns);
+          rows(reader, columns, row.stream().anyMatch(UserFile::isPadded));
           return;
         }
       }
@@ -166,7 +166,12 @@ final class UserFile {
     return name.equals("group") ? "groups" : name;
   }
 
-  private void rows(CsvReader reader, List<String> columns) {
+  private static boolean isPadded(String cell) {
+    return !cell.isBlank() && !cell.equals(cell.strip());
+  }
+
+  /// @param isTyped whether the header has spaces around its separators
+  private void rows(CsvReader reader, List<String> columns, boolean isTyped) {
     for (String name : List.of("username", "password", "groups")) {
       if (columns.indexOf(name) != columns.lastIndexOf(name)) {
         throw ApiException.invalid("body", "has the column %s twice in its header".formatted(name));
@@ -186,6 +191,15 @@ final class UserFile {
                 line,
                 username,
                 "has %d values, but the header has %d".formatted(cells.size(), width)));
+        continue;
+      }
+      int password = columns.indexOf("password");
+      if (isTyped && isPadded(cells.get(password)) && !reader.wasQuoted(password)) {
+        add(
+            Line.wrong(
+                line,
+                username,
+                "has a space at the start or end of its password; remove the spaces around the separators, or put the password in quotes right after its separator"));
         continue;
       }
       String groups = cell(cells, columns, "groups");

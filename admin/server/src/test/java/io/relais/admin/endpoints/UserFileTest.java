@@ -42,6 +42,18 @@ class UserFileTest {
   }
 
   @Test
+  void a_space_after_the_separator_is_part_of_a_password_only_if_the_header_has_none() {
+    String lines = "ann, password\nbob,\" secret\"\ncy,secret \ndee,a b\n";
+
+    assertThat(UserFile.read(("username, password\n" + lines).getBytes(UTF_8), Format.CSV))
+        .extracting(line -> String.valueOf(line.problem()).contains("space at the start or end"))
+        .containsExactly(true, false, true, false);
+    assertThat(UserFile.read(("username,password\n" + lines).getBytes(UTF_8), Format.CSV))
+        .extracting(line -> line.user().password())
+        .containsExactly(" password", " secret", "secret ", "a b");
+  }
+
+  @Test
   void a_password_in_another_encoding_is_not_guessed() {
     assertThatThrownBy(
             () -> UserFile.read("username,password\nann,tür".getBytes(ISO_8859_1), Format.CSV))

@@ -3,6 +3,8 @@ package io.relais.plugins.payloads;
 import com.dashjoin.jsonata.Functions;
 import com.dashjoin.jsonata.JException;
 import com.dashjoin.jsonata.Jsonata;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -12,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces the JSONata functions that could produce a huge result from small arguments, and the
-/// functions whose result would differ between nodes.
+/// functions whose result would differ between nodes. Also repairs `$sort`.
 ///
 /// Owner: the owner of its expression.
 final class GuardedFunctions {
@@ -40,6 +42,7 @@ final class GuardedFunctions {
         "<n-s:s>",
         args -> text(args, 1).matches("[iI].*") ? size(args, 0) : 0);
     guard(to, "fromMillis", "dateTimeFromMillis", "<n-s?s?:s>", args -> picture(text(args, 1)));
+    to.registerFunction("sort", new Jsonata.JFunction((unused, args) -> sort(args), "<af?:a>"));
     to.registerFunction(
         "millis", new Jsonata.JFunction((unused, unused2) -> millis.getAsLong(), "<:n>"));
     to.registerFunction(
@@ -74,6 +77,37 @@ final class GuardedFunctions {
             return super.call(input, args);
           }
         });
+  }
+
+  private static @Nullable Object sort(List<?> args) throws Throwable {
+    Object isAfter = at(args, 1);
+    List<?> values = (List<?>) at(args, 0);
+    return values == null || isAfter == null
+        ? Functions.sort(values, null)
+        : sorted(values, isAfter);
+  }
+
+  /// A stable merge sort. The library passes the function to Java's sort, which fails on equal
+  /// values, because the function cannot say that two values are equal.
+  private static List<?> sorted(List<?> values, Object isAfter) throws Throwable {
+    if (values.size() < 2) {
+      return values;
+    }
+    List<?> left = sorted(values.subList(0, values.size() / 2), isAfter);
+    List<?> right = sorted(values.subList(values.size() / 2, values.size()), isAfter);
+    List<Object> merged = new ArrayList<>(values.size());
+    int taken = 0; // from `right`
+    for (Object next : left) {
+      while (taken < right.size()
+          && Boolean.TRUE.equals(
+              Functions.toBoolean(
+                  Functions.funcApply(isAfter, Arrays.asList(next, right.get(taken)))))) {
+        merged.add(right.get(taken++));
+      }
+      merged.add(next);
+    }
+    merged.addAll(right.subList(taken, right.size()));
+    return merged;
   }
 
   /// Counts the matches, and charges the budget for finding them.

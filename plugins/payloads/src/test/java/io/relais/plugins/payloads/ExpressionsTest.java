@@ -10,6 +10,7 @@ import io.relais.telemetry.rule.Unreadable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,25 @@ class ExpressionsTest {
       """)
   void usual_expressions_work(String expression, String expected) throws Unreadable {
     assertThat(result(expression)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {">", ">="})
+  void a_function_sorts_many_equal_values(String operator) throws Unreadable {
+    for (int seed = 0; seed < 50; seed++) {
+      List<Integer> values = new Random(seed).ints(100, 0, 5).boxed().toList();
+
+      assertThat(result("$sort(%s, function($a, $b) { $a %s $b })".formatted(values, operator)))
+          .isEqualTo(values.stream().sorted().toList().toString().replace(" ", ""));
+    }
+  }
+
+  @Test
+  void equal_values_keep_their_order() throws Unreadable {
+    assertThat(
+            result(
+                "$sort(['b1', 'a', 'b2', 'b3'], function($a, $b) { $length($a) > $length($b) })"))
+        .isEqualTo("[\"a\",\"b1\",\"b2\",\"b3\"]");
   }
 
   @ParameterizedTest
