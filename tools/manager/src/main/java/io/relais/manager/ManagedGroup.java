@@ -344,7 +344,9 @@ public final class ManagedGroup implements AutoCloseable {
   /// Like [#surveyed], but also makes the hosts of removed nodes ready to join again.
   private Fleet reclaimed() throws IOException {
     Fleet fleet = surveyed();
-    FormerMembers.reclaim(check(fleet.all).formerMembers(), steps);
+    HostCheck check = check(fleet.all);
+    check.warnOfRemovedMembers();
+    FormerMembers.reclaim(check.formerMembers(), steps);
     return fleet;
   }
 
@@ -1074,7 +1076,9 @@ public final class ManagedGroup implements AutoCloseable {
     lock();
     requireKnownNames();
     Fleet fleet = reachable(List.of());
-    var _ = check(fleet.all).requireCurrentFolder(List.of());
+    HostCheck check = check(fleet.all);
+    var _ = check.requireCurrentFolder(List.of());
+    check.requireOneCluster();
     for (Installation node : fleet.all) {
       String port = node.lastSurvey().dashboardPort();
       if (node.lastSurvey().isRunning()

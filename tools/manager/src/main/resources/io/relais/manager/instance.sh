@@ -63,6 +63,7 @@ members() {
   contents "$membership" | sed 's/^/membership=/'
   contents "$base/current/relais.yaml" | sed -n '/^cluster:/,$s/^/configuration=/p'
   contents "$base/current/authority.crt" | sed 's/^/authority=/'
+  contents "$base/current/node.crt" | sed 's/^/identity=/'
   for use in server dashboard; do contents "$base/current/$use.crt"; done | sed 's/^/presented=/'
 }
 

@@ -285,6 +285,7 @@ public final class FakeHost implements Host {
             "configuration=",
             isClustered() ? file("relais.yaml").replaceFirst("(?s).*\n(cluster:)", "$1") : "")
         + prefixed("authority=", file("authority.crt"))
+        + prefixed("identity=", file("node.crt"))
         + prefixed("presented=", file("server.crt") + file("dashboard.crt"));
   }
 

@@ -180,6 +180,60 @@ class LostFolderTest {
   }
 
   @Test
+  void a_copy_does_not_bring_back_renewed_certificates() throws IOException {
+    user.creates("a", "b", "c");
+    user.edits(text -> text + "devices: tls\n");
+    user.runs(user.upgrade("1.0"));
+    for (User.Command renew :
+        List.<User.Command>of(group -> group.renew(false), ManagedGroup::renewForDevices)) {
+      Path copy = user.copiesState();
+      user.runs(renew);
+      String renewed = user.host("a").file("node.crt") + user.host("a").file("server.crt");
+      user.replacesState(copy);
+
+      assertThat(user.fails(ManagedGroup::apply)).contains("newer certificates", "manager adopt");
+
+      user.runs(group -> group.adopt(List.of(), List.of()));
+      user.runs(ManagedGroup::apply);
+      assertThat(user.host("a").file("node.crt") + user.host("a").file("server.crt"))
+          .isEqualTo(renewed);
+    }
+  }
+
+  @Test
+  void a_copy_from_before_a_recovery_is_refused_even_if_the_lost_hosts_return() throws IOException {
+    user.installs("a", "b", "c", "d");
+    Path copy = user.copiesState();
+    List<FakeHost> lost = List.of(user.host("a"), user.host("d"));
+    lost.forEach(FakeHost::destroy);
+    user.runs(group -> group.recover(List.of("lyon-1", "lyon-4"), false));
+    String ca = user.host("b").file("authority.crt");
+    lost.forEach(host -> host.isReachable = true);
+    user.replacesState(copy);
+
+    assertThat(user.fails(ManagedGroup::apply)).contains("trust another CA", "manager adopt");
+    user.runs(group -> group.adopt(List.of(), List.of()));
+    assertThat(user.fails(ManagedGroup::apply)).contains("different clusters", "switch off");
+    lost.forEach(FakeHost::destroy);
+    user.runs(group -> group.adopt(List.of(), List.of()));
+    user.runs(ManagedGroup::apply);
+
+    assertThat(user.names()).containsExactly("lyon-2", "lyon-3");
+    assertThat(user.host("b").file("authority.crt")).contains(ca.strip());
+  }
+
+  @Test
+  void a_copy_from_before_a_removal_warns_that_it_adds_the_node_again() throws IOException {
+    user.installs("a", "b", "c", "d");
+    Path copy = user.copiesState();
+    user.runs(group -> group.remove("lyon-4", false));
+    user.replacesState(copy);
+
+    assertThat(user.plans(ManagedGroup::apply))
+        .contains("lyon-4 is in the group's file, but not in the cluster");
+  }
+
+  @Test
   void lost_instances_do_not_stand_for_newer_members_of_the_same_names() throws IOException {
     user.installs("a", "b", "c");
     Path copy = user.copiesState();

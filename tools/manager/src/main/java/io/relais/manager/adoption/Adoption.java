@@ -187,7 +187,10 @@ public final class Adoption {
                   .map(host -> host.getKey() + ": " + host.getValue() + "\n")
                   .sorted()
                   .collect(joining())
-              + "No host that responds has an instance, so there is nothing to adopt. Name other hosts with --hosts, or see \"If all hosts are lost\" in docs/manager.md");
+              + (unreachable.isEmpty()
+                  ? "No host has an instance, so there is nothing to adopt. Name other hosts with --hosts"
+                  : "No instance could be read, so nothing was adopted. Correct the errors above")
+              + ". If the hosts are gone for good, see \"If all hosts are lost\" in docs/manager.md");
     }
     List<String> ids =
         found.values().stream().map(host -> host.owner().groupId()).distinct().toList();

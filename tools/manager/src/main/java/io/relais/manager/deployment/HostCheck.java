@@ -198,10 +198,62 @@ public final class HostCheck {
       return "The nodes' certificates for devices are not from the CA in %s, so that folder is an outdated copy. To update it, run `relais manager adopt`"
           .formatted(files.folder());
     }
-    return hasReplacedAuthority()
-        ? "The nodes trust another CA than the one in %s, so that folder is an outdated copy. To update it, run `relais manager adopt`"
-            .formatted(files.folder())
-        : null;
+    String difference =
+        hasReplacedAuthority()
+            ? "trust another CA than the one"
+            : hasRenewedCertificates() ? "have newer certificates than those" : null;
+    return difference == null
+        ? null
+        : "The nodes %s in %s, so that folder is an outdated copy. To update it, run `relais manager adopt`"
+            .formatted(difference, files.folder());
+  }
+
+  private boolean hasRenewedCertificates() throws IOException {
+    for (Installation node : witnesses()) {
+      ClusterFiles host = node.lastSurvey().cluster();
+      for (String certificate : host.identity()) {
+        if (secrets.isSuperseded(node.name(), certificate)) {
+          return true;
+        }
+      }
+      for (String certificate : host.presented()) {
+        if (secrets.devices.isSuperseded(certificate)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /// Fails if hosts have returned that a restore or a recovery has left behind.
+  public void requireOneCluster() throws IOException {
+    Map<String, List<String>> names = new TreeMap<>(); // by cluster ID
+    for (Installation node : witnesses()) {
+      Roster roster = node.lastSurvey().cluster().roster();
+      if (roster != null) {
+        names.computeIfAbsent(roster.cluster(), _ -> new ArrayList<>()).add(node.name());
+      }
+    }
+    if (names.size() > 1 && RebuildProgress.read(files) == RebuildProgress.NONE) {
+      throw new WrongCommandException(
+          "The hosts have the data of different clusters: %s. If a restore or a recovery was interrupted, run it again. Otherwise, switch off the hosts with the old data, and run `relais manager adopt`.\nNothing was changed."
+              .formatted(
+                  names.values().stream()
+                      .map(one -> String.join(", ", one))
+                      .collect(joining("; "))));
+    }
+  }
+
+  /// Warns about installed instances that the cluster has removed, because they are added again.
+  public void warnOfRemovedMembers() {
+    List<String> members = named(witnesses()).map(Member::name).toList();
+    for (Installation node : reached) {
+      if (!members.isEmpty() && hasName(installed, node.name()) && !members.contains(node.name())) {
+        steps.dialog.report(
+            "warning: %1$s is in the group's file, but not in the cluster, so it is added. If it was removed with another copy of %2$s, run `relais manager remove %1$s`"
+                .formatted(node.name(), files.folder()));
+      }
+    }
   }
 
   private boolean hasReplacedDevicesAuthority() throws IOException {
@@ -218,13 +270,10 @@ public final class HostCheck {
   /// A restore or a recovery replaces the CA in the folder before it does on the hosts.
   private boolean hasReplacedAuthority() throws IOException {
     Set<String> own = secrets.knownAuthorities();
-    List<String> trusted =
-        witnesses().stream()
-            .flatMap(node -> node.lastSurvey().cluster().authorities().stream())
-            .toList();
     return !own.isEmpty()
-        && !trusted.isEmpty()
-        && Collections.disjoint(own, trusted)
+        && witnesses().stream()
+            .map(node -> node.lastSurvey().cluster().authorities())
+            .anyMatch(trusted -> !trusted.isEmpty() && Collections.disjoint(own, trusted))
         && RebuildProgress.read(files) == RebuildProgress.NONE;
   }
 

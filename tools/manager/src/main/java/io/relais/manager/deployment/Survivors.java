@@ -182,6 +182,9 @@ public record Survivors(
         ? List.of()
         : List.of(
             "warning: if the hosts of %s came back, they could serve old data to devices. Keep them switched off, or reinstall them"
-                .formatted(lost.stream().map(Instance::name).collect(joining(" and "))));
+                .formatted(
+                    lost.stream()
+                        .map(Instance::name)
+                        .collect(joining(lost.size() > 2 ? ", " : " and "))));
   }
 }

@@ -105,7 +105,7 @@ public record GroupFiles(Home home, String name) {
     return folder().resolve("log");
   }
 
-  /// Returns the folder for the files that `adopt`, `import` and `renew --devices` have replaced.
+  /// Returns the folder for the files that `adopt`, `import` and `renew` have replaced.
   public Path replaced() {
     return folder().resolve("replaced");
   }

@@ -20,14 +20,17 @@ import tools.jackson.core.JacksonException;
 /// @param roster the members in the node's data, or null if it has no readable `membership` file
 /// @param configured the members in the node's configuration
 /// @param authorities the CA certificates that the node trusts
+/// @param identity the certificate that the node presents to other nodes, if it has one
 /// @param presented the certificates that the manager has issued to the node for devices and
 ///   browsers
 public record ClusterFiles(
     @Nullable Roster roster,
     List<Member> configured,
     List<String> authorities,
+    List<String> identity,
     List<String> presented) {
-  static final ClusterFiles NONE = new ClusterFiles(null, List.of(), List.of(), List.of());
+  static final ClusterFiles NONE =
+      new ClusterFiles(null, List.of(), List.of(), List.of(), List.of());
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,18})( \\d+)?");
   private static final Pattern SEAT = Pattern.compile("(\\S+) (\\S+) (\\d{1,5}) (\\d+)( \\S+)?");
@@ -75,6 +78,7 @@ public record ClusterFiles(
         roster(output.lines("membership")),
         configured(output.text("configuration")),
         Certificates.split(output.text("authority")),
+        Certificates.split(output.text("identity")),
         Certificates.split(output.text("presented")));
   }
 

@@ -88,6 +88,17 @@ public final class DeviceCertificates {
         || stored.hasOrHadCertificate(certificate);
   }
 
+  /// Whether a host's certificate is newer than those that this folder has for the same address.
+  public synchronized boolean isSuperseded(String certificate) throws IOException {
+    String address = Certificates.commonName(certificate);
+    for (Use use : Use.values()) {
+      if (stored.isSuperseded(existing(use, address), certificate)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Replaces the CA, which is set aside.
   public synchronized void useAuthority(Issued ca) throws IOException {
     stored.setAside(FOR_DEVICES);

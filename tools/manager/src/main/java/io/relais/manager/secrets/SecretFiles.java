@@ -53,6 +53,17 @@ record SecretFiles(GroupFiles files) {
     return false;
   }
 
+  /// Whether a host's certificate was issued with another copy of the folder, and no earlier than
+  /// this folder's certificate for the same purpose.
+  boolean isSuperseded(@Nullable Issued own, String ofHost) throws IOException {
+    return own != null
+        && !hasOrHadCertificate(ofHost)
+        && !Certificates.parse(ofHost)
+            .getNotBefore()
+            .toInstant()
+            .isBefore(Certificates.parse(own.certificatePem()).getNotBefore().toInstant());
+  }
+
   /// @return null if the certificate or its private key is missing
   @Nullable Issued issued(String name) throws IOException {
     String certificate = read(name + ".crt");
@@ -92,6 +103,13 @@ record SecretFiles(GroupFiles files) {
     for (String ending : ENDINGS) {
       Files.deleteIfExists(files.folder().resolve(name + ending));
     }
+  }
+
+  /// Deletes a private key, and moves its certificate to [GroupFiles#replaced], so that the folder
+  /// still recognizes a host that has this certificate.
+  void retire(String name) throws IOException {
+    files.keepReplaced(files.folder().resolve(name + ".crt"));
+    delete(name);
   }
 
   /// Moves a certificate and its private key to [GroupFiles#replaced].

@@ -153,11 +153,12 @@ public final class Secrets {
     if (!hasAuthorityKey() && !hasNextAuthority()) {
       addNextAuthority();
     }
-    if (isChangingAuthority() && hasAuthorityKey()) {
-      return; // an interrupted rotation must not get back the certificates that it has replaced
-    }
+    // An interrupted rotation must not get back the certificates that it has replaced.
+    boolean isRotating = isChangingAuthority() && hasAuthorityKey();
     for (Map.Entry<String, Issued> node : nodes.entrySet()) {
-      var _ = stored.store("node-" + node.getKey(), node.getValue());
+      if (!isRotating || isSuperseded(node.getKey(), node.getValue().certificatePem())) {
+        var _ = stored.store("node-" + node.getKey(), node.getValue());
+      }
     }
   }
 
@@ -201,7 +202,7 @@ public final class Secrets {
   /// Deletes the certificates of all nodes, including those that were only planned.
   private void forgetAll() throws IOException {
     for (String name : stored.namesStartingWith("node-")) {
-      stored.delete(name.replaceFirst("\\.(crt|key)$", ""));
+      stored.retire(name.replaceFirst("\\.(crt|key)$", ""));
     }
   }
 
@@ -222,7 +223,12 @@ public final class Secrets {
 
   /// Deletes a node's certificate and key, so that a later node with this name gets a new key.
   public void forget(String node) throws IOException {
-    stored.delete("node-" + node);
+    stored.retire("node-" + node);
+  }
+
+  /// Whether the certificate on a node's host is newer than the one in this folder.
+  public synchronized boolean isSuperseded(String node, String certificate) throws IOException {
+    return stored.isSuperseded(stored.issued("node-" + node), certificate);
   }
 
   private synchronized String random(String name, int bytes) throws IOException {
