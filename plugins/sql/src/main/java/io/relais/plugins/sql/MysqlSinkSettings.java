@@ -69,14 +69,18 @@ public record MysqlSinkSettings(
 
   @Override
   public Sink open() {
-    return new MysqlSink(this);
+    return newSink();
   }
 
   @Override
   public String test() throws IOException, InterruptedException {
-    try (var sink = new MysqlSink(this)) {
+    try (var sink = newSink()) {
       return sink.check();
     }
+  }
+
+  private SqlSink newSink() {
+    return new SqlSink("MySQL", address(), timeout(), new MysqlDialect(this));
   }
 
   @Override

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// no escaping in any SQL mode.
 ///
 /// Limits: 190 columns, so that any row fits into an InnoDB page.
-final class MysqlTable extends SqlTable {
+final class MysqlTable implements SqlTable {
   static final int NO_SUCH_TABLE = 1146;
 
   private static final int COLUMNS_MAX = 190;
@@ -56,30 +56,33 @@ final class MysqlTable extends SqlTable {
 
   /// @param packetBytes the size of the largest statement that the server accepts
   MysqlTable(Connection connection, String measurement, long packetBytes) {
-    super(COLUMNS_MAX);
     this.connection = connection;
     this.packetBytes = packetBytes;
-    table = quote(shortened(encoded(measurement), measurement));
+    table = quote(SqlNames.shortened(encoded(measurement), measurement));
     for (String column : INNODB_COLUMNS) {
-      onSystemColumn(column);
       spellings.put(folded(column), column);
     }
   }
 
   @Override
-  String name() {
+  public String name() {
     return table;
+  }
+
+  @Override
+  public int columnsMax() {
+    return COLUMNS_MAX;
   }
 
   // ---- names
 
   /// A name that the server would confuse with another column ends in a hash.
   @Override
-  String identifier(String name) {
+  public String identifier(String name) {
     String encoded = encoded(name);
-    String plain = shortened(encoded, name);
-    String distinct = hashed(encoded, name);
-    return !hasColumn(distinct) && claim(plain)
+    String plain = SqlNames.shortened(encoded, name);
+    String distinct = SqlNames.hashed(encoded, name);
+    return !distinct.equals(spellings.get(folded(distinct))) && claim(plain)
         ? plain
         : claim(distinct) ? distinct : identifier(name + "_");
   }
@@ -124,20 +127,23 @@ final class MysqlTable extends SqlTable {
   // ---- columns
 
   @Override
-  void readColumns() throws SQLException {
+  public List<Column> columns() throws SQLException {
+    List<Column> columns = new ArrayList<>();
+    INNODB_COLUMNS.forEach(column -> columns.add(new Column(column, Kind.SYSTEM, null, null)));
     try (Statement query = statement();
         ResultSet result = query.executeQuery("SHOW FULL COLUMNS FROM " + table)) {
       while (result.next()) {
-        readColumn(result);
+        columns.add(readColumn(result));
       }
     } catch (SQLException e) {
       if (e.getErrorCode() != NO_SUCH_TABLE) {
         throw e;
       }
     }
+    return columns;
   }
 
-  private void readColumn(ResultSet row) throws SQLException {
+  private Column readColumn(ResultSet row) throws SQLException {
     String column = row.getString("Field");
     String type = row.getString("Type");
     String family = type.replaceFirst("(?s)\\W.*", "");
@@ -161,19 +167,19 @@ final class MysqlTable extends SqlTable {
     if (kind == Kind.TEXT) {
       textTypes.put(column, type + " COLLATE " + row.getString("Collation"));
     }
-    onColumn(column, kind, range, kind == Kind.TEXT ? row.getString("Comment") : null);
+    return new Column(column, kind, range, kind == Kind.TEXT ? row.getString("Comment") : null);
   }
 
   /// The time is a `datetime`, because a `timestamp` ends in 2038.
   @Override
-  void create() throws SQLException {
+  public void create() throws SQLException {
     execute(
         "CREATE TABLE IF NOT EXISTS %s (time datetime(6) NOT NULL COMMENT 'UTC', point_id bigint NOT NULL, PRIMARY KEY (time, point_id)) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4"
             .formatted(table));
   }
 
   @Override
-  void rename(String column, String newName) throws SQLException {
+  public void rename(String column, String newName) throws SQLException {
     execute(
         "ALTER TABLE %s CHANGE %s %s %s"
             .formatted(
@@ -181,7 +187,7 @@ final class MysqlTable extends SqlTable {
   }
 
   @Override
-  void add(List<Addition> added) throws SQLException {
+  public void add(List<Addition> added) throws SQLException {
     execute(
         added.stream()
             .map(MysqlTable::definition)
@@ -200,7 +206,7 @@ final class MysqlTable extends SqlTable {
   // ---- rows
 
   @Override
-  void insertRows(List<String> names, List<Map<String, Object>> rows) throws SQLException {
+  public void insertRows(List<String> names, List<Map<String, Object>> rows) throws SQLException {
     String insert =
         names.stream()
             .map(MysqlTable::quote)
@@ -288,7 +294,7 @@ final class MysqlTable extends SqlTable {
   }
 
   @Override
-  boolean concernsRow(SQLException failure) {
+  public boolean concernsRow(SQLException failure) {
     return String.valueOf(failure.getSQLState()).matches("(22|23|44|45)...")
         || ROW_ERRORS.contains(failure.getErrorCode());
   }

@@ -1,94 +1,34 @@
 package io.relais.plugins.sql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.relais.spi.Batch;
+import io.relais.spi.Sink;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Properties;
 
-/// Writes time series points to PostgreSQL. Each part of a batch is one transaction.
-public final class PostgresSink extends SqlSink {
-  private final PostgresSinkSettings destination;
-  private final boolean isVerified;
+/// An [SqlSink] for PostgreSQL.
+public final class PostgresSink implements Sink {
+  private final SqlSink sink;
 
   /// @param isVerified whether the server must use TLS and have a certificate for the host
   public PostgresSink(PostgresSinkSettings destination, boolean isVerified) {
-    super("PostgreSQL", destination.address(), destination.timeout());
-    this.isVerified = isVerified;
-    this.destination = destination;
+    sink =
+        new SqlSink(
+            "PostgreSQL",
+            destination.address(),
+            destination.timeout(),
+            new PostgresDialect(destination, isVerified));
   }
 
   @Override
-  SqlTable table(Connection open, String measurement) {
-    return new PostgresTable(open, destination.schema(), measurement);
+  public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
+    sink.write(batch, rejections);
+  }
+
+  public String check() throws IOException, InterruptedException {
+    return sink.check();
   }
 
   @Override
-  String describe(Connection open) throws SQLException {
-    try (PreparedStatement query =
-        open.prepareStatement("SELECT has_schema_privilege(?, 'CREATE')")) {
-      query.setString(1, destination.schema());
-      try (ResultSet result = query.executeQuery()) {
-        if (!result.next() || !result.getBoolean(1)) {
-          throw new SQLException(
-              "'%s' may not create tables in the schema '%s'; grant CREATE on it"
-                  .formatted(destination.username(), destination.schema()));
-        }
-      }
-    }
-    return "PostgreSQL %d%s lets '%s' create tables in the schema '%s'."
-        .formatted(
-            open.getMetaData().getDatabaseMajorVersion(),
-            PostgresTable.timescaleSchema(open) == null ? "" : " with TimescaleDB",
-            destination.username(),
-            destination.schema());
-  }
-
-  @Override
-  void begin(Connection open) throws SQLException {
-    try (Statement statement = open.createStatement()) {
-      open.setAutoCommit(false);
-      // The server must time out too, or it would keep its locks after a network failure.
-      statement.execute(
-          "SET LOCAL statement_timeout = %1$s; SET LOCAL idle_in_transaction_session_timeout = %1$s"
-              .formatted(destination.timeout().toMillis()));
-    }
-  }
-
-  @Override
-  Connection connect() throws SQLException, IOException {
-    var properties = new Properties();
-    properties.setProperty("user", destination.username());
-    // These are set even if empty, so the driver takes no credentials from the home directory.
-    properties.setProperty("password", destination.secret().read());
-    properties.setProperty("sslcert", "");
-    properties.setProperty("sslkey", "");
-    properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("sslmode", isVerified ? "verify-full" : "prefer");
-    if (destination.ca() != null) {
-      properties.setProperty("sslrootcert", destination.ca().toString());
-    } else if (isVerified) {
-      properties.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
-    }
-    properties.setProperty("ApplicationName", "Relais");
-    properties.setProperty("socketTimeout", String.valueOf(destination.timeout().toSeconds() + 5));
-    properties.setProperty("maxResultBuffer", "1M");
-    // Disable server-side prepared statements, because the table's columns change and connection
-    // poolers do not support such statements.
-    properties.setProperty("prepareThreshold", "0");
-    // the error detail would contain whole rows
-    properties.setProperty("logServerErrorDetail", "false");
-    String url =
-        "jdbc:postgresql://%s:%s/%s"
-            .formatted(
-                destination.host(),
-                destination.port(),
-                URLEncoder.encode(destination.database(), UTF_8));
-    return PostgresDriver.connect(url, properties);
+  public void close() {
+    sink.close();
   }
 }

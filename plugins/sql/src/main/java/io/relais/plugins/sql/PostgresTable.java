@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -16,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// An [SqlTable] in PostgreSQL, within one transaction.
 ///
 /// Limits: 300 columns, so that any row fits into a PostgreSQL page.
-final class PostgresTable extends SqlTable {
+final class PostgresTable implements SqlTable {
   private static final int COLUMNS_MAX = 300;
   private static final Map<String, Integers> INTEGERS =
       Map.of("int2", Integers.signed(16), "int4", Integers.signed(32), "int8", Integers.signed(64));
@@ -32,18 +33,28 @@ final class PostgresTable extends SqlTable {
   private final String table; // quoted and schema-qualified
 
   PostgresTable(Connection connection, String schema, String measurement) {
-    super(COLUMNS_MAX);
     this.connection = connection;
     table = quote(schema) + "." + quote(identifier(measurement));
   }
 
   @Override
-  String name() {
+  public String name() {
     return table;
   }
 
   @Override
-  void readColumns() throws SQLException {
+  public int columnsMax() {
+    return COLUMNS_MAX;
+  }
+
+  @Override
+  public String identifier(String name) {
+    return SqlNames.shortened(SqlNames.storable(name), name);
+  }
+
+  @Override
+  public List<Column> columns() throws SQLException {
+    List<Column> columns = new ArrayList<>();
     try (PreparedStatement query = connection.prepareStatement(COLUMNS)) {
       query.setString(1, table);
       try (ResultSet result = query.executeQuery()) {
@@ -54,19 +65,20 @@ final class PostgresTable extends SqlTable {
                 case "S" -> Kind.TEXT;
                 default -> Kind.OTHER;
               };
-          if (result.getInt(2) < 0) {
-            onSystemColumn(result.getString(1));
-          } else {
-            onColumn(
-                result.getString(1), kind, INTEGERS.get(result.getString(4)), result.getString(5));
-          }
+          columns.add(
+              new Column(
+                  result.getString(1),
+                  result.getInt(2) < 0 ? Kind.SYSTEM : kind,
+                  INTEGERS.get(result.getString(4)),
+                  result.getString(5)));
         }
       }
     }
+    return columns;
   }
 
   @Override
-  void create() throws SQLException {
+  public void create() throws SQLException {
     execute(
         "CREATE TABLE %s (time timestamptz, point_id bigint, PRIMARY KEY (time, point_id))"
             .formatted(table));
@@ -91,13 +103,13 @@ final class PostgresTable extends SqlTable {
   }
 
   @Override
-  void rename(String column, String newName) throws SQLException {
+  public void rename(String column, String newName) throws SQLException {
     execute("ALTER TABLE " + table + " RENAME " + quote(column) + " TO " + quote(newName));
     execute("COMMENT ON COLUMN " + table + "." + quote(newName) + " IS NULL");
   }
 
   @Override
-  void add(List<Addition> added) throws SQLException {
+  public void add(List<Addition> added) throws SQLException {
     execute(
         added.stream()
             .map(
@@ -118,7 +130,7 @@ final class PostgresTable extends SqlTable {
   }
 
   @Override
-  void insertRows(List<String> names, List<Map<String, Object>> rows) throws SQLException {
+  public void insertRows(List<String> names, List<Map<String, Object>> rows) throws SQLException {
     execute(
         """
         INSERT INTO %1$s (%2$s)
@@ -134,7 +146,7 @@ final class PostgresTable extends SqlTable {
   /// row-level security. A row-level security violation has the same SQLSTATE as a missing
   /// privilege, so it is recognized by the name of the PostgreSQL function that reported it.
   @Override
-  boolean concernsRow(SQLException failure) {
+  public boolean concernsRow(SQLException failure) {
     ServerErrorMessage serverError =
         failure instanceof PSQLException known ? known.getServerErrorMessage() : null;
     return String.valueOf(failure.getSQLState()).matches("(22|23|27|44|54|P0)...")

@@ -30,14 +30,30 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the thread that delivers data to this sink (`Follower`). The connection belongs to the
 /// virtual thread.
-abstract sealed class SqlSink implements Sink permits PostgresSink, MysqlSink {
+final class SqlSink implements Sink {
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
   private static final int PART_BYTES = 2_000_000;
 
-  interface Work<T> {
+  /// The steps that differ between the kinds of server.
+  interface Dialect {
+    Connection connect() throws SQLException, IOException;
+
+    /// Prepares the connection for one part of a batch, or for a check.
+    void begin(Connection open) throws SQLException;
+
+    SqlTable table(Connection open, String measurement) throws SQLException;
+
+    /// Says that the user has the privileges that the sink needs.
+    ///
+    /// @throws SQLException if a privilege is missing
+    String describe(Connection open) throws SQLException;
+  }
+
+  private interface Work<T> {
     T run(Connection connection) throws SQLException;
   }
 
+  private final Dialect dialect;
   private final String product;
   private final String address;
   private final Duration timeout;
@@ -46,7 +62,8 @@ abstract sealed class SqlSink implements Sink permits PostgresSink, MysqlSink {
   private @Nullable Connection connection;
 
   /// @param product the name of the server in error messages
-  SqlSink(String product, String address, Duration timeout) {
+  SqlSink(String product, String address, Duration timeout, Dialect dialect) {
+    this.dialect = dialect;
     this.product = product;
     this.address = address;
     this.timeout = timeout;
@@ -54,18 +71,6 @@ abstract sealed class SqlSink implements Sink permits PostgresSink, MysqlSink {
         Executors.newSingleThreadExecutor(
             Threads.light().name("relais-" + product.toLowerCase(Locale.ROOT)).factory());
   }
-
-  abstract Connection connect() throws SQLException, IOException;
-
-  /// Prepares the connection for one part of a batch, or for a check.
-  abstract void begin(Connection open) throws SQLException;
-
-  abstract SqlTable table(Connection open, String measurement) throws SQLException;
-
-  /// Says that the user has the privileges that the sink needs.
-  ///
-  /// @throws SQLException if a privilege is missing
-  abstract String describe(Connection open) throws SQLException;
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
@@ -75,10 +80,10 @@ abstract sealed class SqlSink implements Sink permits PostgresSink, MysqlSink {
 
   private Bisector.Outcome insert(Connection open, String measurement, List<Point> points)
       throws SQLException {
-    SqlTable table = table(open, measurement);
-    table.open();
+    SqlTable table = dialect.table(open, measurement);
+    var writer = new TableWriter(table);
     try {
-      return table.insert(points);
+      return writer.insert(points);
     } catch (SQLException e) {
       if (!table.concernsRow(e)) {
         throw e;
@@ -91,7 +96,7 @@ abstract sealed class SqlSink implements Sink permits PostgresSink, MysqlSink {
   }
 
   public String check() throws IOException, InterruptedException {
-    return call(this::describe);
+    return call(dialect::describe);
   }
 
   private <T> T call(Work<T> work) throws IOException, InterruptedException {
@@ -111,11 +116,11 @@ abstract sealed class SqlSink implements Sink permits PostgresSink, MysqlSink {
 
   private <T> T run(Work<T> work) throws SQLException, IOException {
     if (connection == null) {
-      connection = connect();
+      connection = dialect.connect();
     }
     Connection open = connection;
     try {
-      begin(open);
+      dialect.begin(open);
       T result = work.run(open);
       if (!open.getAutoCommit()) {
         open.commit();

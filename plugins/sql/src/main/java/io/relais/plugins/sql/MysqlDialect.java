@@ -11,19 +11,18 @@ import java.util.UUID;
 
 /// Writes time series points to MySQL or MariaDB. Each statement commits on its own: changes of a
 /// table cannot be rolled back there anyway, and a lost connection then leaves no locks behind.
-final class MysqlSink extends SqlSink {
+final class MysqlDialect implements SqlSink.Dialect {
   private static final int ACCESS_DENIED = 1142;
 
   private final MysqlSinkSettings destination;
   private long packetBytes;
 
-  MysqlSink(MysqlSinkSettings destination) {
-    super("MySQL", destination.address(), destination.timeout());
+  MysqlDialect(MysqlSinkSettings destination) {
     this.destination = destination;
   }
 
   @Override
-  Connection connect() throws SQLException, IOException {
+  public Connection connect() throws SQLException, IOException {
     var properties = new Properties();
     properties.setProperty("user", destination.username());
     properties.setProperty("password", destination.secret().read());
@@ -40,7 +39,7 @@ final class MysqlSink extends SqlSink {
   }
 
   @Override
-  void begin(Connection open) throws SQLException {
+  public void begin(Connection open) throws SQLException {
     try (Statement statement = open.createStatement()) {
       // Without a strict mode, the server would truncate values. A statement that waits for a lock
       // must time out there too, or it would block the table's readers.
@@ -54,14 +53,14 @@ final class MysqlSink extends SqlSink {
   }
 
   @Override
-  SqlTable table(Connection open, String measurement) {
+  public SqlTable table(Connection open, String measurement) {
     return new MysqlTable(open, measurement, packetBytes);
   }
 
   /// Tries each kind of statement on a table that does not exist. The server checks the privileges
   /// first, so the error tells whether the user has them.
   @Override
-  String describe(Connection open) throws SQLException {
+  public String describe(Connection open) throws SQLException {
     String missing = "`relais " + UUID.randomUUID() + "`";
     for (String sql :
         List.of(

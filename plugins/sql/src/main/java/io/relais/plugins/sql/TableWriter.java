@@ -1,0 +1,219 @@
+package io.relais.plugins.sql;
+
+import static io.relais.plugins.sql.SqlNames.storable;
+import static io.relais.plugins.sql.SqlTable.POINT_ID;
+import static io.relais.plugins.sql.SqlTable.RENAMABLE_COMMENT;
+import static io.relais.plugins.sql.SqlTable.TIME;
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.plugins.sql.SqlTable.Addition;
+import io.relais.plugins.sql.SqlTable.Integers;
+import io.relais.plugins.sql.SqlTable.Kind;
+import io.relais.spi.Point;
+import io.relais.spi.Point.Field;
+import io.relais.spi.toolkit.Bisector;
+import java.security.MessageDigest;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes points to an [SqlTable], and decides which column each tag and field goes to. Each write
+/// has its own writer, which reads the columns again, so operators and other nodes may change the
+/// table at any time.
+///
+/// A row's primary key is its time and `point_id`, a hash of the whole point. So a duplicate point
+/// adds no row, and different points within the same microsecond get separate rows.
+///
+/// Owner: the connection's thread.
+final class TableWriter {
+  private final SqlTable table;
+  private final Map<String, Kind> columns = new HashMap<>();
+  private final Map<String, String> identifiers = new HashMap<>();
+  private final Set<String> used = new LinkedHashSet<>(List.of(TIME, POINT_ID));
+  private final Map<String, Object> additions = new LinkedHashMap<>(); // first values, by column
+  private final Map<String, Integers> integers = new HashMap<>();
+  // the fields that have numeric values in the points being inserted
+  private final Set<String> numbers = new HashSet<>();
+  private final Set<String> renamable = new HashSet<>();
+  private final MessageDigest digest = SqlNames.sha256();
+  private int width; // the number of columns, excluding system columns
+  private String unplaced = ""; // the last column refused because the table is full
+
+  /// Reads the columns, and creates the table if it is missing.
+  TableWriter(SqlTable table) throws SQLException {
+    this.table = table;
+    readColumns();
+    if (width == 0) {
+      table.create();
+      readColumns();
+    }
+    if (!columns.containsKey(TIME) || !columns.containsKey(POINT_ID)) {
+      throw new SQLException(
+          "the table %s lacks the time or point_id column; rename the table or the rule, or use another schema"
+              .formatted(table.name()));
+    }
+  }
+
+  private void readColumns() throws SQLException {
+    for (SqlTable.Column column : table.columns()) {
+      columns.put(column.name(), column.kind());
+      width += column.kind() == Kind.SYSTEM ? 0 : 1;
+      if (column.range() != null) {
+        integers.put(column.name(), column.range());
+      }
+      if (RENAMABLE_COMMENT.equals(column.comment())) {
+        renamable.add(column.name());
+      }
+    }
+  }
+
+  Bisector.Stored insert(List<Point> points) throws SQLException {
+    preferNumbers(points);
+    int incomplete = 0;
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (Point point : points) {
+      incomplete += addRow(rows, point) ? 0 : 1;
+    }
+    List<Addition> added = new ArrayList<>();
+    additions.forEach(
+        (column, sample) -> added.add(new Addition(column, sample, renamable.contains(column))));
+    if (!added.isEmpty()) {
+      table.add(added);
+    }
+    table.insertRows(List.copyOf(used), rows);
+    return new Bisector.Stored(
+        incomplete,
+        "The table %s has no column for '%s'; Relais stops adding columns at the limit of %d"
+            .formatted(table.name(), unplaced, table.columnsMax()));
+  }
+
+  /// Renames a field's text column from `x` to `x_text` when numbers arrive for the field, so that
+  /// the numbers get the column name `x` even if a string arrived first.
+  private void preferNumbers(List<Point> points) throws SQLException {
+    for (Point point : points) {
+      for (Field field : point.fields()) {
+        if (field.text() != null
+            || point.tags().containsKey(field.name())
+            || !numbers.add(field.name())) {
+          continue;
+        }
+        String column = table.identifier(field.name());
+        String textColumn = table.identifier(field.name() + "_text");
+        if (renamable.contains(column) && !columns.containsKey(textColumn)) {
+          table.rename(column, textColumn);
+          renamable.remove(column);
+          columns.remove(column);
+          columns.put(textColumn, Kind.TEXT);
+        }
+      }
+    }
+  }
+
+  /// @return whether the whole point was written
+  private boolean addRow(List<Map<String, Object>> rows, Point point) {
+    Map<String, Object> row = new HashMap<>();
+    row.put(TIME, Instant.EPOCH.plusNanos(point.timeNanos()).truncatedTo(ChronoUnit.MICROS));
+    row.put(POINT_ID, id(point));
+    for (var tag : point.tags().entrySet()) {
+      if (!place(row, tag.getKey(), Kind.TEXT, storable(tag.getValue()))) {
+        return false; // skip the point, because tags identify its time series
+      }
+    }
+    int placed = 0;
+    for (Field field : point.fields()) {
+      String text = field.text();
+      boolean fits =
+          text == null
+              ? place(
+                  row,
+                  field.name(),
+                  Kind.NUMBER,
+                  field.integer() == null ? (Object) field.number() : (Object) field.integer())
+              : placeText(row, field.name(), storable(text));
+      placed += fits ? 1 : 0;
+    }
+    if (placed > 0) {
+      rows.add(row);
+    }
+    return placed == point.fields().size();
+  }
+
+  private boolean placeText(Map<String, Object> row, String name, String text) {
+    String column = identifiers.computeIfAbsent(name, table::identifier);
+    boolean isNew = !columns.containsKey(column);
+    boolean fits =
+        place(row, isNew && numbers.contains(name) ? name + "_text" : name, Kind.TEXT, text);
+    if (isNew && columns.containsKey(column)) {
+      renamable.add(column);
+    }
+    return fits;
+  }
+
+  /// Puts a value into the column with the given name, and adds the column if needed. If the row
+  /// already has a value in that column, or the column has another type, the value goes into
+  /// `NAME_text` or `NAME_number` instead.
+  ///
+  /// @return false if the table has no room for another column
+  private boolean place(Map<String, Object> row, String name, Kind kind, Object value) {
+    String column = identifiers.computeIfAbsent(name, table::identifier);
+    if (!columns.containsKey(column)) {
+      if (width >= table.columnsMax()) {
+        unplaced = column;
+        return false;
+      }
+      width++;
+      columns.put(column, kind);
+      additions.put(column, value);
+      if (value instanceof Long) {
+        integers.put(column, Integers.signed(Long.SIZE));
+      }
+    }
+    Object fitted = fitted(column, value);
+    if (columns.get(column) != kind || fitted == null || row.putIfAbsent(column, fitted) != null) {
+      return place(row, name + (kind == Kind.TEXT ? "_text" : "_number"), kind, value);
+    }
+    used.add(column);
+    return true;
+  }
+
+  /// Converts a number to a `long` for an integer column, which would reject `21.0`.
+  ///
+  /// @return the value to write, or null if the column cannot hold the value
+  private @Nullable Object fitted(String column, Object value) {
+    Integers range = integers.get(column);
+    if (range == null || !(value instanceof Number number)) {
+      return value;
+    }
+    long whole = number.longValue();
+    return (double) whole == number.doubleValue() && whole <= range.max() && whole >= range.min()
+        ? whole
+        : null;
+  }
+
+  private long id(Point point) {
+    var all = new StringBuilder().append(point.timeNanos());
+    Consumer<String> add = text -> all.append(' ').append(text.length()).append(':').append(text);
+    point.tags().keySet().forEach(add);
+    point.tags().values().forEach(add);
+    all.append(';');
+    for (Field field : point.fields()) {
+      add.accept(field.name());
+      if (field.text() == null) {
+        all.append(requireNonNullElse(field.integer(), Double.doubleToLongBits(field.number())));
+      } else {
+        add.accept(field.text());
+      }
+    }
+    return SqlNames.hash(digest, all.toString());
+  }
+}
