@@ -91,3 +91,15 @@ cluster:
     key: /etc/relais-tls/cluster/tls.key
     ca: /etc/relais-tls/cluster/ca.crt
 {{- end }}
+
+{{- /* One line for each name below .value that Helm has read as a number or a boolean. .path is the key of .value. */}}
+{{- define "relais.unquotedNames" -}}
+{{- $path := .path }}
+{{- if kindIs "map" .value }}
+{{- range $key, $inner := .value }}{{ include "relais.unquotedNames" (dict "path" (print $path "." $key) "value" $inner) }}{{ end }}
+{{- else if kindIs "slice" .value }}
+{{- range $index, $inner := .value }}{{ include "relais.unquotedNames" (dict "path" (printf "%s[%d]" $path $index) "value" $inner) }}{{ end }}
+{{- else if and (not (kindIs "string" .value)) (not (kindIs "invalid" .value)) (regexMatch `\.(username|client-id|certificate|group|groups|listener|name|filter|topic|database)(\[\d+])?$` $path) (not (regexMatch `\.rules\.[^.]+\.database$` $path)) }}
+# WARNING: Helm has read {{ $path }} as {{ toJson .value }}, which may differ from what you wrote. Put that name in quotes.
+{{- end }}
+{{- end }}

@@ -11,6 +11,7 @@
 {{- $_ := set $config.cluster.discovery "nodes" .Values.replicas -}}
 apiVersion: v1
 kind: ConfigMap
+{{- include "relais.unquotedNames" (dict "path" "config" "value" .Values.config) }}
 metadata:
   {{- include "relais.metadata" (list . "") | nindent 2 }}
 data:

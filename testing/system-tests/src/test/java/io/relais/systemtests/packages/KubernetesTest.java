@@ -94,6 +94,24 @@ class KubernetesTest {
   }
 
   @Test
+  void a_name_that_helm_reads_as_a_number_causes_a_warning() throws IOException {
+    String manifests =
+        chart.render(
+            """
+            config:
+              authorization: { rules: [{ effect: deny, filter: "#", username: 1.10, client-id: "1.10", max-qos: 1 }] }
+              tenants: { acme: { groups: [staff, false] } }
+              telemetry: { rules: { home: { database: true } } }
+            """);
+
+    assertThat(manifests.lines().filter(line -> line.contains("WARNING")))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("config.authorization.rules[0].username as 1.1,"),
+            line -> assertThat(line).contains("config.tenants.acme.groups[1] as false"));
+    assertThat(parseAndValidate(manifests).has("ConfigMap relais")).isTrue();
+  }
+
+  @Test
   void an_upgrade_keeps_the_secrets_and_scaling_restarts_no_pod() throws IOException {
     JsonNode before = render("{}");
     JsonNode[] secrets = {
