@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// the time when each rule began to do so.
 ///
 /// @param name The name of the sink, or `history` for the built-in time series database.
-/// @param type The type of the sink: `history`, `influxdb`, `postgresql`, `http`, `kafka`,
+/// @param type The type of the sink: `history`, `influxdb`, `postgresql`, `mysql`, `http`, `kafka`,
 ///   `rabbitmq`, `redis`, or a type that a plugin provides.
 /// @param address The address of the destination, without secrets.
 /// @param setIn Where the sink is defined outside the API, such as a position in the configuration

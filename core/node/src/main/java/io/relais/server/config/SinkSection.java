@@ -8,7 +8,9 @@ import java.time.Duration;
 
 /// An entry of `telemetry.sinks`.
 public record SinkSection(
-    @Key("Sink type. See [sinks.md](sinks.md). For TimescaleDB, use `postgresql`.") String type,
+    @Key(
+            "Sink type. See [sinks.md](sinks.md). For TimescaleDB, use `postgresql`, and for MariaDB, `mysql`.")
+        String type,
     @Embedded Sink.Settings settings,
     @Key(value = "Points per batch, 1 to 100000.", defaultValue = "5000") int batchPoints,
     @Key(
