@@ -1,9 +1,10 @@
 import type { IconNode } from "lucide";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { BookOpen, Cable, Cpu, ListTree, Search, Settings2, Waypoints } from "lucide";
+import { BookOpen, Cable, Cpu, ListTree, Search, Settings2, Waypoints, Workflow } from "lucide";
 import { call, Failure } from "../api/call";
 import { may } from "../api/session";
 import type { DiscoveredDevice } from "../api/types";
+import { all, useAsked } from "../api/use";
 import { manualUrl } from "../manual/links";
 import { at, go } from "../route";
 import { type SearchResult, STRONG_SCORE, WEAK_SCORE } from "../search/rank";
@@ -23,11 +24,12 @@ type Found = {
 };
 
 const CLIENTS_MAX = 5;
+const RULES_MAX = 10_000;
 
 // The types of Preact want a datalist with this role; the list is ours.
 const COMBOBOX = { role: "combobox" } as object;
 
-/** The search dialog. It finds pages, settings, sections of the manual, devices, clients and topics. */
+/** The search dialog. It finds pages, settings, sections of the manual, devices, clients, data rules and topics. */
 export function Palette({ onClose }: { onClose(): void }) {
   const words = t().frame;
   const [text, setText] = useState("");
@@ -66,7 +68,10 @@ export function Palette({ onClose }: { onClose(): void }) {
   }, [text]);
 
   const { results, isIncomplete } = useSearchResults(text.trim());
-  const found = merge(text.trim(), results, clients, devices);
+  const hasText = text.trim() !== "";
+  const rules = useAsked(async (signal) => (hasText ? ruleNames(signal) : []), [hasText]).data ?? [];
+  const matchingRules = rules.filter((name) => name.toLowerCase().includes(text.trim().toLowerCase()));
+  const found = merge(text.trim(), results, clients, devices, matchingRules.slice(0, CLIENTS_MAX));
   useEffect(() => setChosen(0), [text]);
   const open = (one: Found | undefined) => {
     if (one) {
@@ -137,6 +142,11 @@ export function Palette({ onClose }: { onClose(): void }) {
   );
 }
 
+async function ruleNames(signal: AbortSignal): Promise<string[]> {
+  const { items } = await all((query) => call("GET /rules", { query, signal }), RULES_MAX, signal);
+  return items.map(({ name }) => name);
+}
+
 function fromResult(result: SearchResult): Found {
   const words = t().search;
   const isManual = "manual" in result;
@@ -158,6 +168,7 @@ function merge(
   results: readonly SearchResult[],
   clients: readonly string[],
   devices: readonly DiscoveredDevice[],
+  rules: readonly string[],
 ): Found[] {
   const words = t().frame;
   if (text === "") {
@@ -192,6 +203,7 @@ function merge(
     ...scoring(STRONG_SCORE, Infinity),
     ...foundDevices,
     ...foundClients,
+    ...rules.map((name) => ({ key: `rule ${name}`, text: words.findRule(name), icon: Workflow, href: at("/rules/:name", { name }) })),
     ...scoring(WEAK_SCORE, STRONG_SCORE),
     ...searches,
     ...scoring(0, WEAK_SCORE),

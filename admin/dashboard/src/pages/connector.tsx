@@ -18,6 +18,7 @@ import "./connector.css";
 export const TYPES: Record<string, string> = {
   influxdb: "InfluxDB",
   postgresql: "PostgreSQL",
+  mysql: "MySQL",
   http: "HTTP",
   mqtt: "MQTT",
   kafka: "Kafka",

@@ -7,7 +7,7 @@ import { usePaged } from "../api/use";
 import { query, setQuery } from "../route";
 import { t } from "../text";
 import { num } from "../text/format";
-import { A, Ago, Badge, Button, Card, Dialog, Empty, Facts, List, Name, Notice, Page, State, Time, visible } from "../ui";
+import { A, Ago, Badge, Button, Card, cut, Dialog, Empty, Facts, List, Name, Notice, Page, State, Time, visible } from "../ui";
 import { DeclaredBadge } from "./declared";
 import { type Editor, useEditor } from "./entry/editor";
 import { useTest } from "./entry/test";
@@ -74,7 +74,18 @@ export default function Webhooks() {
             { key: "sent", title: words.sent, width: "6rem", end: true, cell: (one) => num(one.sentEvents) },
             { key: "retries", title: words.retries, width: "6rem", end: true, wide: true, cell: (one) => num(one.retries) },
             { key: "dropped", title: words.dropped, width: "6.5rem", end: true, wide: true, cell: (one) => num(dropped(one)) },
-            { key: "error", title: words.lastError, width: "8.5rem", wide: true, cell: (one) => <Ago of={one.lastErrorAt} /> },
+            {
+              key: "error",
+              title: words.lastError,
+              width: "14rem",
+              wide: true,
+              cell: (one) => (
+                <>
+                  <Ago of={one.lastErrorAt} />
+                  {one.lastError && <span lang="en">: {cut(one.lastError, 120)}</span>}
+                </>
+              ),
+            },
           ]}
           empty={
             <Empty icon={WebhookIcon} title={words.noWebhooks}>

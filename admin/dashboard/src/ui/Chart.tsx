@@ -132,7 +132,7 @@ export function Chart({
         {lines.map((line, index) => (
           <span class="chart-key">
             <span class="chart-swatch" style={{ color: `var(--chart-${index + 1})` }} />
-            <bdi>{line.label}</bdi>
+            <bdi data-unit={unit ? cut(unit, 20) : undefined}>{line.label}</bdi>
             <strong style={{ [unit ? "minWidth" : "width"]: `${widths[index]![0]! + (unit ? cut(unit, 20).length + 1 : 0)}ch` }}>
               {valueAt(line.values)}
               {unit && ` ${cut(unit, 20)}`}

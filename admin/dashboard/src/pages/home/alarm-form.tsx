@@ -77,7 +77,16 @@ export function conflict(detail: string): Failure {
   return new Failure(409, { type: "about:blank", title: detail, status: 409, detail });
 }
 
-function firstDraft({ value: now, binary, deviceClass }: DiscoveredDeviceEntity): AlarmDraft {
+type AlarmValue = Pick<DiscoveredDeviceEntity, "name" | "nameTerms" | "value" | "unit" | "binary" | "deviceClass" | "history">;
+
+/** What a new alarm watches. `owner` names the device or the series, and `stored` starts the history if necessary. */
+export type AlarmSubject = { owner: string; entity: AlarmValue; stored: () => Promise<StoredField> };
+
+export function subjectOfEntity(device: DiscoveredDevice, entity: DiscoveredDeviceEntity): AlarmSubject {
+  return { owner: device.name, entity, stored: () => storedField(device, entity) };
+}
+
+function firstDraft({ value: now, binary, deviceClass }: AlarmValue): AlarmDraft {
   const margin = deviceClass === "temperature" ? 6 : Math.max(1, Math.abs(Number(now)) / 4);
   const limit = (side: number): string => (binary ? "0.5" : typeof now === "number" ? String(Math.round(now + side * margin)) : "");
   const isBattery = deviceClass === "battery" && !binary;
@@ -93,7 +102,7 @@ function firstDraft({ value: now, binary, deviceClass }: DiscoveredDeviceEntity)
   };
 }
 
-function proposedName(device: string, entity: DiscoveredDeviceEntity, kind: AlarmDraft["kind"]): string {
+function proposedName(device: string, entity: AlarmValue, kind: AlarmDraft["kind"]): string {
   const { names } = t().notifications;
   if (kind === "silence") {
     return `${device} ${names.silence}`;
@@ -116,10 +125,8 @@ async function addAlarm({ measurement, field, tags }: StoredField, alarm: RuleDe
   await call("PUT /rules/{name}", { path: { name: measurement }, body: { ...rule, alarms } });
 }
 
-type Props = { device: DiscoveredDevice; entity: DiscoveredDeviceEntity; onClose: () => void };
-
-/** A new alarm, filled in from a value of a device. */
-export function AlarmDialog({ device, entity, onClose }: Props): JSX.Element {
+/** A new alarm, filled in from the current value. */
+export function AlarmDialog({ owner, entity, stored, onClose }: AlarmSubject & { onClose: () => void }): JSX.Element {
   const words = t().notifications;
   const [draft, setDraft] = useState(() => firstDraft(entity));
   const [ownName, setOwnName] = useState<string | null>(null);
@@ -129,10 +136,10 @@ export function AlarmDialog({ device, entity, onClose }: Props): JSX.Element {
     const { items } = await call("GET /channels", { signal });
     set(items.length === 1 ? { channels: items.map((one) => one.name ?? "") } : {});
   }, []);
-  const name = ownName ?? proposedName(device.name, entity, draft.kind);
-  const alarm = definitionOf({ ...draftOf({ filter: entity.topic }), alarms: [{ ...draft, name }] })?.alarms?.[0];
+  const name = ownName ?? proposedName(owner, entity, draft.kind);
+  const alarm = definitionOf({ ...draftOf({ filter: "" }), alarms: [{ ...draft, name }] })?.alarms?.[0];
   const saving = useAction(async (wanted: RuleDefinitionCondition) => {
-    await addAlarm(await storedField(device, entity), wanted);
+    await addAlarm(await stored(), wanted);
     toast(words.alarmSaved);
     onClose();
   });

@@ -7,6 +7,7 @@ import type { DeviceControl, DeviceControlSent } from "../../api/types";
 import { useAction } from "../../api/use";
 import { t } from "../../text";
 import { Button, confirm, cut, Facts, Notice, Problem, toast, visible } from "../../ui";
+import { ValueInput } from "./value-input";
 import "./home.css";
 
 type Action = DeviceControlSent["action"];
@@ -48,9 +49,9 @@ export function Control({ of, device, entity, name, state, refresh }: Props): JS
       clearTimeout(end);
     };
   }, [waiting]);
-  const sending = useAction(async (action: Action, level?: number) => {
+  const sending = useAction(async (action: Action, level?: number, value?: string) => {
     const act = async (): Promise<void> => {
-      const body = { entity, action, level, confirm: of.confirmed ? null : of.fingerprint };
+      const body = { entity, action, level, value, confirm: of.confirmed ? null : of.fingerprint };
       await call("POST /discovery/devices/{device}/commands", { path: { device }, body }).finally(refresh);
       if (state.updatedAt) {
         setSent({ before: reported, isLate: false });
@@ -70,7 +71,9 @@ export function Control({ of, device, entity, name, state, refresh }: Props): JS
   }, [sending.busy, waiting]);
   return (
     <>
-      {actions.includes("level") ? (
+      {of.input ? (
+        <ValueInput of={of.input} name={cut(name)} reported={value} onSend={(text) => void sending.run("level", undefined, text)} />
+      ) : actions.includes("level") ? (
         <input
           class="home-slider"
           type="range"
@@ -116,7 +119,7 @@ function Commands({ of }: { of: DeviceControl }): JSX.Element {
     <div class="stack home-commands">
       <p>{words.confirmText}</p>
       {of.sharedWith.length > 0 && <Notice tone="bad">{words.sharedWith(visible(of.sharedWith.join(", ")))}</Notice>}
-      <Facts of={of.commands.map((one) => [words.actions[one.action], shown(one)] as const)} />
+      <Facts of={of.commands.map((one) => [of.input ? t().custom.set : words.actions[one.action], shown(one)] as const)} />
     </div>
   );
 }

@@ -11,9 +11,11 @@ import { A, Ago, Button, Card, cut, Facts, Icon, Name, Notice, Page, State, Unan
 import { allRules } from "../telemetry/shared";
 import { isMeter } from "../telemetry/subjects";
 import { localZone } from "../telemetry/view";
-import { storedField, AlarmDialog } from "./alarm-form";
+import { storedField, AlarmDialog, subjectOfEntity } from "./alarm-form";
 import { ClassIcon } from "./class-icon";
 import { Control } from "./control";
+import { isCustom } from "./custom-draft";
+import { EditDeviceDialog } from "./custom-form";
 import { DeviceCharts } from "./device-charts";
 import { tileOf } from "./layout";
 import { NamesDialog } from "./names-form";
@@ -36,6 +38,10 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
   const isMissing = device?.entities.some((one) => one.recordable && (!one.history || device.detached));
   const [isEditing, setEditing] = useState(false);
   const refresh = (): void => asked.refresh();
+  const endEditing = (): void => {
+    setEditing(false);
+    refresh();
+  };
   const isMinor = (one: DiscoveredDeviceEntity): boolean => one.minor && urgency(one) < 2;
   const rows = (of: DiscoveredDevice, minor: boolean): JSX.Element => (
     <ul>
@@ -90,15 +96,7 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
               <About of={device} />
             </div>
           </div>
-          {isEditing && (
-            <NamesDialog
-              only={device}
-              onClose={() => {
-                setEditing(false);
-                refresh();
-              }}
-            />
-          )}
+          {isEditing && (isCustom(id) ? <EditDeviceDialog device={device} onClose={endEditing} /> : <NamesDialog only={device} onClose={endEditing} />)}
         </>
       )}
     </Page>
@@ -147,7 +145,7 @@ function EntityRow({ device, of, rules, refresh }: EntityProps): JSX.Element {
           </A>
         ))}
       </div>
-      {isAdding && <AlarmDialog device={device} entity={of} onClose={() => setAdding(false)} />}
+      {isAdding && <AlarmDialog {...subjectOfEntity(device, of)} onClose={() => setAdding(false)} />}
     </li>
   );
 }
@@ -172,7 +170,7 @@ function About({ of }: { of: DiscoveredDevice }): JSX.Element {
         of={[
           [t().common.state, <State tone={tone}>{t().values.statuses[of.availability === "online" ? "ok" : of.availability]}</State>],
           [t().devices.lastSeen, <Ago of={of.lastSeen} />],
-          [words.model, <Name of={of.model || null} />],
+          !isCustom(of.id) && [words.model, <Name of={of.model || null} />],
           !!clientId && [words.carrier, <A href={at("/clients/:clientId", { clientId })}>{cut(clientId)}</A>],
           !!of.announcedName && [words.announcedName, <Name of={of.announcedName} />],
         ]}

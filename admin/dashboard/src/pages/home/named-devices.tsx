@@ -7,6 +7,7 @@ import { query, setQuery } from "../../route";
 import { t } from "../../text";
 import { Button, Empty, Notice, SearchField, Unanswered } from "../../ui";
 import { SampleHomeButton } from "../start/sample-button";
+import { AddDeviceButton } from "./add-device";
 import { cardsOf, conditionOf } from "./device-cards";
 import { HomeActions } from "./home-actions";
 import { byRoom, grouped } from "./layout";
@@ -33,6 +34,7 @@ export function NamedDevices(): JSX.Element {
     <>
       <div class="row">
         <SearchField label={words.searchDevices} value={filter} onSearch={(name) => setQuery({ name })} />
+        {may("operator") && <AddDeviceButton />}
         {may("operator") && <HomeActions filter={filter} onChange={() => devices.refresh()} />}
       </div>
       <Unanswered of={devices} known={devices.known} />

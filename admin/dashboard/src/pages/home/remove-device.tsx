@@ -6,6 +6,7 @@ import type { DeviceBelongings } from "../../api/types";
 import { t } from "../../text";
 import { num } from "../../text/format";
 import { CheckField, confirm, cut, Notice, said, toast } from "../../ui";
+import { isCustom } from "./custom-draft";
 import "./device-dialogs.css";
 
 /** What to remove together with a device. */
@@ -76,7 +77,7 @@ function RemovalOptions({ device, choice }: OptionsProps): JSX.Element {
   const isAdministrator = may("administrator");
   return (
     <div class="stack">
-      <p>{device.announced ? words.effect : words.leftoverEffect}</p>
+      <p>{!device.announced ? words.leftoverEffect : isCustom(device.id) ? t().custom.removalEffect : words.effect}</p>
       {(boards.length > 0 || hasRules) && (
         <fieldset class="device-options">
           <legend>{words.alsoRemove}</legend>

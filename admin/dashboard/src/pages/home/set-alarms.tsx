@@ -12,6 +12,7 @@ import { A, Button, confirm, cut, Dialog, Empty, FormActions, Problem, TextField
 import { DeclaredWarning } from "../declared";
 import { type AlarmDraft, definitionOf, draftOf, secondsOf } from "../telemetry/draft";
 import { allRules } from "../telemetry/shared";
+import { NewAlarm } from "./add-alarm";
 import { AlarmFields, conflict } from "./alarm-form";
 import { ChannelChoice } from "./channels";
 import { reading } from "./readings";
@@ -54,11 +55,13 @@ export function SetAlarms(): JSX.Element {
   const rules = useAsked((signal) => allRules(signal), []);
   const active = useAsked((signal) => call("GET /alarms", { query: { limit: 1_000 }, signal }), [], 5_000);
   const [open, setOpen] = useState<SetAlarm | null>(null);
+  const [isAdding, setAdding] = useState(false);
   const isActive = ({ rule, draft }: SetAlarm): boolean =>
     !!active.data?.items.some(({ watch }) => watch?.series.measurement === rule && `${watch.title} (`.startsWith(`${draft.name} (`));
   const all = rules.data?.flatMap(alarmsOf).toSorted((one, other) => Number(isActive(other)) - Number(isActive(one)));
   const close = (): void => {
     setOpen(null);
+    setAdding(false);
     rules.refresh();
   };
   const card = (one: SetAlarm): JSX.Element => {
@@ -90,12 +93,16 @@ export function SetAlarms(): JSX.Element {
   return (
     <>
       <Unanswered of={rules} known={!!all} />
-      {all?.length === 0 && (
-        <Empty icon={BellPlus} title={words.noneSet}>
-          <Button href="/devices">{t().frame.pages.devices}</Button>
-        </Empty>
+      {may("administrator") && (
+        <div class="row">
+          <Button icon={BellPlus} onClick={() => setAdding(true)}>
+            {t().telemetry.addAlarm}
+          </Button>
+        </div>
       )}
+      {all?.length === 0 && <Empty icon={BellPlus} title={words.noneSet} />}
       <ul class="home-cards">{all?.map(card)}</ul>
+      {isAdding && <NewAlarm onClose={close} />}
       {open && <Editing of={open} onClose={close} />}
     </>
   );

@@ -162,6 +162,6 @@ export function NewTile({ board, onSave, onClose }: NewTileProps): JSX.Element {
   return picked ? (
     <TileDialog of={picked.tile} title={t().boards.addTile} defaultTitle={picked.defaultTitle} onSave={onSave} onClose={onClose} />
   ) : (
-    <TilePicker failure={picking.failure} onPick={(tile) => void picking.run(tile)} onClose={onClose} />
+    <TilePicker title={t().boards.addTile} failure={picking.failure} onPick={(tile) => void picking.run(tile)} onClose={onClose} />
   );
 }

@@ -11,10 +11,16 @@ import "./home.css";
 
 type Choice = { label: string; tile: BoardTile };
 type Group = { key: string; title: string; choices: Choice[] };
-type Props = { failure: Failure | null; onPick: (tile: BoardTile) => void; onClose: () => void };
+type Props = {
+  title: string;
+  onlyRecordable?: boolean;
+  failure: Failure | null;
+  onPick: (tile: BoardTile) => void;
+  onClose: () => void;
+};
 
 /** Lists the values and controls of devices, and the series in the history. */
-export function TilePicker({ failure, onPick, onClose }: Props): JSX.Element {
+export function TilePicker({ title: heading, onlyRecordable, failure, onPick, onClose }: Props): JSX.Element {
   const words = t().boards;
   const [filter, setFilter] = useState("");
   const [chosen, setChosen] = useState<"devices" | "series" | null>(null);
@@ -34,7 +40,9 @@ export function TilePicker({ failure, onPick, onClose }: Props): JSX.Element {
       ? devices.items.map((device) => ({
           key: device.id,
           title: [device.name, device.room].filter(Boolean).join(" · "),
-          choices: device.entities.map((entity) => ({ label: entityName(entity), tile: tileOf(device, entity) })),
+          choices: device.entities
+            .filter((entity) => !onlyRecordable || entity.recordable)
+            .map((entity) => ({ label: entityName(entity), tile: tileOf(device, entity) })),
         }))
       : series.items.map(({ measurement, tags, fields }) => {
           const title = [measurement, ...Object.values(tags)].join(" · ");
@@ -49,7 +57,7 @@ export function TilePicker({ failure, onPick, onClose }: Props): JSX.Element {
           };
         });
   return (
-    <Dialog title={words.addTile} onClose={onClose}>
+    <Dialog title={heading} onClose={onClose}>
       <div class="stack">
         <div class="row">
           <SearchField label={words.search} value={filter} onSearch={setFilter} />

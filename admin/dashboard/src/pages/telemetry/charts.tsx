@@ -8,6 +8,7 @@ import { go, route } from "../../route";
 import { t } from "../../text";
 import { dateTime, duration, num } from "../../text/format";
 import { Button, Card, CheckField, cut, Dialog, FormActions, Problem, Select, TextField, Unanswered } from "../../ui";
+import { AddAlarmButton } from "../home/add-alarm";
 import { save } from "../save";
 import { fieldsOf, measurementOptions, nameOf } from "./candidates";
 import { CompareDialog } from "./compare";
@@ -300,6 +301,7 @@ function ChartCard({
             </Button>
           </div>
           <div class="history-buttons">
+            {single && <AddAlarmButton choice={single.choice} devices={devices} />}
             {single && <AddToBoard of={tileOf(single, range, devices)} />}
             <DownloadMenu offersLocalTime onChoose={download.run} />
             {may("administrator") && choices.length === 1 && chart.field !== "" && (

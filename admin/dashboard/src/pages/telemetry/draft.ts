@@ -107,9 +107,11 @@ export function draftOf(rule: RuleDefinition): Draft {
   };
 }
 
-/** Null if the text is empty, NaN if it is not a number. */
+/** Null if the text is empty, NaN if it is not a number. A comma is a decimal separator, except in English. */
 export function numberOf(text: string): number | null {
-  return text.trim() === "" ? null : Number.isFinite(Number(text)) ? Number(text) : NaN;
+  const hasDecimalComma = typeof document !== "undefined" && document.documentElement.lang !== "en";
+  const number = Number(hasDecimalComma ? text.replace(",", ".") : text);
+  return text.trim() === "" ? null : Number.isFinite(number) ? number : NaN;
 }
 
 /** Null if the text is empty, NaN if it is not a duration. */

@@ -7,7 +7,7 @@ import { usePaged } from "../../api/use";
 import { at, go } from "../../route";
 import { t } from "../../text";
 import { num, pace } from "../../text/format";
-import { A, Ago, Button, Card, List, Name, Page, State } from "../../ui";
+import { A, Ago, Button, Card, cut, List, Name, Page, State } from "../../ui";
 import { DeclaredBadge } from "../declared";
 import { useRates } from "../rates";
 import { NEVER } from "./draft";
@@ -88,12 +88,12 @@ export default function Rules() {
             {
               key: "error",
               title: t().system.lastError,
-              width: "8rem",
+              width: "16rem",
               wide: true,
               cell: (one) =>
                 one.lastErrorAt ? (
                   <A href={href(one)}>
-                    <Ago of={one.lastErrorAt} />
+                    <Ago of={one.lastErrorAt} />: <span lang="en">{cut(one.lastError ?? "", 120)}</span>
                   </A>
                 ) : (
                   <Ago of={null} />

@@ -7,6 +7,8 @@ import { useAction, useAsked } from "../../api/use";
 import { at } from "../../route";
 import { t } from "../../text";
 import { A, Button, cut, Empty, Notice, Problem, Select, Unanswered, visible } from "../../ui";
+import { AddAlarmButton } from "../home/add-alarm";
+import { AddDeviceButton } from "../home/add-device";
 import type { Last, TopicTree } from "../topic-tree";
 import { Curve, fittingRange, mostTelling } from "./curve";
 import { useDeviceIndex } from "./devices";
@@ -58,6 +60,7 @@ export function StoredTopic({ tree, topic, last }: { tree: TopicTree; topic: str
               {words.keepHistory}
             </Button>
           )}
+          {!rule && last.encoding !== "base64" && <AddDeviceButton sample={{ topic, payload: last.cut ? undefined : last.payload }} />}
           {splits && (
             <Button icon={Split} onClick={() => proposing.run(true)}>
               {t().payloads.splitIntoTopics}
@@ -144,7 +147,8 @@ function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; is
       <div class="row">
         <h3>{t().frame.pages.history}</h3>
         {choice && (
-          <span class="row-end">
+          <span class="row-end row">
+            {devices.data && <AddAlarmButton choice={choice} devices={devices.data} />}
             <Button small icon={ChartLine} href={addressOf({ charts: [choice] })}>
               {words.openHistory}
             </Button>

@@ -79,6 +79,7 @@ export const frame = {
   signedOutOthers: "Your other sessions have ended.",
   staySignedIn: "Stay signed in on this device for 30 days",
   find: "Search or go to",
+  findRule: (name: string): string => `Data rule ${name}`,
   findClient: (id: string) => `Client ${id}`,
   findClients: (text: string) => `Clients with ${text} in their ID`,
   findTopic: (topic: string) => `Topic ${topic}`,

@@ -21,7 +21,7 @@ export const home = {
   searchDevices: "Name, model or room",
   allDevices: "All devices",
   noDevices: "No devices discovered yet",
-  noDevicesText: "Tasmota, ESPHome and Homie devices appear automatically. For Zigbee2MQTT, enable its Home Assistant integration.",
+  noDevicesText: "Tasmota, ESPHome and Homie devices appear automatically. For Zigbee2MQTT, enable its Home Assistant integration. For your own sensor, click “Add device”.",
   silentSinceStart: "No value since Relais started",
   detached: "The topics or templates of this device have changed, so its history and alarms get no new values. Click “Record history” on the device’s page.",
   oldValues: "This device is offline. These are its last known values.",

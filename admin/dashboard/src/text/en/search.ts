@@ -28,7 +28,7 @@ export const search = {
     queues: "queues, streams, replay, message queue, dead letters, jobs",
     rules: "rule engine, data rules, telemetry, record, transform, republish, JSON, Protobuf, Sparkplug, flows",
     sinks:
-      "InfluxDB, Influx, Kafka, PostgreSQL, Postgres, TimescaleDB, database, RabbitMQ, AMQP, Redis, sinks, connectors, data integration, Telegraf",
+      "InfluxDB, Influx, Kafka, PostgreSQL, Postgres, TimescaleDB, MySQL, MariaDB, database, RabbitMQ, AMQP, Redis, sinks, connectors, data integration, Telegraf",
     sources: "sources, consumer, ingest, ingress, Kafka, RabbitMQ, AMQP, Redis",
     bridges: "bridge, remote broker, AWS IoT, Azure, HiveMQ Cloud, forward, federation",
     webhooks: "webhooks, HTTP, callbacks, hooks, events",

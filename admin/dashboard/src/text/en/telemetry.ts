@@ -260,7 +260,7 @@ export const telemetry = {
   sinksAbout: "The databases and services that data rules write to",
   noSinks: "Send the points to your own database too",
   noSinksText:
-    "Relais writes to InfluxDB, PostgreSQL, TimescaleDB, Kafka, RabbitMQ, Redis and HTTP services. While a sink is down, Relais buffers its messages.",
+    "Relais writes to InfluxDB, PostgreSQL, TimescaleDB, MySQL, MariaDB, Kafka, RabbitMQ, Redis and HTTP services. While a sink is down, Relais buffers its messages.",
   addSink: "Add sink",
   editSink: "Edit sink",
   sinkSaved: (name: string) => `The sink ${name} has been saved.`,

@@ -80,6 +80,7 @@ export const frame: typeof English = {
   signedOutOthers: "Se han cerrado sus demás sesiones.",
   staySignedIn: "Mantener la sesión en este dispositivo durante 30 días",
   find: "Buscar o ir a",
+  findRule: (name): string => `Regla de datos ${name}`,
   findClient: (id) => `Cliente ${id}`,
   findClients: (text) => `Clientes con ${text} en su ID`,
   findTopic: (topic) => `Topic ${topic}`,

@@ -22,7 +22,7 @@ export const home: Text["home"] = {
   searchDevices: "Nombre, modelo o habitación",
   allDevices: "Todos los dispositivos",
   noDevices: "Aún no se ha descubierto ningún dispositivo",
-  noDevicesText: "Los dispositivos Tasmota, ESPHome y Homie aparecen solos. En Zigbee2MQTT, active la integración con Home Assistant.",
+  noDevicesText: "Los dispositivos Tasmota, ESPHome y Homie aparecen solos. En Zigbee2MQTT, active la integración con Home Assistant. Para su propio sensor, pulse «Añadir dispositivo».",
   silentSinceStart: "Sin valores desde el arranque de Relais",
   detached: "Los topics o las plantillas de este dispositivo han cambiado, así que su historial y sus alarmas ya no reciben valores. Pulse «Registrar historial» en la página del dispositivo.",
   oldValues: "Este dispositivo está sin conexión. Estos son sus últimos valores.",

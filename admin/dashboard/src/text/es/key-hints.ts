@@ -106,6 +106,11 @@ export const keyHints: typeof French = {
     url: "Dirección del servidor: redis://HOST:PUERTO, o rediss:// para TLS.",
     stream: "Flujo en Redis. Puede contener los niveles con nombre de la regla, {topic}, {client} y {rule}.",
   },
+  "sinks.mysql": {
+    ...SINK,
+    url: "Dirección del servidor: mysql://HOST:PUERTO.",
+    database: "Base de datos de las tablas.",
+  },
   "sinks.postgresql": {
     ...SINK,
     url: "Dirección del servidor: postgresql://HOST:PUERTO.",

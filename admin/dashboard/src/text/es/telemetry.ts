@@ -264,7 +264,7 @@ export const telemetry: Text["telemetry"] = {
   sinksAbout: "Las bases de datos y los servicios en los que escriben las reglas",
   noSinks: "Envíe los puntos también a su propia base de datos",
   noSinksText:
-    "Relais escribe en InfluxDB, PostgreSQL, TimescaleDB, Kafka, RabbitMQ, Redis y servicios HTTP. Si un destino está caído, sus mensajes esperan.",
+    "Relais escribe en InfluxDB, PostgreSQL, TimescaleDB, MySQL, MariaDB, Kafka, RabbitMQ, Redis y servicios HTTP. Si un destino está caído, sus mensajes esperan.",
   addSink: "Añadir un destino",
   editSink: "Editar el destino",
   sinkSaved: (name) => `Se ha guardado el destino ${name}.`,

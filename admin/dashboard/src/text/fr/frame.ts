@@ -80,6 +80,7 @@ export const frame: typeof English = {
   signedOutOthers: "Vos autres sessions sont fermées.",
   staySignedIn: "Rester connecté sur cet appareil pendant 30 jours",
   find: "Rechercher ou aller à",
+  findRule: (name): string => `Règle de données ${name}`,
   findClient: (id) => `Client ${id}`,
   findClients: (text) => `Clients dont l’ID contient ${text}`,
   findTopic: (topic) => `Topic ${topic}`,

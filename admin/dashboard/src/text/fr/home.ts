@@ -22,7 +22,7 @@ export const home: Text["home"] = {
   searchDevices: "Nom, modèle ou pièce",
   allDevices: "Tous les appareils",
   noDevices: "Aucun appareil découvert pour l’instant",
-  noDevicesText: "Les appareils Tasmota, ESPHome et Homie apparaissent d’eux-mêmes. Dans Zigbee2MQTT, activez l’intégration Home Assistant.",
+  noDevicesText: "Les appareils Tasmota, ESPHome et Homie apparaissent d’eux-mêmes. Dans Zigbee2MQTT, activez l’intégration Home Assistant. Pour votre propre capteur, cliquez sur « Ajouter un appareil ».",
   silentSinceStart: "Aucune valeur depuis le démarrage de Relais",
   detached: "Les topics ou les modèles de cet appareil ont changé : son historique et ses alarmes ne reçoivent plus de valeurs. Cliquez sur « Enregistrer l’historique » sur la page de l’appareil.",
   oldValues: "Cet appareil est hors ligne. Voici ses dernières valeurs.",

@@ -4,6 +4,7 @@ import { boards } from "./boards";
 import { clients } from "./clients";
 import { common } from "./common";
 import { connectors } from "./connectors";
+import { custom } from "./custom";
 import { declared } from "./declared";
 import { devices } from "./devices";
 import { diagnostics } from "./diagnostics";
@@ -25,4 +26,4 @@ import { topics } from "./topics";
 import { values } from "./values";
 import { websocket } from "./websocket";
 
-export const fr: Text = { access, boards, clients, common, connectors, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, notifications, overview, payloads, queues, search, start, system, telemetry, topics, values, websocket };
+export const fr: Text = { access, boards, clients, common, connectors, custom, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, notifications, overview, payloads, queues, search, start, system, telemetry, topics, values, websocket };

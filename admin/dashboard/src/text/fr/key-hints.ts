@@ -105,6 +105,11 @@ export const keyHints = {
     url: "Adresse du serveur : redis://HÔTE:PORT, ou rediss:// pour TLS.",
     stream: "Flux dans Redis. Il peut contenir les niveaux nommés de la règle, {topic}, {client} et {rule}.",
   },
+  "sinks.mysql": {
+    ...SINK,
+    url: "Adresse du serveur : mysql://HÔTE:PORT.",
+    database: "Base de données des tables.",
+  },
   "sinks.postgresql": {
     ...SINK,
     url: "Adresse du serveur : postgresql://HÔTE:PORT.",

@@ -264,7 +264,7 @@ export const telemetry: Text["telemetry"] = {
   sinksAbout: "Les bases de données et les services dans lesquels les règles écrivent",
   noSinks: "Envoyez aussi les points à votre propre base",
   noSinksText:
-    "Relais écrit dans InfluxDB, PostgreSQL, TimescaleDB, Kafka, RabbitMQ, Redis et des services HTTP. Si une destination est en panne, ses messages attendent.",
+    "Relais écrit dans InfluxDB, PostgreSQL, TimescaleDB, MySQL, MariaDB, Kafka, RabbitMQ, Redis et des services HTTP. Si une destination est en panne, ses messages attendent.",
   addSink: "Ajouter une destination",
   editSink: "Modifier la destination",
   sinkSaved: (name) => `La destination ${name} a été enregistrée.`,

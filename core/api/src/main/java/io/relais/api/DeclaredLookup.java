@@ -59,6 +59,9 @@ public record DeclaredLookup(Kind kind, List<String> names) {
     /// Settings, named as in `GET /api/v1/configuration`, such as `limits.queue-messages` or
     /// `webhooks.0.url`.
     @JsonProperty("settings")
-    SETTINGS
+    SETTINGS,
+    /// Custom devices, by key.
+    @JsonProperty("devices")
+    DEVICES
   }
 }

@@ -1,5 +1,8 @@
 package io.relais.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +17,27 @@ import org.jspecify.annotations.Nullable;
 ///   confirm the commands, send this hash in the `confirm` field of a command request.
 /// @param confirmed Whether the commands with this fingerprint have been confirmed.
 /// @param sharedWith The names of up to five other devices that use one of the same command topics.
+/// @param input The values that a number or a choice of a [CustomDevice] accepts with the `level`
+///   action. Null for other controls.
 public record DeviceControl(
-    List<Sent> commands, String fingerprint, boolean confirmed, List<String> sharedWith) {
+    List<Sent> commands,
+    String fingerprint,
+    boolean confirmed,
+    List<String> sharedWith,
+    @JsonInclude(NON_NULL) @Nullable Input input) {
+  /// Creates a control with `input` set to null, for programs written for earlier releases.
+  public DeviceControl(
+      List<Sent> commands, String fingerprint, boolean confirmed, List<String> sharedWith) {
+    this(commands, fingerprint, confirmed, sharedWith, null);
+  }
+
+  /// The values that a control accepts.
+  ///
+  /// @param min The smallest number. Null for a choice.
+  /// @param max The largest number. Null for a choice.
+  /// @param options The options of a choice. Empty for a number.
+  public record Input(@Nullable Double min, @Nullable Double max, List<String> options) {}
+
   /// An action that an operator can perform on an entity of a [DiscoveredDevice], such as a switch
   /// or dimmer.
   public enum Action {
@@ -37,7 +59,8 @@ public record DeviceControl(
     /// Closes a cover, such as a blind or garage door.
     @JsonProperty("close")
     CLOSE,
-    /// Sets a percentage, such as a brightness or position.
+    /// Sets a percentage, such as a brightness or position, or the value of a control with an
+    /// `input`.
     @JsonProperty("level")
     LEVEL
   }
@@ -58,10 +81,23 @@ public record DeviceControl(
   /// @param entity The ID of the entity to control.
   /// @param action The action to perform, which must be listed in the entity's [DeviceControl].
   /// @param level The level in percent, from 0 to 100, or from 1 to 100 for a brightness. Required
-  ///   for the `level` action, and must otherwise be null or omitted.
+  ///   for the `level` action of a control without an `input`, and must otherwise be null or
+  ///   omitted.
   /// @param confirm The `fingerprint` from the entity's [DeviceControl]. Send it to confirm that a
   ///   person has reviewed the topics and payloads of the entity's commands. If null or omitted,
   ///   the request fails with status 409 unless the commands are already confirmed.
+  /// @param value The number or option to send. Required for a control with an `input`, and must
+  ///   otherwise be null or omitted.
   public record Request(
-      String entity, Action action, @Nullable Integer level, @Nullable String confirm) {}
+      String entity,
+      Action action,
+      @Nullable Integer level,
+      @Nullable String confirm,
+      @JsonInclude(NON_NULL) @Nullable String value) {
+    /// Creates a request with `value` set to null, for programs written for earlier releases.
+    public Request(
+        String entity, Action action, @Nullable Integer level, @Nullable String confirm) {
+      this(entity, action, level, confirm, null);
+    }
+  }
 }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// A device that is announced through Home Assistant discovery, Tasmota discovery or Homie, either
-/// by itself or by a gateway such as Zigbee2MQTT. Returned by `GET /api/v1/discovery/devices` and
-/// `GET /api/v1/discovery/devices/{device}`.
+/// by itself or by a gateway such as Zigbee2MQTT, or that is defined as a [CustomDevice]. Returned
+/// by `GET /api/v1/discovery/devices` and `GET /api/v1/discovery/devices/{device}`.
 ///
 /// @param id The device ID, such as `ha:pump`. It is not an MQTT client ID.
 /// @param name The name that an operator has given the device, or else the name that it announces.

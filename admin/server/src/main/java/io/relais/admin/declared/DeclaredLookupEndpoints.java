@@ -71,6 +71,7 @@ public record DeclaredLookupEndpoints(DocumentStore store, ConfigurationEndpoint
       case API_KEYS -> new Location("keys", "api-keys", List::of);
       case CHANNELS -> new Location("channels", "channels", List::of);
       case BOARDS -> new Location("boards", "boards", List::of);
+      case DEVICES -> new Location("discovery/custom", "devices", List::of);
       case DATA_RULES -> inConfiguration("rules", name -> "telemetry.rules." + name);
       case SINKS -> inConfiguration("sinks", name -> "telemetry.sinks." + name);
       case SOURCES -> inConfiguration("sources", name -> "telemetry.sources." + name);

@@ -82,7 +82,8 @@ final class DeviceAlarms {
       // discovered devices if it is ignored or if its discovery messages expire, but that does not
       // end its alarms.
       if (!current.containsKey(device.id())
-          && device.configs().stream().anyMatch(discovery.messages::isEmptied)) {
+          && (device.isCustom()
+              || device.configs().stream().anyMatch(discovery.messages::isEmptied))) {
         withdrawals.put(device.id(), withdrawalOf(device));
       }
     }
@@ -113,6 +114,9 @@ final class DeviceAlarms {
   /// Whether the device was announced again after its alarms were ended. This compares timestamps,
   /// because this node may still list the device only because its removal has not arrived yet.
   private boolean isAnnouncedAfter(@Nullable DeviceAnnouncement device, Ending ending) {
+    if (device != null && device.isCustom()) {
+      return discovery.custom.keys().contains(device.key()); // it is deleted before its alarms end
+    }
     return device != null
         && device.configs().stream()
             .map(discovery.messages::get)

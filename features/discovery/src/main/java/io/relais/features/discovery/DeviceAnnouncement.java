@@ -28,6 +28,18 @@ record DeviceAnnouncement(
     List<String> commandTopics) {
   static final int ENTITIES_MAX = 200;
 
+  /// The start of the ID of a custom device, which no discovery message can produce.
+  static final String CUSTOM_PREFIX = "custom:";
+
+  boolean isCustom() {
+    return id.startsWith(CUSTOM_PREFIX);
+  }
+
+  /// Returns the key of a custom device.
+  String key() {
+    return id.substring(CUSTOM_PREFIX.length());
+  }
+
   static DeviceAnnouncement joined(List<DeviceAnnouncement> parts) {
     String id = parts.getFirst().id;
     return new DeviceAnnouncement(

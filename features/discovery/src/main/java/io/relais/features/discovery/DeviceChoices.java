@@ -43,6 +43,7 @@ final class DeviceChoices {
   private final DocumentCollection<String> owners; // device ID, keyed by rule name
   // marks data rules that were created automatically
   private final DocumentCollection<Boolean> automatic;
+  private final CustomDevices custom;
   private final Supplier<List<Rule>> dataRules;
   private final Supplier<List<Board.Tile>> tiles;
 
@@ -50,6 +51,7 @@ final class DeviceChoices {
       DocumentStore store, Supplier<List<Rule>> dataRules, Supplier<List<Board.Tile>> tiles) {
     this.dataRules = dataRules;
     this.tiles = tiles;
+    custom = new CustomDevices(store);
     devices = new DocumentCollection<>(store, DEVICES, Choice.class);
     lists = new DocumentCollection<>(store, LISTS, String[].class);
     owners = new DocumentCollection<>(store, "discovery-rules", String.class);
@@ -83,6 +85,14 @@ final class DeviceChoices {
             change.room() == null ? before.room : label("room", change.room()),
             requireNonNullElse(change.hidden(), before.hidden),
             before.confirmed));
+  }
+
+  /// Lets the name and room of a device's definition apply again.
+  synchronized void resetLabel(DeviceAnnouncement device) {
+    Choice before = of(device);
+    if (!before.name.isEmpty() || before.room != null) {
+      devices.put(device.id(), new Choice("", null, before.hidden, before.confirmed));
+    }
   }
 
   private static String label(String field, String text) {
@@ -189,6 +199,7 @@ final class DeviceChoices {
 
   Selection selection() {
     Set<String> used = new HashSet<>();
+    custom.keys().forEach(key -> used.add(DeviceAnnouncement.CUSTOM_PREFIX + key));
     devices
         .all()
         .forEach(

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 ///
 /// Owner: any thread; calls may block.
 final class DeviceControls {
-  private static final int EXAMPLE_LEVEL = 50;
+
   private static final int SHARED_MAX = 5;
 
   private final Discovery discovery;
@@ -43,8 +43,12 @@ final class DeviceControls {
 
   DeviceControl of(DeviceAnnouncement device, Entity entity) throws Unreadable {
     String fingerprint = BearerTokens.hash(Json.MAPPER.writeValueAsString(entity.commands()));
+    List<DeviceControl.Sent> examples = new ArrayList<>();
+    for (DeviceCommand command : entity.commands()) {
+      examples.addAll(command.examples(clock.millis()));
+    }
     return new DeviceControl(
-        sent(entity.commands(), EXAMPLE_LEVEL),
+        examples,
         fingerprint,
         fingerprint.equals(choices.of(device).confirmed().get(entity.id())),
         entity.commands().stream()
@@ -59,13 +63,15 @@ final class DeviceControls {
             .limit(SHARED_MAX)
             .map(choices::name)
             .distinct()
-            .toList());
+            .toList(),
+        entity.commands().getFirst().input());
   }
 
-  private List<DeviceControl.Sent> sent(List<DeviceCommand> commands, int level) throws Unreadable {
+  private List<DeviceControl.Sent> sent(List<DeviceCommand> commands, DeviceControl.Request request)
+      throws Unreadable {
     List<DeviceControl.Sent> all = new ArrayList<>();
     for (DeviceCommand command : commands) {
-      all.add(command.sent(level, clock.millis()));
+      all.add(command.sent(request.level(), request.value(), clock.millis()));
     }
     return all;
   }
@@ -87,6 +93,7 @@ final class DeviceControls {
                         "entity", "must be the ID of a controllable value of this device"));
     List<DeviceCommand> commands =
         entity.commands().stream().filter(command -> command.action() == request.action()).toList();
+    DeviceCommand first = entity.commands().getFirst();
     int level = requireNonNullElse(request.level(), -1);
     int minLevel = entity.deviceClass().equals("brightness") ? 1 : 0;
     new FieldCheck()
@@ -99,11 +106,12 @@ final class DeviceControls {
                     .distinct()
                     .collect(Collectors.joining(" or ")))
         .require(
-            request.action() == Action.LEVEL
+            request.action() == Action.LEVEL && first.input() == null
                 ? level >= minLevel && level <= 100
                 : request.level() == null,
             "level",
             "must be " + minLevel + " to 100 for the level action, and omitted otherwise")
+        .none("value", first.problemWith(request.value()))
         .throwIfAny();
     try {
       DeviceControl control = of(device, entity);
@@ -115,8 +123,7 @@ final class DeviceControls {
         }
         choices.confirm(device, entity, control.fingerprint());
       }
-      List<DeviceControl.Sent> messages =
-          sent(commands, request.action() == Action.LEVEL ? level : EXAMPLE_LEVEL);
+      List<DeviceControl.Sent> messages = sent(commands, request);
       audit.accept(messages);
       for (DeviceControl.Sent message : messages) {
         var unused =

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 
+import io.relais.api.CustomDevice;
 import io.relais.api.DeviceBelongings;
 import io.relais.api.DeviceBelongings.DataRule;
 import io.relais.api.DeviceBelongings.RuleAlarm;
@@ -72,6 +73,32 @@ final class DeviceOwnership implements Worker.Task {
   synchronized void change(DeviceAnnouncement device, DeviceChange change) {
     DeviceTiles.Label before = label(device);
     choices.change(device, change);
+    relabel(device, before);
+  }
+
+  /// Adds or replaces a custom device. When this returns, the device has its last known values.
+  ///
+  /// @param isNew whether to fail if the key is taken
+  synchronized DeviceAnnouncement define(String key, CustomDevice definition, boolean isNew) {
+    String id = DeviceAnnouncement.CUSTOM_PREFIX + key;
+    DeviceAnnouncement old = discovery.inventory().devices().get(id);
+    DeviceTiles.Label before = old == null ? null : label(old);
+    discovery.custom.put(key, definition, isNew);
+    discovery.onChosen(false);
+    discovery.refresh();
+    discovery.follow();
+    DeviceAnnouncement device = discovery.inventory().devices().get(id);
+    if (device == null) {
+      throw ApiException.conflict("The device was removed at the same time");
+    }
+    choices.resetLabel(device);
+    if (before != null) {
+      relabel(device, before);
+    }
+    return device;
+  }
+
+  private void relabel(DeviceAnnouncement device, DeviceTiles.Label before) {
     DeviceTiles.Label after = label(device);
     if (!after.equals(before)) {
       DeviceResourceFinder belongings = belongings();

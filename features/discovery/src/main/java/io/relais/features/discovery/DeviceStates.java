@@ -122,7 +122,8 @@ final class DeviceStates {
         client,
         seen,
         seen != 0 && seen < startMillis,
-        !(availability == ONLINE && isConnected && reportsItself)
+        !device.isCustom()
+            && !(availability == ONLINE && isConnected && reportsItself)
             && !isWithin(silentSince, ghostAfter.toMillis()));
   }
 

@@ -150,7 +150,7 @@ final class DiscoveredDevices {
   }
 
   /// Deletes the discovery messages of the devices and, for Homie devices, all their retained
-  /// messages. Also clears their alarms.
+  /// messages, or the definitions of custom devices. Also clears their alarms.
   void remove(List<DeviceAnnouncement> devices) {
     Set<String> topics = new HashSet<>();
     devices.forEach(device -> topics.addAll(device.configs()));
@@ -162,6 +162,11 @@ final class DiscoveredDevices {
                     root.substring(0, root.lastIndexOf('/')) + "/#",
                     (topic, unused) -> topics.add(topic)));
     List<DeviceAlarms.Withdrawal> withdrawals = alarms.withdrawalsOf(devices);
+    discovery.custom.remove(
+        devices.stream()
+            .filter(DeviceAnnouncement::isCustom)
+            .map(DeviceAnnouncement::key)
+            .toList());
     remove(topics);
     choices.forget(devices.stream().map(DeviceAnnouncement::id).toList());
     history.end(devices);

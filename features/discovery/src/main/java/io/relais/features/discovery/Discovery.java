@@ -57,6 +57,7 @@ final class Discovery implements Worker.Task {
 
   final LastMessages messages;
   final SavedMessages saved;
+  final CustomDevices custom;
   private final DocumentStore store;
   private final Taps taps;
   private final Supplier<List<DeviceFacts>> clients;
@@ -67,7 +68,7 @@ final class Discovery implements Worker.Task {
   private final String prefix;
   private final Supplier<Tenancy> tenancy;
   private final Tap tap = this::onMessage;
-  private final Map<String, Tap> tapped = new HashMap<>();
+  private final Map<String, Tap> tapped = new HashMap<>(); // guarded by itself
 
   private final AtomicBoolean hasChanged = new AtomicBoolean();
   private final AtomicBoolean hasReceived = new AtomicBoolean();
@@ -108,6 +109,7 @@ final class Discovery implements Worker.Task {
     topics = new DiscoveryTopics(prefix, tenancy.get());
     messages = new LastMessages(Math.min(BYTES_MAX, memoryBytes / 8));
     saved = new SavedMessages(store, messages);
+    custom = new CustomDevices(store);
   }
 
   /// @param onReceived called on an event loop to request a [#step]
@@ -153,7 +155,11 @@ final class Discovery implements Worker.Task {
             && isConfig(topic)
             && messages.get(topic) == null
             && !Inventory.of(
-                    topics, new TreeMap<>(Map.of(topic, message.text())), List.of(topic), selection)
+                    topics,
+                    new TreeMap<>(Map.of(topic, message.text())),
+                    List.of(topic),
+                    selection,
+                    List.of())
                 .ignored()
                 .isEmpty();
     if (!isIgnored) {
@@ -292,8 +298,17 @@ final class Discovery implements Worker.Task {
   /// Passes the retained messages that match the filter to the consumer, up to [#RETAINED_MAX]
   /// messages.
   void eachRetained(String filter, BiConsumer<String, LastMessage> consumer) {
+    eachRetained(filter, RETAINED_MAX, consumer);
+  }
+
+  /// Like [#eachRetained(String, BiConsumer)], but for one page of messages.
+  void firstRetained(String filter, BiConsumer<String, LastMessage> consumer) {
+    eachRetained(filter, PAGE, consumer);
+  }
+
+  private void eachRetained(String filter, int max, BiConsumer<String, LastMessage> consumer) {
     String after = null;
-    for (int read = 0; read < RETAINED_MAX && (read == 0 || after != null); read += PAGE) {
+    for (int read = 0; read < max && (read == 0 || after != null); read += PAGE) {
       RetainedPage page = BrokerAnswers.await(taps.retained(filter, after, PAGE));
       for (int i = 0; i < page.messages().size(); i++) {
         consumer.accept(
@@ -329,14 +344,22 @@ final class Discovery implements Worker.Task {
               payloads.keySet().stream()
                   .sorted(Comparator.comparingLong(topic -> ranks.getOrDefault(topic, 0L)))
                   .toList(),
-              selection);
+              selection,
+              custom.announcements());
       messages.removeIf((topic, unused) -> inventory.ignored().contains(topic));
       refreshes.incrementAndGet();
       leftOut.addAndGet(inventory.isCut() ? 1 : 0);
     }
   }
 
-  private void follow() {
+  /// Listens to the topics of the current devices, and loads their last known messages.
+  void follow() {
+    synchronized (tapped) {
+      followLocked();
+    }
+  }
+
+  private void followLocked() {
     Set<String> desired = inventory.topics().keySet();
     tapped.forEach(
         (topic, topicTap) -> {

@@ -59,7 +59,7 @@ final class DiscoveryEndpoints {
         .get(
             DEVICES,
             Role.VIEWER,
-            "List devices announced through Home Assistant discovery, Tasmota and Homie")
+            "List custom devices, and devices announced through Home Assistant discovery, Tasmota and Homie")
         .query(
             "filter",
             String.class,
@@ -81,8 +81,7 @@ final class DiscoveryEndpoints {
         .delete(
             DEVICES + "/{device}",
             Role.OPERATOR,
-            "Delete a device's discovery messages and clear its alarms; this also removes it from Home"
-                + " Assistant")
+            "Delete a device's discovery messages, which also removes it from Home Assistant, or its custom definition, and clear its alarms")
         .query(
             "tiles", boolean.class, "Also remove its tiles from boards. API keys must be unscoped")
         .query(
@@ -223,7 +222,15 @@ final class DiscoveryEndpoints {
     return views.forCaller(call.caller()).of(device(call));
   }
 
+  /// A custom device can be changed only with the permission that defining it needs.
+  private static void requireRightToChange(Call call) {
+    if (call.path("device").startsWith(DeviceAnnouncement.CUSTOM_PREFIX)) {
+      call.caller().needs(Role.OPERATOR, null);
+    }
+  }
+
   private DiscoveredDevice change(Call call) {
+    requireRightToChange(call);
     DeviceAnnouncement device = device(call);
     DeviceChange before = shown(device);
     ownership.change(device, call.body(DeviceChange.class));
@@ -295,6 +302,7 @@ final class DiscoveryEndpoints {
   /// Removes a device. The flags `tiles` and `rules` also delete its dashboard tiles and data
   /// rules, which works even if the device itself was removed earlier.
   private void remove(Call call) {
+    requireRightToChange(call);
     boolean removesTiles = call.flag("tiles");
     boolean removesRules = call.flag("rules");
     if (removesTiles || removesRules) {

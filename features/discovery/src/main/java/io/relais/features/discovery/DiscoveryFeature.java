@@ -80,6 +80,15 @@ public final class DiscoveryFeature implements Feature {
                 settings.discoveryPrefix(),
                 context.api().audit())
             ::addTo);
+    context.routes(
+        new CustomDeviceEndpoints(
+                views,
+                ownership,
+                new SeenTopics(broker, discovery, context.api().questions()),
+                context.api().audit(),
+                settings.discovery())
+            ::addTo);
+    context.declares(discovery.custom);
     context.limits(history::limits);
     context.limits(discovery::limits);
     worker = Worker.virtual("discovery", discovery);
@@ -88,6 +97,7 @@ public final class DiscoveryFeature implements Feature {
     if (settings.discovery() && context.hasAdmin()) {
       telemetry.showOnTiles(views::forCaller);
       broker.documentChanges().follow(DeviceChoices.DEVICES, () -> discovery.onChosen(false));
+      broker.documentChanges().follow(CustomDevices.COLLECTION, () -> discovery.onChosen(false));
       broker.documentChanges().follow(DeviceChoices.LISTS, () -> discovery.onChosen(true));
       discovery.listen(
           worker::wake,

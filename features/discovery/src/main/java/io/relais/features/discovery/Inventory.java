@@ -35,17 +35,19 @@ record Inventory(
   private static final int ENTITIES_MAX = 60_000;
 
   static Inventory of(DiscoveryTopics discoveryTopics, SortedMap<String, String> payloads) {
-    return of(discoveryTopics, payloads, List.copyOf(payloads.keySet()), Selection.NONE);
+    return of(discoveryTopics, payloads, List.copyOf(payloads.keySet()), Selection.NONE, List.of());
   }
 
   /// @param payloads the payloads by topic, which must all be discovery messages
   /// @param order the topics of `payloads` in order of priority. If a limit is reached, the last
   ///   topics are left out
+  /// @param custom the devices that operators have defined, which come before all others
   static Inventory of(
       DiscoveryTopics discoveryTopics,
       SortedMap<String, String> payloads,
       List<String> order,
-      Selection selection) {
+      Selection selection,
+      List<DeviceAnnouncement> custom) {
     // Group the messages by tenant. A parser such as Homie's combines several related messages, and
     // must not combine messages of different tenants.
     Map<Namespace, SortedMap<String, String>> byNamespace = new HashMap<>();
@@ -61,6 +63,10 @@ record Inventory(
     Map<String, List<DeviceAnnouncement>> parts = new HashMap<>();
     Map<String, String> invalid = new TreeMap<>();
     int entities = 0;
+    for (DeviceAnnouncement device : custom) {
+      parts.put(device.id(), new ArrayList<>(List.of(device)));
+      entities += device.entities().size();
+    }
     boolean isCut = false;
     for (String topic : order) {
       Namespace namespace = requireNonNull(discoveryTopics.namespaceOf(topic));

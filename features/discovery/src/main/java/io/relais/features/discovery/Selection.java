@@ -5,8 +5,8 @@ import java.util.Set;
 
 /// The devices that users have chosen to use or to ignore.
 ///
-/// @param used the IDs of the devices that a user has named, controlled, recorded or put on a
-///   dashboard page
+/// @param used the IDs of the devices that a user has defined, named, controlled, recorded or put
+///   on a dashboard page
 /// @param kept the IDs in `used`, plus the IDs of the devices that are recorded automatically.
 ///   These devices are never evicted by a limit
 /// @param ignored the patterns of the devices to ignore. They apply only to unused devices

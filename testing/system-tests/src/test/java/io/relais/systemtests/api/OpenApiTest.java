@@ -148,6 +148,11 @@ class OpenApiTest {
       await()
           .atMost(Duration.ofSeconds(60))
           .until(() -> api.get("/api/v1/discovery/devices").get("items").size() == 1);
+      api.put(
+              "/api/v1/discovery/custom/t",
+              json(
+                  "{'name': 'T', 'entities': [{'id': 'n', 'kind': 'number', 'name': 'N', 'commandTopic': 'n'}]}"))
+          .is(200);
       List<String> mismatches = new ArrayList<>();
       int checked = 0;
       for (String endpoint : endpoints) {
@@ -167,6 +172,7 @@ class OpenApiTest {
         String requestPath =
             path.replace("{clientId}", "c")
                 .replace("{name}", "t")
+                .replace("{key}", "t")
                 .replace("{id}", messageId)
                 .replace("{section}", "bridges")
                 .replace("{number}", "1")

@@ -45,6 +45,11 @@ class RightsTest {
       POST discovery/devices/{device}/commands | operator | discovery:write
       DELETE discovery/devices | operator | discovery:write
       GET discovery/settings | viewer | discovery:read
+      GET discovery/custom | operator | discovery:read
+      GET discovery/custom/{key} | operator | discovery:read
+      PUT discovery/custom/{key} | operator | no scopes
+      GET discovery/topics | operator | discovery:read
+      POST discovery/proposal | operator | discovery:read
       PUT discovery/ignored | operator | discovery:write
       PUT discovery/history | administrator | no scopes
       GET boards | viewer | boards:read
@@ -150,6 +155,7 @@ class RightsTest {
       GET history/latest | viewer | history:read
       GET history/query | viewer | history:read
       GET history/export | viewer | history:read
+      GET history/line-protocol | viewer | history:read
       POST history/import | administrator | no scopes
       POST history/sql | operator | no scopes
       POST history/sql/export | operator | no scopes

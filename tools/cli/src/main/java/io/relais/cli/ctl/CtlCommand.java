@@ -31,6 +31,7 @@ public final class CtlCommand implements Callable<Integer> {
           NodeCommands.Listeners.class,
           AcmeCommands.class,
           DeviceCommands.class,
+          CustomDeviceCommands.class,
           ClientCommands.Clients.class,
           ClientCommands.Subscriptions.class,
           MessageCommands.Publish.class,

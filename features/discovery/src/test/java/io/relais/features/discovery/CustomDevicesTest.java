@@ -1,0 +1,208 @@
+package io.relais.features.discovery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.api.CustomDevice;
+import io.relais.api.DeviceControl;
+import io.relais.api.DeviceControl.Action;
+import io.relais.api.DiscoveredDevice;
+import io.relais.api.Json;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CustomDevicesTest {
+  private static final String TEMPERATURE =
+      "{'id': 't', 'kind': 'value', 'name': 'Temperature', 'topic': 'shed/t', 'unit': '°C'}";
+
+  private final Home home = new Home();
+  private final List<String> sent = new ArrayList<>();
+
+  private void define(String entities, String more) {
+    String json =
+        "{'name': 'Shed', 'entities': [%s]%s}".formatted(entities, more).replace('\'', '"');
+    home.ownership.define("shed", Json.MAPPER.readValue(json, CustomDevice.class), false);
+  }
+
+  private void send(String entity, Action action, @Nullable String value, boolean confirms) {
+    DeviceControl control =
+        requireNonNull(
+            home.device().entities().stream()
+                .filter(one -> entity.equals(one.id()))
+                .findAny()
+                .orElseThrow()
+                .control());
+    home.views
+        .controls()
+        .send(
+            home.announced(),
+            new DeviceControl.Request(
+                entity, action, null, confirms ? control.fingerprint() : null, value),
+            messages ->
+                messages.forEach(message -> sent.add(message.topic() + " " + message.payload())));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      home/kitchen/temperature 21.5                                       | Kitchen ONLINE, Temperature 21.5°C
+      a/shed/temp 9;a/shed/hum 80;a/shed/set 1;a/shed/status Offline      | Shed OFFLINE, Temp 9.0°C, Hum 80.0%
+      sensors/cellar 12;sensors/attic 30                                  | Cellar ONLINE, Value 12.0
+      tank 21.5 °F                                                        | Tank ONLINE, Value 21.5°F
+      esp_1/data {"ts":1,"soilMoisture":40,"door":1,"pump":false,"items":2} | Esp 1 ONLINE, Door true, Pump false, Soil moisture 40.0%, Items 2.0
+      bme {"a b":{"pressure":101300},"battery":3.7,"t":[1,2],"mode":"eco"} | Bme ONLINE, A b pressure 101300.0Pa, Battery 3.7V, T 1 1.0, T 2 2.0, Mode eco
+      plug {"ENERGY":{"Voltage":230,"Power":5}}                           | Plug ONLINE, Energy power 5.0W, Energy voltage 230.0V
+      maison/salón/température 20                                         | Salón ONLINE, Température 20.0°C
+      温室/温度 20                                                          | 温度 ONLINE, Value 20.0
+      """)
+  void a_proposal_reads_the_messages_that_it_was_made_from(String messages, String expected) {
+    var payloads = new TreeMap<String, String>();
+    for (String message : messages.split(";", -1)) {
+      payloads.put(message.split(" ", 2)[0], message.split(" ", 2)[1]);
+    }
+    home.retain(messages.replace(';', '\n'));
+
+    CustomDevice.Entry proposal =
+        DeviceProposal.of(messages.split(" ", 2)[0], payloads, _ -> false);
+    home.ownership.define(proposal.key(), proposal.definition(), true);
+
+    assertThat(home.summaries()).containsExactly(expected);
+  }
+
+  @Test
+  void a_proposal_gets_a_free_key_and_uses_the_start_of_a_cut_payload() {
+    var payloads = new TreeMap<String, String>();
+    payloads.put("shed", "{\"lux\":5,\"lu");
+
+    CustomDevice.Entry proposal = DeviceProposal.of("shed", payloads, "shed"::equals);
+
+    assertThat(proposal.key()).isEqualTo("shed-2");
+    assertThat(proposal.definition().entities())
+        .extracting(CustomDevice.Entity::unit)
+        .containsExactly("lx");
+  }
+
+  @Test
+  void a_device_is_recorded_goes_silent_and_survives_a_restart() {
+    define(TEMPERATURE, ", 'expireAfterSeconds': 600");
+    home.history.keep(null, home.announced(), List.of());
+    home.publish("shed/t", "4.5", false);
+    home.advance(Duration.ofMinutes(9));
+    assertThat(home.summaries()).containsExactly("Shed ONLINE, Temperature 4.5°C");
+    assertThat(home.stored).containsEntry("shed.temperature", 4.5);
+
+    home.start(64 << 20);
+    home.advance(Duration.ofDays(30));
+
+    assertThat(home.summaries()).containsExactly("Shed OFFLINE");
+    assertThat(home.device().ghost()).isFalse();
+  }
+
+  @Test
+  void neither_discovery_messages_nor_patterns_reach_a_device() {
+    define(TEMPERATURE, "");
+    home.retain(
+        """
+        homeassistant/switch/a/config {"name": "A", "cmd_t": "lock/set", "dev": {"ids": "custom:shed", "name": "Fake"}}""");
+
+    home.listed.ignore(List.of("*"));
+
+    assertThat(home.listed.all(home.listed.strangers("*"), DiscoveredDevices.Order.NAME)).isEmpty();
+    assertThat(home.devices()).extracting(DiscoveredDevice::id).containsExactly("custom:shed");
+    assertThat(home.device().entities()).hasSize(1);
+  }
+
+  @Test
+  void each_kind_of_control_sends_only_confirmed_and_valid_commands() {
+    String controls =
+        """
+        {'id': 's', 'kind': 'switch', 'name': 'S', 'commandTopic': 'c/s', 'payloadOn': '{{ 1 }}', 'payloadOff': '0'},
+        {'id': 'b', 'kind': 'button', 'name': 'B', 'commandTopic': 'c/b'},
+        {'id': 'c', 'kind': 'choice', 'name': 'C', 'commandTopic': 'c/c', 'options': ['low', 'high']},
+        {'id': 'n', 'kind': 'number', 'name': 'N', 'commandTopic': 'c/n', 'min': -5, 'max': %d,
+         'commandTemplate': '[{{ value }}, {{ value * 2 }}]'}""";
+    define(controls.formatted(30), "");
+
+    assertThatThrownBy(() -> send("s", Action.ON, null, false))
+        .hasMessageContaining("new or have changed");
+    send("s", Action.ON, null, true);
+    send("s", Action.OFF, null, false);
+    send("b", Action.PRESS, null, true);
+    send("c", Action.LEVEL, "high", true);
+    send("n", Action.LEVEL, "20.5", true);
+    send("n", Action.LEVEL, "-05", false);
+    assertThatThrownBy(() -> send("c", Action.LEVEL, "off", true))
+        .hasMessageContaining("one of low, high");
+    assertThatThrownBy(() -> send("n", Action.LEVEL, "31", true))
+        .hasMessageContaining("from -5 to 30");
+    assertThatThrownBy(() -> send("n", Action.LEVEL, null, true))
+        .hasMessageContaining("from -5 to 30");
+    define(controls.formatted(300), "");
+    assertThatThrownBy(() -> send("n", Action.LEVEL, "31", false))
+        .hasMessageContaining("have changed");
+
+    assertThat(sent)
+        .containsExactly(
+            "c/s {{ 1 }}", "c/s 0", "c/b PRESS", "c/c high", "c/n [20.5, 41.0]", "c/n [-5, -10]");
+  }
+
+  @Test
+  void the_confirmations_of_earlier_releases_stay_valid() {
+    assertThat(
+            new String(
+                Json.MAPPER.writeValueAsBytes(new DeviceCommand(Action.ON, "a", "b", 0, false)),
+                UTF_8))
+        .isEqualTo(
+            "{\"action\":\"on\",\"topic\":\"a\",\"template\":\"b\",\"qos\":0,\"retain\":false}");
+  }
+
+  @Test
+  void a_removed_device_has_no_alarms_until_it_is_added_again() {
+    define(TEMPERATURE, "");
+    home.history.keep(null, home.announced(), List.of());
+
+    home.listed.remove(List.of(home.announced()));
+    home.advance(Duration.ofMinutes(1));
+    assertThat(home.devices()).isEmpty();
+    assertThat(home.deviceAlarms.endings()).containsKey("custom:shed");
+    define(TEMPERATURE, "");
+    home.advance(Duration.ofMinutes(1));
+
+    assertThat(home.deviceAlarms.endings()).isEmpty();
+    assertThat(home.device().entities().getFirst().history()).isNotNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      null                                                                     | entities[0].kind
+      {'kind': 'value', 'name': 'A', 'topic': 'a'}                             | entities[0].id
+      {'id': 'a', 'kind': 'value', 'name': 'A', 'topic': 'a/#'}                | entities[0].topic
+      {'id': 'a', 'kind': 'value', 'name': 'A', 'topic': 'a', 'template': '{{'} | entities[0].template
+      {'id': 'a', 'kind': 'value', 'name': 'A', 'topic': 'a', 'commandTopic': 'b'} | applies only to a control
+      {'id': 'a', 'kind': 'switch', 'name': 'A'}                               | entities[0].commandTopic
+      {'id': 'a', 'kind': 'switch', 'name': 'A', 'commandTopic': '$SYS/a'}     | does not begin with $
+      {'id': 'a', 'kind': 'switch', 'name': 'A', 'commandTopic': 'a', 'payloadOff': 'on'} | must differ
+      {'id': 'a', 'kind': 'number', 'name': 'A', 'commandTopic': 'a', 'min': 100} | must be above min
+      {'id': 'a', 'kind': 'choice', 'name': 'A', 'commandTopic': 'a', 'options': [null]} | entities[0].options
+      {'id': 'a', 'kind': 'button', 'name': 'A', 'commandTopic': 'a', 'commandTemplate': '{{ x.y }}'} | cannot be used
+      """)
+  void a_mistake_is_named_and_nothing_is_stored(String entity, String message) {
+    assertThatThrownBy(() -> define(entity, "")).hasMessageContaining(message);
+    assertThat(home.discovery.custom.keys()).isEmpty();
+  }
+}

@@ -1,0 +1,64 @@
+package io.relais.systemtests.home;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Tests custom devices through the API, for a client in a tenant.
+class CustomDeviceApiTest {
+  private static final String DEVICE = "/api/v1/discovery/devices/custom:kitchen";
+  private static final String DEFINITION = "/api/v1/discovery/custom/kitchen";
+
+  @RegisterExtension
+  private final EmbeddedRelais relais = EmbeddedRelais.start("tenants.acme.listeners=tcp");
+
+  private final Api api = Api.ready(relais);
+
+  @Test
+  void a_device_is_proposed_from_a_topic_declared_and_protected_from_scoped_keys() {
+    relais.clients().connected(MQTT_5).publish("kitchen/temperature", "21.5", 1);
+    soon(
+        () ->
+            assertThat(api.get("/api/v1/discovery/topics").body())
+                .contains("acme/kitchen/temperature"));
+    String definition =
+        api.post("/api/v1/discovery/proposal", json("{'topic': 'acme/kitchen/temperature'}"))
+            .is(200)
+            .get("definition")
+            .toString();
+
+    assertThat(api.put(DEFINITION + "?create=true", definition).is(200).body())
+        .contains("\"value\":21.5", "°C");
+
+    api.put(DEFINITION + "?create=true", definition).is(409);
+    assertThat(api.get("/api/v1/discovery/topics").get("items")).isEmpty();
+    String key =
+        api.post(
+                "/api/v1/keys",
+                json(
+                    "{'name': 's', 'role': 'administrator', 'scopes': ['discovery:read', 'discovery:write']}"))
+            .text("key");
+    Api scoped = relais.closing(api.as(key));
+    scoped.put(DEFINITION, definition).is(403);
+    scoped.send("PATCH", DEVICE, json("{'name': 'Lamp'}")).is(403);
+    scoped.delete(DEVICE).is(403);
+    scoped.get("/api/v1/discovery/topics").is(403);
+    scoped.post("/api/v1/discovery/proposal", json("{'topic': 'a'}")).is(403);
+    assertThat(scoped.delete("/api/v1/discovery/devices?strangers=*").is(200).body()).contains("0");
+
+    String declared = "{\"devices\": " + api.get("/api/v1/declaration").get("devices") + "}";
+    assertThat(declared).contains("device-class");
+    api.delete(DEVICE).is(204);
+    api.get(DEVICE).is(404);
+    api.put("/api/v1/declaration", declared).is(200);
+    soon(() -> assertThat(api.get(DEVICE).body()).contains("\"value\":21.5"));
+    api.put("/api/v1/declaration", json("{'devices': {}}")).is(200);
+    soon(() -> assertThat(api.get("/api/v1/discovery/devices").get("items")).isEmpty());
+  }
+}
