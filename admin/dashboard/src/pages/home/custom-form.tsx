@@ -27,6 +27,9 @@ import "../telemetry/telemetry.css";
 
 const DAY_SECONDS = 86_400;
 
+/** The payloads that the server uses if a field is left empty. */
+const DEFAULT_PAYLOADS = { online: "online", offline: "offline", on: "ON", off: "OFF", press: "PRESS" };
+
 /** Edits a custom device. Saving also replaces a name or room that was chosen under Names and rooms. */
 export function EditDeviceDialog({ device, onClose }: { device: DiscoveredDevice; onClose: () => void }): JSX.Element {
   const key = device.id.slice(CUSTOM_PREFIX.length);
@@ -112,14 +115,14 @@ export function DeviceForm({ of, storedKey, isRecorded, onClose }: FormProps): J
         <div class="grid-2">
           <TextField
             label={words.online}
-            placeholder="online"
+            placeholder={DEFAULT_PAYLOADS.online}
             mono
             value={draft.online}
             onInput={(online) => set({ online })}
           />
           <TextField
             label={words.offline}
-            placeholder="offline"
+            placeholder={DEFAULT_PAYLOADS.offline}
             mono
             value={draft.offline}
             onInput={(offline) => set({ offline })}
@@ -210,11 +213,13 @@ function EntityFields({ of, base, set, onRemove }: EntityProps): JSX.Element {
           {(kind === "value" || kind === "number") && <TextField label={t().boards.unit} {...text("unit")} />}
           {(kind === "binary" || kind === "switch") && (
             <>
-              <TextField label={words.payloadOn} placeholder="ON" mono {...text("payloadOn")} />
-              <TextField label={words.payloadOff} placeholder="OFF" mono {...text("payloadOff")} />
+              <TextField label={words.payloadOn} placeholder={DEFAULT_PAYLOADS.on} mono {...text("payloadOn")} />
+              <TextField label={words.payloadOff} placeholder={DEFAULT_PAYLOADS.off} mono {...text("payloadOff")} />
             </>
           )}
-          {kind === "button" && <TextField label={words.payload} placeholder="PRESS" mono {...text("payloadOn")} />}
+          {kind === "button" && (
+            <TextField label={words.payload} placeholder={DEFAULT_PAYLOADS.press} mono {...text("payloadOn")} />
+          )}
           {kind === "number" && (
             <>
               <NumberField label={words.min} placeholder="0" {...text("min")} />
