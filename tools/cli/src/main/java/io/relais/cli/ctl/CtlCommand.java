@@ -102,7 +102,14 @@ public final class CtlCommand implements Callable<Integer> {
           new Group(
               "Telemetry and integrations",
               List.of(
-                  "data-rules", "history", "influxdb", "sinks", "sources", "bridges", "webhooks")),
+                  "custom-devices",
+                  "data-rules",
+                  "history",
+                  "influxdb",
+                  "sinks",
+                  "sources",
+                  "bridges",
+                  "webhooks")),
           new Group(
               "Monitoring and troubleshooting",
               List.of(
