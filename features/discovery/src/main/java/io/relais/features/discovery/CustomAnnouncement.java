@@ -38,7 +38,7 @@ final class CustomAnnouncement {
                         // The state of a control is reported only when it changes.
                         new Liveness(
                             Liveness.Mode.LATEST,
-                            signals,
+                            List.of(),
                             isControl(entity.kind()) ? 0 : expiresMillis,
                             0)))
             .toList(),

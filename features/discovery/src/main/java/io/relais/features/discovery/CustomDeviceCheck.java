@@ -76,6 +76,12 @@ final class CustomDeviceCheck {
       check.none("entities", "must have 1 to 200 values and controls");
       return;
     }
+    only(
+        "expireAfterSeconds",
+        device.expireAfterSeconds(),
+        entities.stream()
+            .anyMatch(entity -> entity != null && !CustomAnnouncement.isControl(entity.kind())),
+        "a device with a value or a binary");
     for (int i = 0; i < entities.size(); i++) {
       CustomDevice.Entity entity = entities.get(i);
       if (entity == null || entity.kind() == null) {

@@ -4,25 +4,21 @@ import io.relais.api.CustomDevice;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.cluster.Store;
-import io.relais.node.declared.ChangeSet;
-import io.relais.node.declared.Declarable;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
+import io.relais.storage.Command;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
-/// The devices that operators have defined, by key. They are stored for the whole cluster, and are
-/// the `devices` section of a declaration.
+/// The devices that operators have defined, by key. They are stored for the whole cluster.
 ///
 /// Owner: any thread; calls may block. Limits: [#DEVICES_MAX].
-final class CustomDevices implements Declarable {
+final class CustomDevices {
   static final String COLLECTION = "discovery-custom";
 
-  private static final int DEVICES_MAX = 1_000;
+  static final int DEVICES_MAX = 1_000;
 
   private final DocumentStore store;
   private final DocumentCollection<CustomDevice> definitions;
@@ -63,41 +59,19 @@ final class CustomDevices implements Declarable {
     definitions.dropAll(keys);
   }
 
-  private void check(String key, CustomDevice device) {
+  void check(String key, CustomDevice device) {
     if (!store.hasFormat(ClusterFormats.SEVENTH)) {
       throw ApiException.conflict("Custom devices cannot be added: " + Store.NOT_FINALIZED);
     }
     CustomDeviceCheck.require(key, device);
   }
 
-  // ---- the declaration
-
-  @Override
-  public String section() {
-    return "devices";
-  }
-
-  @Override
-  public Object export() {
+  Map<String, CustomDevice> all() {
     return definitions.all();
   }
 
-  @Override
-  public void plan(Map<String, JsonNode> declared, Set<String> removed, ChangeSet changes) {
-    changes.each(
-        declared,
-        CustomDevice.class,
-        (key, device) -> {
-          check(key, device);
-          plan(key, device, changes);
-        });
-    removed.forEach(key -> plan(key, null, changes));
-    Declarable.requireAtMost(DEVICES_MAX, keys(), declared.keySet(), removed);
-  }
-
-  private void plan(String key, @Nullable CustomDevice device, ChangeSet changes) {
-    if (changes.differs(key, definitions.get(key), device)) {
-      changes.add(() -> definitions.change(key, device));
-    }
+  /// @param device null to delete the device
+  Command change(String key, @Nullable CustomDevice device) {
+    return definitions.change(key, device);
   }
 }

@@ -87,14 +87,6 @@ final class DeviceChoices {
             before.confirmed));
   }
 
-  /// Lets the name and room of a device's definition apply again.
-  synchronized void resetLabel(DeviceAnnouncement device) {
-    Choice before = of(device);
-    if (!before.name.isEmpty() || before.room != null) {
-      devices.put(device.id(), new Choice("", null, before.hidden, before.confirmed));
-    }
-  }
-
   private static String label(String field, String text) {
     if (!Entity.label(text).equals(text.strip())) {
       throw ApiException.invalid(field, "must be a single line of up to 100 characters");

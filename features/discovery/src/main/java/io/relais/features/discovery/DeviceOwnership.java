@@ -1,5 +1,6 @@
 package io.relais.features.discovery;
 
+import static java.util.Objects.requireNonNullElse;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
@@ -72,38 +73,70 @@ final class DeviceOwnership implements Worker.Task {
   /// the name and room tags that sinks receive with its values.
   synchronized void change(DeviceAnnouncement device, DeviceChange change) {
     DeviceTiles.Label before = label(device);
-    choices.change(device, change);
-    relabel(device, before);
+    CustomDevice definition = device.isCustom() ? discovery.custom.get(device.key()) : null;
+    if (definition == null) {
+      choices.change(device, change);
+      relabelTiles(device, before);
+      destinations.updateTags();
+      return;
+    }
+    String name = requireNonNullElse(change.name(), "").strip();
+    String room = requireNonNullElse(change.room(), device.room()).strip();
+    var unused =
+        define(
+            device.key(),
+            new CustomDevice(
+                name.isEmpty() ? definition.name() : name,
+                room.isEmpty() ? null : room,
+                definition.entities(),
+                definition.availability(),
+                definition.expireAfterSeconds()),
+            false);
+    if (change.hidden() != null) {
+      choices.change(device, new DeviceChange(null, null, change.hidden()));
+    }
   }
 
   /// Adds or replaces a custom device. When this returns, the device has its last known values.
   ///
   /// @param isNew whether to fail if the key is taken
   synchronized DeviceAnnouncement define(String key, CustomDevice definition, boolean isNew) {
-    String id = DeviceAnnouncement.CUSTOM_PREFIX + key;
-    DeviceAnnouncement old = discovery.inventory().devices().get(id);
-    DeviceTiles.Label before = old == null ? null : label(old);
-    discovery.custom.put(key, definition, isNew);
-    discovery.onChosen(false);
-    discovery.refresh();
-    discovery.follow();
-    DeviceAnnouncement device = discovery.inventory().devices().get(id);
+    redefine(List.of(key), () -> discovery.custom.put(key, definition, isNew));
+    DeviceAnnouncement device =
+        discovery.inventory().devices().get(DeviceAnnouncement.CUSTOM_PREFIX + key);
     if (device == null) {
       throw ApiException.conflict("The device was removed at the same time");
     }
-    choices.resetLabel(device);
-    if (before != null) {
-      relabel(device, before);
-    }
+    destinations.updateTags();
     return device;
   }
 
-  private void relabel(DeviceAnnouncement device, DeviceTiles.Label before) {
+  /// Stores or deletes the definitions of custom devices, and makes the change take effect on this
+  /// node. It takes none of this object's locks, because a declaration may hold the
+  /// configuration's.
+  void redefine(List<String> keys, Runnable storing) {
+    List<String> ids = keys.stream().map(key -> DeviceAnnouncement.CUSTOM_PREFIX + key).toList();
+    Map<String, DeviceAnnouncement> before = discovery.inventory().devices();
+    storing.run();
+    discovery.onChosen(false);
+    discovery.refresh();
+    discovery.follow();
+    Map<String, DeviceAnnouncement> after = discovery.inventory().devices();
+    choices.forget(ids.stream().filter(id -> !after.containsKey(id)).toList());
+    for (String id : ids) {
+      DeviceAnnouncement old = before.get(id);
+      DeviceAnnouncement device = after.get(id);
+      if (old != null && device != null) {
+        relabelTiles(device, label(old));
+      }
+    }
+  }
+
+  private void relabelTiles(DeviceAnnouncement device, DeviceTiles.Label before) {
     DeviceTiles.Label after = label(device);
     if (!after.equals(before)) {
       DeviceResourceFinder belongings = belongings();
       tiles.relabel(tile -> device.id().equals(belongings.ownerOf(tile)), before, after);
-      destinations.updateTags();
     }
   }
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Proposes a [CustomDevice] from the last messages on a topic and on its neighbors. It never
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: one request.
 final class DeviceProposal {
   private static final int ENTITIES_MAX = 50;
+  private static final int CUT_DEPTH_MAX = 4;
 
   /// A last topic level that says nothing about the device.
   private static final Pattern GENERIC =
@@ -54,6 +56,13 @@ final class DeviceProposal {
   /// The first match applies.
   private static final List<Quantity> QUANTITIES =
       List.of(
+          new Quantity("ma", "mA", "current"),
+          new Quantity("mv", "mV", "voltage"),
+          new Quantity("mw", "mW", "power"),
+          new Quantity("kw", "kW", "power"),
+          new Quantity("k ?wh", "kWh", "energy"),
+          new Quantity("wh", "Wh", "energy"),
+          new Quantity("k ?pa", "kPa", "pressure"),
           new Quantity("temp(erature)? ?f|fahrenheit", "°F", "temperature"),
           new Quantity(
               "temp(erature|eratura|eratur)?c?|celsius|dew ?point|heat ?index",
@@ -67,10 +76,11 @@ final class DeviceProposal {
           new Quantity("lux|illuminance", "lx", "illuminance"),
           new Quantity("volt(s|age)?|vbat|vcc", "V", "voltage"),
           new Quantity("bat(t|tery)?", "%", "battery"),
-          new Quantity("energy|kwh", "kWh", "energy"),
+          new Quantity("energy", "kWh", "energy"),
           new Quantity("power|watts?", "W", "power"),
           new Quantity("current|amps?", "A", "current"),
-          new Quantity("rssi", "dBm", "signal_strength"));
+          new Quantity("rssi", "dBm", "signal_strength"),
+          new Quantity("distance|level|light|speed|weight|count(er)?|uptime", "", ""));
 
   private static final Map<String, String> BINARY_CLASSES =
       Map.of(
@@ -87,11 +97,14 @@ final class DeviceProposal {
           "smoke",
           "smoke");
 
+  private final String base;
   private final List<CustomDevice.Entity> entities = new ArrayList<>();
   private final Set<String> ids = new HashSet<>();
   private CustomDevice.@Nullable Availability availability;
 
-  private DeviceProposal() {}
+  private DeviceProposal(String base) {
+    this.base = base;
+  }
 
   /// Returns the topic below which the other topics of the same device are expected.
   static String baseOf(String topic) {
@@ -110,7 +123,7 @@ final class DeviceProposal {
   static CustomDevice.Entry of(
       String topic, SortedMap<String, String> payloads, Predicate<String> isTaken) {
     String base = baseOf(topic);
-    var proposal = new DeviceProposal();
+    var proposal = new DeviceProposal(base);
     proposal.addTopic(topic, payloads.getOrDefault(topic, ""));
     payloads.forEach(
         (other, payload) -> {
@@ -133,7 +146,6 @@ final class DeviceProposal {
 
   private void addTopic(String topic, String payload) {
     String text = payload.strip();
-    String level = lastLevel(topic);
     if (text.matches("(?i)online|offline|connected|disconnected")) {
       boolean isOnline = text.toLowerCase(Locale.ROOT).endsWith("line");
       availability =
@@ -144,20 +156,30 @@ final class DeviceProposal {
     } else if (text.startsWith("{") || text.startsWith("[")) {
       addMembers(topic, "value_json", "", parsed(text));
     } else {
-      addValue(
-          topic,
-          null,
-          GENERIC.matcher(level).matches() || !baseOf(topic).equals(topic) ? level : "value",
-          text);
+      addValue(topic, null, valueName(topic), text);
     }
+  }
+
+  /// The last level of the base names the device, as in `temperature/kitchen`.
+  private String valueName(String topic) {
+    if (!topic.equals(base)) {
+      return lastLevel(topic);
+    }
+    String parent = lastLevel(topic.substring(0, Math.max(0, topic.lastIndexOf('/'))));
+    return Stream.of(lastLevel(topic), parent)
+        .filter(level -> quantityOf(words(level)) != null)
+        .findFirst()
+        .orElse("value");
   }
 
   /// Also reads the beginning of an object, because a remembered payload can be cut.
   private static @Nullable Object parsed(String json) {
-    Object whole = treeOrNull(json);
-    return whole != null
-        ? whole
-        : treeOrNull(json.substring(0, Math.max(0, json.lastIndexOf(','))) + "}");
+    Object tree = treeOrNull(json);
+    String start = json.substring(0, Math.max(0, json.lastIndexOf(',')));
+    for (int depth = 1; tree == null && depth <= CUT_DEPTH_MAX; depth++) {
+      tree = treeOrNull(start + "}".repeat(depth));
+    }
+    return tree;
   }
 
   private static @Nullable Object treeOrNull(String json) {
@@ -182,16 +204,22 @@ final class DeviceProposal {
             String key = member.toString();
             // These names would be methods of the object.
             boolean isPlain = key.matches("[A-Za-z_]\\w*") && !key.matches("get|keys|values|items");
-            if (!METADATA.matcher(key).matches()) {
+            if (value instanceof Map || !METADATA.matcher(key).matches()) {
               addMembers(
                   topic,
                   expression + (isPlain ? "." + key : "[" + quoted(key) + "]"),
                   key.equals("value") && !name.isEmpty() ? name : name + " " + key,
-                  value);
+                  key.equals("value")
+                          && value instanceof Number
+                          && members.get("unit") instanceof String unit
+                      ? Trees.text(value) + " " + unit
+                      : value);
             }
           });
     } else if (tree != null) {
       addValue(topic, "{{ " + expression + " }}", name, Trees.text(tree));
+    } else if (quantityOf(words(name)) != null) {
+      addValue(topic, "{{ " + expression + " }}", name, ""); // the sensor had no reading
     }
   }
 

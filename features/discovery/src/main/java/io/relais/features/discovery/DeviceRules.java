@@ -89,7 +89,7 @@ final class DeviceRules {
       }
     }
     for (Known candidate : entity.sources().isEmpty() ? List.<Known>of() : known(device.id())) {
-      String name = fieldName(entity, new HashSet<>());
+      String name = fieldName(device, entity, new HashSet<>());
       for (Rule.Mapping field : candidate.rule.fields()) {
         if (field.name().equals(name)
             && candidate.filter.matches(entity.topic())
@@ -156,9 +156,10 @@ final class DeviceRules {
         && topics.stream().noneMatch(NamedFilter.of(rule)::matches);
   }
 
-  static String fieldName(Entity entity, Set<String> taken) {
+  /// A field of a custom device is named after the entity's ID, which stays the same in an edit.
+  static String fieldName(DeviceAnnouncement device, Entity entity, Set<String> taken) {
     taken.add("time");
-    return uniqueName(entity.name(), "_", "value", taken);
+    return uniqueName(device.isCustom() ? entity.id() : entity.name(), "_", "value", taken);
   }
 
   static String uniqueName(String text, String separator, String otherwise, Set<String> taken) {

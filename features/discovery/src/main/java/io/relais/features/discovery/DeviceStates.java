@@ -94,10 +94,15 @@ final class DeviceStates {
             .mapToLong(entity -> entity.liveness().expiresMillis())
             .max()
             .orElse(0);
+    // A home-made sensor often has a will, but never says that it is online.
+    boolean isSendingAgain =
+        device.isCustom()
+            && reported.availability() != ONLINE
+            && seen > millis(values.newest(device.availabilityTopics()));
     Availability availability;
     if (hasExpired(device, values)) {
       availability = OFFLINE;
-    } else if (device.availability().isEmpty()) {
+    } else if (device.availability().isEmpty() || isSendingAgain) {
       availability =
           isWithin(seen, expiresMillis) || (isConnected && isWithin(seen, SILENT_MILLIS))
               ? ONLINE
@@ -136,7 +141,8 @@ final class DeviceStates {
             .availabilityTopics()
             .filter(
                 topic ->
-                    users.getOrDefault(topic, 0L) == 1
+                    device.isCustom()
+                        || users.getOrDefault(topic, 0L) == 1
                         || device.stateTopics().anyMatch(topic::equals));
     return device.entities().isEmpty() || values.newest(deviceTopics) != null;
   }
@@ -145,6 +151,7 @@ final class DeviceStates {
     List<Entity> reported =
         device.entities().stream()
             .filter(entity -> lastMessageMillis(entity, values) != 0)
+            .filter(entity -> !device.isCustom() || entity.commands().isEmpty())
             .toList();
     return !reported.isEmpty() && reported.stream().allMatch(entity -> hasExpired(entity, values));
   }

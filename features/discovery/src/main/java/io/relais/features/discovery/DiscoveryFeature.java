@@ -88,7 +88,7 @@ public final class DiscoveryFeature implements Feature {
                 context.api().audit(),
                 settings.discovery())
             ::addTo);
-    context.declares(discovery.custom);
+    context.declares(new DeclaredDevices(discovery.custom, ownership));
     context.limits(history::limits);
     context.limits(discovery::limits);
     worker = Worker.virtual("discovery", discovery);

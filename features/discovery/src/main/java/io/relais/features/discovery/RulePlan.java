@@ -90,7 +90,7 @@ final class RulePlan {
       List<Field> fields =
           limited(
               group.stream()
-                  .flatMap(entity -> fields(entity, DeviceRules.fieldName(entity, names)))
+                  .flatMap(entity -> fields(entity, DeviceRules.fieldName(device, entity, names)))
                   .toList());
       planned.add(
           new Wanted(
@@ -155,7 +155,8 @@ final class RulePlan {
     added.stream()
         .filter(entity -> !successors.containsValue(entity))
         .forEach(
-            entity -> fields(entity, DeviceRules.fieldName(entity, names)).forEach(fields::add));
+            entity ->
+                fields(entity, DeviceRules.fieldName(device, entity, names)).forEach(fields::add));
     String filter = filter(fields, added);
     // Do not change the filter of a rule that a user has edited.
     if (names.size() > Rule.FIELDS_MAX
@@ -169,8 +170,9 @@ final class RulePlan {
 
   /// For each field of a data rule that no longer receives a value, finds a value of the device (an
   /// entity) to replace it. Returns the replacements by field name. A replacement must have the
-  /// field's unit and name. If the device's topics have changed, an entity also qualifies if it is
-  /// the only one with the same unit and the same template or JSON path.
+  /// field's name and, unless the device is custom, its unit. If the device's topics have changed,
+  /// an entity also qualifies if it is the only one with the same unit and the same template or
+  /// JSON path.
   private Map<String, Entity> successors(Rule rule, List<Field> fields) {
     Map<String, Entity> found = new HashMap<>();
     List<Entity> free = new ArrayList<>(unrecorded);
@@ -182,9 +184,11 @@ final class RulePlan {
               free.stream()
                   .filter(
                       entity ->
-                          requireNonNullElse(field.unit(), "").equals(entity.unit())
+                          ((byName && device.isCustom())
+                                  || requireNonNullElse(field.unit(), "").equals(entity.unit()))
                               && (byName
-                                  ? DeviceRules.fieldName(entity, new HashSet<>()).equals(name)
+                                  ? DeviceRules.fieldName(device, entity, new HashSet<>())
+                                      .equals(name)
                                   : DeviceRules.isDetached(rule, device)
                                       && isReadAlike(field, entity)))
                   .toList();

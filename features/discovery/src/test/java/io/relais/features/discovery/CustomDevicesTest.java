@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.CustomDevice;
+import io.relais.api.DeviceChange;
 import io.relais.api.DeviceControl;
 import io.relais.api.DeviceControl.Action;
 import io.relais.api.DiscoveredDevice;
+import io.relais.api.DiscoveredDevice.Availability;
 import io.relais.api.Json;
+import io.relais.api.ValueStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -21,7 +25,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CustomDevicesTest {
   private static final String TEMPERATURE =
-      "{'id': 't', 'kind': 'value', 'name': 'Temperature', 'topic': 'shed/t', 'unit': '°C'}";
+      "{'id': 'temperature', 'kind': 'value', 'name': 'Temperature', 'topic': 'shed/t', 'unit': '°C'}";
+  private static final String FAN =
+      "{'id': 'fan', 'kind': 'switch', 'name': 'Fan', 'topic': 'shed/fan', 'commandTopic': 'f'}";
+  private static final String WILL = ", 'availability': {'topic': 'shed/status'}";
 
   private final Home home = new Home();
   private final List<String> sent = new ArrayList<>();
@@ -64,6 +71,11 @@ class CustomDevicesTest {
       bme {"a b":{"pressure":101300},"battery":3.7,"t":[1,2],"mode":"eco"} | Bme ONLINE, A b pressure 101300.0Pa, Battery 3.7V, T 1 1.0, T 2 2.0, Mode eco
       plug {"ENERGY":{"Voltage":230,"Power":5}}                           | Plug ONLINE, Energy power 5.0W, Energy voltage 230.0V
       maison/salón/température 20                                         | Salón ONLINE, Température 20.0°C
+      np/motion 1;np/led ON;np/ppt 3                                      | Np ONLINE, Motion true, Led true, Ppt 3.0
+      nt/distance 5;nt/temperature 20                                     | Nt ONLINE, Temperature 20.0°C, Distance 5.0
+      sensors/temperature/kitchen 20                                      | Kitchen ONLINE, Temperature 20.0°C
+      ina {"current_mA":5,"pressure_kPa":101}                             | Ina ONLINE, Current ma 5.0mA, Pressure k pa 101.0kPa
+      dht {"device":{"temp":{"value":70,"unit":"°F"}}}                    | Dht ONLINE, Device temp 70.0°F
       温室/温度 20                                                          | 温度 ONLINE, Value 20.0
       """)
   void a_proposal_reads_the_messages_that_it_was_made_from(String messages, String expected) {
@@ -83,14 +95,14 @@ class CustomDevicesTest {
   @Test
   void a_proposal_gets_a_free_key_and_uses_the_start_of_a_cut_payload() {
     var payloads = new TreeMap<String, String>();
-    payloads.put("shed", "{\"lux\":5,\"lu");
+    payloads.put("shed", "{\"a\":{\"temp\":null,\"lux\":5,\"lu");
 
     CustomDevice.Entry proposal = DeviceProposal.of("shed", payloads, "shed"::equals);
 
     assertThat(proposal.key()).isEqualTo("shed-2");
     assertThat(proposal.definition().entities())
         .extracting(CustomDevice.Entity::unit)
-        .containsExactly("lx");
+        .containsExactly("°C", "lx");
   }
 
   @Test
@@ -107,6 +119,69 @@ class CustomDevicesTest {
 
     assertThat(home.summaries()).containsExactly("Shed OFFLINE");
     assertThat(home.device().ghost()).isFalse();
+  }
+
+  @Test
+  void a_device_with_a_switch_goes_offline_when_its_values_expire() {
+    define(TEMPERATURE + ", " + FAN, WILL + ", 'expireAfterSeconds': 600");
+    home.retain("shed/status online\nshed/t 4\nshed/fan ON");
+
+    home.advance(Duration.ofMinutes(11));
+
+    assertThat(home.device().availability()).isEqualTo(Availability.OFFLINE);
+  }
+
+  @Test
+  void a_value_after_the_will_shows_that_the_device_is_back() {
+    define(TEMPERATURE, WILL);
+    home.retain("shed/t 4\nshed/status offline");
+    assertThat(home.device().availability()).isEqualTo(Availability.OFFLINE);
+
+    home.advance(Duration.ofMinutes(1));
+    home.publish("shed/t", "5", false);
+
+    assertThat(home.summaries()).containsExactly("Shed ONLINE, Temperature 5.0°C");
+    assertThat(home.device().entities().getFirst().status()).isEqualTo(ValueStatus.OK);
+  }
+
+  @Test
+  void a_discovery_message_cannot_turn_the_will_into_that_of_a_gateway() {
+    define("{'id': 'b', 'kind': 'button', 'name': 'B', 'commandTopic': 'b'}", WILL);
+    home.retain(
+        """
+        homeassistant/switch/a/config {"name": "A", "cmd_t": "a", "avty_t": "shed/status"}
+        shed/status online""");
+
+    assertThat(home.summaries()).anyMatch(summary -> summary.startsWith("Shed ONLINE"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Temperature, shed/t, °F", "Inside, barn/t, °C"})
+  void an_edited_value_keeps_its_field(String name, String topic, String unit) {
+    define(TEMPERATURE + ", " + FAN, "");
+    home.history.keep(null, home.announced(), List.of());
+
+    define(
+        TEMPERATURE.replace("Temperature", name).replace("shed/t", topic).replace("°C", unit)
+            + ", "
+            + FAN,
+        "");
+    home.history.keep(null, home.announced(), List.of());
+    home.publish(topic, "70", false);
+
+    assertThat(home.stored).containsOnly(Map.entry("shed.temperature", 70.0));
+  }
+
+  @Test
+  void a_new_name_and_room_are_part_of_the_definition() {
+    define(TEMPERATURE, "");
+
+    home.ownership.change(home.announced(), new DeviceChange("Barn", "Garden", null));
+
+    assertThat(home.discovery.custom.get("shed"))
+        .extracting(CustomDevice::name, CustomDevice::room)
+        .containsExactly("Barn", "Garden");
+    assertThat(home.device().name()).isEqualTo("Barn");
   }
 
   @Test

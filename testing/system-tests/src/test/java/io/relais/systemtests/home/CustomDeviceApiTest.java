@@ -16,7 +16,7 @@ class CustomDeviceApiTest {
   private static final String DEFINITION = "/api/v1/discovery/custom/kitchen";
 
   @RegisterExtension
-  private final EmbeddedRelais relais = EmbeddedRelais.start("tenants.acme.listeners=tcp");
+  private final EmbeddedRelais relais = EmbeddedRelais.start("tenants.acme.listeners=tcp://127.0.0.1:0");
 
   private final Api api = Api.ready(relais);
 
@@ -60,5 +60,23 @@ class CustomDeviceApiTest {
     soon(() -> assertThat(api.get(DEVICE).body()).contains("\"value\":21.5"));
     api.put("/api/v1/declaration", json("{'devices': {}}")).is(200);
     soon(() -> assertThat(api.get("/api/v1/discovery/devices").get("items")).isEmpty());
+  }
+
+  @Test
+  void a_declaration_takes_effect_at_once_and_a_removal_ends_the_confirmation() {
+    String declared =
+        json(
+            "{'devices': {'kitchen': {'name': 'K', 'entities': [{'id': 'b', 'kind': 'button', 'name': 'B', 'command-topic': 'b'}]}}}");
+    api.put("/api/v1/declaration", declared).is(200);
+    String fingerprint =
+        api.get(DEVICE).is(200).get("entities").at("/0/control/fingerprint").asString();
+    String press = json("{'entity': 'b', 'action': 'press', 'confirm': '" + fingerprint + "'}");
+    assertThat(api.post(DEVICE + "/commands", press).status()).isLessThan(300);
+
+    api.put("/api/v1/declaration", json("{'devices': {}}")).is(200);
+    api.post(DEVICE + "/commands", press).is(404);
+    api.put("/api/v1/declaration", declared).is(200);
+
+    api.post(DEVICE + "/commands", json("{'entity': 'b', 'action': 'press'}")).is(409);
   }
 }
