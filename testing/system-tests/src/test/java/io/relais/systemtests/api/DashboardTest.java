@@ -59,7 +59,9 @@ class DashboardTest {
     anonymous.send("GET", "/api/v1/nothing", null, BROWSER).is(401);
     anonymous.send("GET", "/api/nothing", null, BROWSER).is(404);
     anonymous.send("GET", "/assets/nothing.js", null, BROWSER).is(404);
-    anonymous.send("GET", "/health", null, BROWSER).is(404);
+    anonymous.send("GET", "/health/nothing", null, BROWSER).is(404);
+    assertThat(anonymous.send("GET", "/health", null, BROWSER).is(200).text("status"))
+        .isEqualTo("pass");
     anonymous.send("GET", "/metrics", null, BROWSER).is(200);
     anonymous.send("POST", "/clients", "{}", BROWSER).is(405);
   }

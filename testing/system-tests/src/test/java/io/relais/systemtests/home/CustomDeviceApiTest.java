@@ -16,7 +16,8 @@ class CustomDeviceApiTest {
   private static final String DEFINITION = "/api/v1/discovery/custom/kitchen";
 
   @RegisterExtension
-  private final EmbeddedRelais relais = EmbeddedRelais.start("tenants.acme.listeners=tcp://127.0.0.1:0");
+  private final EmbeddedRelais relais =
+      EmbeddedRelais.start("tenants.acme.listeners=tcp://127.0.0.1:0");
 
   private final Api api = Api.ready(relais);
 
