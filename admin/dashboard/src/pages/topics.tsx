@@ -139,13 +139,11 @@ function Live({ filter }: { filter: string }) {
       {tree.dropped > 0 && <Notice tone="warn">{words.dropped(tree.dropped, num(tree.dropped))}</Notice>}
       {tree.passedOver > 0 && <Notice tone="warn">{words.passedOver(num(tree.passedOver), num(tree.topics))}</Notice>}
       {pinned.value.length > 0 && <PinnedTopics tree={tree} chosen={chosen} onChoose={choose} />}
-      {tree.topics === 0 ? (
-        <>
+      {/* The panel keeps its place when the first message arrives, or its open dialog would close. */}
+      <div class={tree.topics === 0 ? "stack" : chosen ? "topics-split is-split" : "topics-split"}>
+        {tree.topics === 0 ? (
           <Card>{state === "connecting" ? <Loading /> : <NothingYet state={state} filter={filter} />}</Card>
-          {chosen && <TopicPanel key={chosen} tree={tree} topic={chosen} onClose={() => choose("")} />}
-        </>
-      ) : (
-        <div class={chosen ? "topics-split is-split" : "topics-split"}>
+        ) : (
           <Card flush>
             <TopicRows
               tree={tree}
@@ -159,13 +157,13 @@ function Live({ filter }: { filter: string }) {
               }
             />
           </Card>
-          {chosen && (
-            <div ref={panel} class="topics-panel">
-              <TopicPanel key={chosen} tree={tree} topic={chosen} onClose={() => choose("")} />
-            </div>
-          )}
-        </div>
-      )}
+        )}
+        {chosen && (
+          <div ref={panel} class={tree.topics === 0 ? undefined : "topics-panel"}>
+            <TopicPanel key={chosen} tree={tree} topic={chosen} onClose={() => choose("")} />
+          </div>
+        )}
+      </div>
       {publishing && <PublishDialog onClose={() => setPublishing(false)} />}
     </Page>
   );

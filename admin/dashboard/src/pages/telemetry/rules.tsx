@@ -88,7 +88,7 @@ export default function Rules() {
             {
               key: "error",
               title: t().system.lastError,
-              width: "16rem",
+              width: "12rem",
               wide: true,
               cell: (one) =>
                 one.lastErrorAt ? (

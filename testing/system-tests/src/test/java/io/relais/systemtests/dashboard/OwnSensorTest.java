@@ -3,6 +3,7 @@ package io.relais.systemtests.dashboard;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.telemetry.Asking.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -142,6 +143,24 @@ class OwnSensorTest {
       assertThat(page).hasURL(visitor.base() + "/rules/plant");
       assertThat(api.get("/api/v1/rules").body())
           .contains("from histor", "from topics", "from alarms", "machine:press", "30.5");
+    }
+  }
+
+  @Test
+  void an_alarm_dialog_stays_open_when_the_first_message_reaches_the_topics_page() {
+    api.put("/api/v1/rules/plant", json("{'filter': 'plant/{machine}'}")).is(204);
+    sensor.publish("plant/press", json("{'bar': 4}"), 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/topics?topic=plant/press").button("Add alarm").click();
+      input(visitor.page(), "Upper limit").fill("7");
+
+      soon(
+          () -> {
+            sensor.publish("plant/press", json("{'bar': 4}"), 1);
+            assertThat(visitor.page().locator(".topics-split").count()).isOne();
+          });
+
+      assertThat(input(visitor.page(), "Upper limit")).hasValue("7");
     }
   }
 }
