@@ -132,6 +132,12 @@ class CustomDevicesTest {
   }
 
   @Test
+  void an_expiry_is_refused_if_the_device_has_only_controls() {
+    assertThatThrownBy(() -> define(FAN, ", 'expireAfterSeconds': 600"))
+        .hasMessageContaining("applies only to a device with a value");
+  }
+
+  @Test
   void a_value_after_the_will_shows_that_the_device_is_back() {
     define(TEMPERATURE, WILL);
     home.retain("shed/t 4\nshed/status offline");

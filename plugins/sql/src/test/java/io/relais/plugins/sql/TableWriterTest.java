@@ -1,0 +1,123 @@
+package io.relais.plugins.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.plugins.sql.SqlTable.Column;
+import io.relais.plugins.sql.SqlTable.Integers;
+import io.relais.plugins.sql.SqlTable.Kind;
+import io.relais.spi.Point;
+import io.relais.spi.Point.Field;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class TableWriterTest {
+  /// Has room for two columns beside the key, and records the changes that it is asked for.
+  private static final class RecordingTable implements SqlTable {
+    final List<Column> columns = new ArrayList<>(List.of(column("xmin", Kind.SYSTEM)));
+    final List<String> changes = new ArrayList<>();
+
+    @Override
+    public String name() {
+      return "plant";
+    }
+
+    @Override
+    public int columnsMax() {
+      return 4;
+    }
+
+    @Override
+    public String identifier(String name) {
+      return name;
+    }
+
+    @Override
+    public List<Column> columns() {
+      return columns;
+    }
+
+    @Override
+    public void create() {
+      columns.addAll(List.of(column(TIME, Kind.OTHER), column(POINT_ID, Kind.NUMBER)));
+    }
+
+    @Override
+    public void rename(String column, String newName) {
+      changes.add("rename " + column + " to " + newName);
+    }
+
+    @Override
+    public void add(List<Addition> added) {
+      added.forEach(addition -> changes.add("add " + addition.column()));
+    }
+
+    @Override
+    public void insertRows(List<String> names, List<Map<String, Object>> rows) {
+      for (Map<String, Object> row : rows) {
+        var values = new TreeMap<>(row);
+        values.keySet().removeAll(List.of(TIME, POINT_ID));
+        changes.add("insert " + values);
+      }
+    }
+
+    @Override
+    public boolean concernsRow(SQLException failure) {
+      return false;
+    }
+  }
+
+  private final RecordingTable table = new RecordingTable();
+
+  private static Column column(String name, Kind kind) {
+    return new Column(name, kind, null, null);
+  }
+
+  private int countIncomplete(Field... fields) throws SQLException {
+    return new TableWriter(table)
+        .insert(List.of(new Point(0, new TreeMap<>(), List.of(fields))))
+        .rejected();
+  }
+
+  @Test
+  void a_system_column_occupies_its_name_but_does_not_count_toward_the_limit() throws SQLException {
+    assertThat(countIncomplete(Field.of("xmin", 1), Field.of("a", 2), Field.of("b", 3))).isOne();
+
+    assertThat(table.changes)
+        .containsExactly("add xmin_number", "add a", "insert {a=2.0, xmin_number=1.0}");
+  }
+
+  @Test
+  void numbers_take_over_the_name_of_a_renamable_text_column() throws SQLException {
+    table.create();
+    table.columns.add(new Column("a", Kind.TEXT, null, SqlTable.RENAMABLE_COMMENT));
+
+    assertThat(countIncomplete(Field.of("a", 2))).isZero();
+
+    assertThat(table.changes).containsExactly("rename a to a_text", "add a", "insert {a=2.0}");
+  }
+
+  @Test
+  void a_number_beyond_an_integer_column_gets_a_column_of_its_own() throws SQLException {
+    table.create();
+    table.columns.add(new Column("a", Kind.NUMBER, Integers.signed(8), null));
+
+    assertThat(countIncomplete(Field.of("a", 127))).isZero();
+    assertThat(countIncomplete(Field.of("a", 128))).isZero();
+
+    assertThat(table.changes)
+        .containsExactly("insert {a=127}", "add a_number", "insert {a_number=128.0}");
+  }
+
+  @Test
+  void a_table_of_another_application_is_refused() {
+    table.columns.add(column("id", Kind.NUMBER));
+
+    assertThatThrownBy(() -> countIncomplete(Field.of("a", 1)))
+        .hasMessageContaining("the table plant lacks the time or point_id column");
+  }
+}
