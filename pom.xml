@@ -49,6 +49,7 @@
     <module>plugins/rabbitmq</module>
     <module>plugins/redis</module>
     <module>plugins/ldap</module>
+    <module>plugins/psk</module>
     <module>admin/dashboard</module>
     <module>admin/server</module>
     <module>dist/server</module>
@@ -108,7 +109,7 @@
     <re2j.version>1.8</re2j.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <acme4j.version>4.0.0</acme4j.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <hivemq-client.version>1.4.2</hivemq-client.version>
     <saslprep.version>2.2</saslprep.version>
     <scram.version>3.2</scram.version>
@@ -418,6 +419,11 @@
       </dependency>
       <dependency>
         <groupId>io.relais</groupId>
+        <artifactId>relais-psk</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
         <artifactId>relais-ldap</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -490,6 +496,11 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bctls-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

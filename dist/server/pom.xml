@@ -63,6 +63,10 @@
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
+      <artifactId>relais-psk</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
       <artifactId>relais-payloads</artifactId>
     </dependency>
     <dependency>

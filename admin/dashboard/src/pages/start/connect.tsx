@@ -29,7 +29,8 @@ export default function Connect() {
   const words = t().start;
   const asked = useListeners();
   const listeners = (asked.data?.items ?? [])
-    .filter((one) => one.transport === "tcp" || one.transport === "tls")
+    // A TLS listener without a certificate has pre-shared keys, which the recipes do not cover.
+    .filter((one) => one.transport === "tcp" || (one.transport === "tls" && one.certificate))
     .sort((a, b) => rank(a) - rank(b));
   const chosen = listeners.find((one) => keyOf(one) === query("listener")) ?? listeners[0];
   return (

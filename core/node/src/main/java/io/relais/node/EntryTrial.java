@@ -38,7 +38,7 @@ public record EntryTrial(Node node) {
   private String listener(ListenerConfiguration candidate) throws IOException {
     Configuration now = node.configuration();
 
-    Listener.verify(Settings.listener(candidate, now, now.admin(), null));
+    Listener.verify(Settings.listener(candidate, now, now.admin(), null, node.plugins().plugins()));
     String place =
         candidate.transport() == Transport.UNIX
             ? socketFile(candidate.bind())

@@ -66,10 +66,16 @@ public final class FileCheck {
       ListenerConfiguration listener = configuration.listeners().get(i);
       if (!isWrittenAtStart(listener.tls())) {
         read(
-            "listeners." + i + ".tls",
+            "listeners." + i + (listener.psk() == null ? ".tls" : ".psk"),
             () ->
                 Listener.verify(
-                    Settings.listener(listener, configuration, configuration.admin(), null)));
+                    Settings.listener(
+                        listener,
+                        configuration,
+                        configuration.admin(),
+                        null,
+                        loaded.schema().plugins()),
+                    warnings::add));
       }
       Path passwordFile = listener.passwordFile();
       if (passwordFile != null) {

@@ -227,7 +227,9 @@ public final class Node implements FeatureHost, AutoCloseable {
     sources.rehashBy(rehashing);
     sources.acceptScram(new DecoySalts(store.documents(), administration::submit));
     sources.onRemoved(administration.access()::onUsersChanged);
-    listeners = new Listeners(broker, clock, options.extensions().tls());
+    listeners =
+        new Listeners(
+            broker, clock, options.extensions().tls(), startup.loaded().schema().plugins());
     tenantMembers =
         new TenantMembers(
             DocumentStore.of(administration),
@@ -406,11 +408,12 @@ public final class Node implements FeatureHost, AutoCloseable {
   }
 
   /// Warns that nobody can connect to a listener while there are no users, unless the listener
-  /// accepts local anonymous clients or takes user names from certificates.
+  /// accepts local anonymous clients or takes user names from certificates or pre-shared keys.
   private static void warnIfClosed(ListenerConfiguration listener) {
     TlsConfiguration tls = listener.tls();
     if (!listener.acceptsLocalAnonymous()
         && listener.proxyTls() != ProxyTls.USERNAME_FROM_CN
+        && (listener.psk() == null || !listener.psk().identityAsUsername())
         && (tls == null || tls.usernameFrom() == UsernameFrom.NONE)) {
       LOG.warn(
           "Nobody can connect to {} yet, because there are no users and anonymous clients are"

@@ -117,6 +117,9 @@ final class LanGuide {
     if (listener.isLocal()) {
       return "";
     }
+    if (listener.psk() != null) {
+      return " (needs a pre-shared key)";
+    }
     if (listener.allowAnonymous()) {
       return " (open to everybody: allow-anonymous is true)";
     }

@@ -215,7 +215,9 @@ public final class Lifecycle implements SessionConnection.Termination {
     if (isOpening()) {
       logRefusal(null, Cause.LEFT_BEFORE_CONNACK);
     } else if (phase == Phase.WAITING && connection.peer().listener().transport().isSecure()) {
-      logRefusal(null, Cause.LEFT_AFTER_TLS);
+      logRefusal(
+          null,
+          connection.peer().listener().psk() == null ? Cause.LEFT_AFTER_TLS : Cause.NO_CONNECT);
     }
   }
 

@@ -1,11 +1,11 @@
 package io.relais.broker.listener;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the first record from a TLS client, then waits for the client's turn in the [TlsQueue]
@@ -13,21 +13,36 @@ import org.jspecify.annotations.Nullable;
 /// disconnects.
 ///
 /// Owner: the channel's loop. Limits: [#BYTES_MAX].
-final class ClientHello extends ChannelInboundHandlerAdapter {
+final class ClientHello<A> extends ChannelInboundHandlerAdapter {
+  /// Continues the handshake with a certificate or with a pre-shared key.
+  interface Responder<A> {
+    /// Does the expensive part of the handshake, outside the event loop.
+    @Nullable A compute(byte[] hello, ByteBufAllocator buffers);
+
+    /// Adds the TLS handlers to the pipeline, and sends the response.
+    ///
+    /// @param answer null if none could be computed
+    /// @return whether the first record has been consumed
+    boolean respond(ChannelHandlerContext ctx, @Nullable A answer);
+
+    /// Frees an answer whose client has disconnected.
+    void discard(A answer);
+  }
+
   /// The maximum number of buffered bytes. The JDK accepts a ClientHello of up to 32 KiB.
   private static final int BYTES_MAX = 40 * 1024;
 
   private final Handshake handshake;
-  private final TlsContexts identity;
+  private final Responder<A> responder;
   private final TlsQueue queue;
   private final ByteBuf bytes = Unpooled.buffer(0, BYTES_MAX);
   // the task that waits in the TlsQueue; null until the first record is complete
   private @Nullable Runnable turn;
   private boolean hadTurn;
 
-  ClientHello(Handshake handshake, TlsContexts identity, TlsQueue queue) {
+  ClientHello(Handshake handshake, Responder<A> responder, TlsQueue queue) {
     this.handshake = handshake;
-    this.identity = identity;
+    this.responder = responder;
     this.queue = queue;
   }
 
@@ -58,29 +73,19 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
     hadTurn = true;
     if (ctx.channel().isActive() && handshake.beginTls()) {
       byte[] hello = ByteBufUtil.getBytes(bytes, 0, HelloRecord.length(bytes));
-      queue.compute(
-          () -> ServerHello.to(hello, identity, ctx.alloc()), answer -> onAnswer(ctx, answer));
+      queue.compute(() -> responder.compute(hello, ctx.alloc()), answer -> onAnswer(ctx, answer));
     }
   }
 
-  /// Adds the TLS handlers to the pipeline, and sends the ServerHello if there is one.
-  ///
-  /// @param answer the precomputed ServerHello, or null if none could be computed. The JDK's TLS
-  ///   engine then reads the input from the start and reports any error to the client
-  private void onAnswer(ChannelHandlerContext ctx, @Nullable ServerHello answer) {
+  private void onAnswer(ChannelHandlerContext ctx, @Nullable A answer) {
     if (!ctx.channel().isActive()) {
       if (answer != null) {
-        answer.discard();
+        responder.discard(answer);
       }
       return;
     }
-    SslHandler tls = answer == null ? identity.context().newHandler(ctx.alloc()) : answer.tls();
-    tls.setHandshakeTimeoutMillis(0); // the Handshake's own deadline covers all steps
-    ctx.pipeline().addLast(new PlainAlert(handshake), tls, new TlsGate(handshake, identity));
-    if (answer != null) {
+    if (responder.respond(ctx, answer)) {
       bytes.skipBytes(HelloRecord.length(bytes));
-      handshake.onServerHello();
-      var unused = ctx.writeAndFlush(answer.records());
     }
     if (bytes.isReadable()) {
       ctx.fireChannelRead(bytes.copy());

@@ -102,7 +102,7 @@ final class Handshake implements HeldMemory.Holder {
   }
 
   void begin() {
-    if (listener.tls() == null && !hold(settings().transport().strangerBytes())) {
+    if (!settings().transport().isSecure() && !hold(settings().transport().strangerBytes())) {
       return;
     }
     if (!settings().proxyProtocol()) {
@@ -134,14 +134,21 @@ final class Handshake implements HeldMemory.Holder {
     address = client;
     secure = encrypted;
     TlsContexts identity = listener.tls();
-    if (identity == null) {
+    PskEngine.Server keys = listener.preSharedKeys();
+    if (identity != null) {
+      awaitHello(new CertificateResponder(this, identity));
+    } else if (keys != null) {
+      awaitHello(new PskResponder(this, keys));
+    } else {
       secured(null);
-      return;
     }
+  }
+
+  private void awaitHello(ClientHello.Responder<?> responder) {
     secure = true;
     channel
         .pipeline()
-        .addLast(new ClientHello(this, identity, listener.tlsQueue(channel.eventLoop())));
+        .addLast(new ClientHello<>(this, responder, listener.tlsQueue(channel.eventLoop())));
   }
 
   /// Counts this client's memory against the budget for clients that have not logged in.
@@ -170,6 +177,15 @@ final class Handshake implements HeldMemory.Holder {
 
   void onServerHello() {
     sentServerCertificate = true;
+  }
+
+  /// @param identity the identity of the pre-shared key that the client has
+  void securedByKey(String identity) {
+    PskSettings psk = settings().psk();
+    if (psk != null && psk.identityAsUsername()) {
+      reportedName = identity;
+    }
+    secured(null);
   }
 
   void secured(@Nullable X509Certificate clientCertificate) {
@@ -248,7 +264,10 @@ final class Handshake implements HeldMemory.Holder {
           switch (refusal) {
             case PROXY -> ProxyHeader.MALFORMED;
             case HTTP -> WebSocketUpgrade.MALFORMED;
-            default -> TlsCauses.of(failure);
+            default ->
+                failure instanceof PskEngine.Failure psk
+                    ? psk.explanation()
+                    : TlsCauses.of(failure);
           });
     }
   }

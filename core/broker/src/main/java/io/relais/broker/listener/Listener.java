@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,6 +75,7 @@ public final class Listener implements AutoCloseable {
   private final AddressRanges trustedProxies;
   private final OriginRule origins;
   private final @Nullable TlsContexts tls;
+  private final PskEngine.@Nullable Server preSharedKeys;
   private final Map<EventLoop, TlsQueue> tlsQueues = new ConcurrentHashMap<>();
   private final Workers tlsThreads;
   private final @Nullable UnixPath unixPath;
@@ -130,7 +132,24 @@ public final class Listener implements AutoCloseable {
   ///
   /// @throws IOException with a message that names the listener, the file and the problem
   public static void verify(ListenerSettings settings) throws IOException {
+    verify(settings, LOG::debug);
+  }
+
+  /// @param warnings receives messages about problems that do not prevent the listener from opening
+  public static void verify(ListenerSettings settings, Consumer<String> warnings)
+      throws IOException {
     var unused = identity(settings);
+    var unusedKeys = preSharedKeys(settings, warnings);
+  }
+
+  private static PskEngine.@Nullable Server preSharedKeys(
+      ListenerSettings settings, Consumer<String> warnings) throws IOException {
+    PskSettings psk = settings.psk();
+    try {
+      return psk == null ? null : psk.engine().open(psk, warnings);
+    } catch (IOException e) {
+      throw new IOException("listener " + settings.name() + ": " + e.getMessage(), e);
+    }
   }
 
   private static @Nullable TlsContexts identity(ListenerSettings settings) throws IOException {
@@ -167,6 +186,7 @@ public final class Listener implements AutoCloseable {
     boolean unix = settings.transport() == Transport.UNIX;
     this.unixPath = unix ? new UnixPath(Path.of(settings.bind())) : null;
     this.tls = identity(settings);
+    this.preSharedKeys = preSharedKeys(settings, LOG::warn);
     if (tls != null) {
       tls.addBoringSsl();
     }
@@ -188,6 +208,9 @@ public final class Listener implements AutoCloseable {
     }
     if (tls != null) {
       tls.watch();
+    }
+    if (preSharedKeys != null) {
+      preSharedKeys.watch();
     }
     LOG.debug("listener {}: {} on {}", settings.name(), settings.transport(), address);
   }
@@ -370,7 +393,9 @@ public final class Listener implements AutoCloseable {
         var unused = accepted.close();
       } else if (relay != null) {
         new Handshake(Listener.this, accepted).beginRelayed(relay.client);
-      } else if (settings.proxyProtocol() || tls != null || settings.transport().isWebSocket()) {
+      } else if (settings.proxyProtocol()
+          || settings.transport().isSecure()
+          || settings.transport().isWebSocket()) {
         new Handshake(Listener.this, accepted).begin();
       } else {
         accepted.attr(Peer.KEY).set(new Peer(remote, remote, null, settings, false));
@@ -454,6 +479,10 @@ public final class Listener implements AutoCloseable {
     return tls;
   }
 
+  PskEngine.@Nullable Server preSharedKeys() {
+    return preSharedKeys;
+  }
+
   TlsQueue tlsQueue(EventLoop loop) {
     return tlsQueues.computeIfAbsent(
         loop,
@@ -520,6 +549,9 @@ public final class Listener implements AutoCloseable {
     tlsThreads.close();
     if (tls != null) {
       tls.close();
+    }
+    if (preSharedKeys != null) {
+      preSharedKeys.close();
     }
   }
 }

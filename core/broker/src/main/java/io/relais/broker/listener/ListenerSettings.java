@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tlsRecordBytes the size up to which packets are combined in one TLS record
 /// @param hasOwnPayloadLimit whether `maximumPacketBytes` comes from this listener's own
 ///   `payload-bytes` setting rather than from the node-wide limit
+/// @param psk the pre-shared keys, which the `tls` transport can use instead of `tls`, or null
 public record ListenerSettings(
     String name,
     Transport transport,
@@ -52,7 +53,8 @@ public record ListenerSettings(
     Duration handshakeTimeout,
     ProxyTls proxyTls,
     int tlsRecordBytes,
-    boolean hasOwnPayloadLimit) {
+    boolean hasOwnPayloadLimit,
+    @Nullable PskSettings psk) {
 
   /// The name of the listener that the bridges of this node connect to.
   public static final String OF_BRIDGES = "(bridges)";
@@ -86,7 +88,11 @@ public record ListenerSettings(
           "path '" + path + "' is not a path such as /mqtt");
     }
     check(
-        transport.isSecure() == (tls != null),
+        psk == null || (transport == Transport.TLS && tls == null),
+        name,
+        "pre-shared keys need the TLS transport, without a certificate");
+    check(
+        transport.isSecure() == (tls != null || psk != null),
         name,
         transport.isSecure()
             ? "transport " + transport + " needs a certificate and a private key"
@@ -113,6 +119,52 @@ public record ListenerSettings(
         "proxy-protocol without trusted-proxies refuses everyone; name the proxies' addresses");
     valid(name, trustedProxies, AddressRanges::parse);
     valid(name, allowedOrigins, OriginRule::of);
+  }
+
+  /// Creates settings without pre-shared keys.
+  public ListenerSettings(
+      String name,
+      Transport transport,
+      String bind,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maximumConnections,
+      int connectionsPerSecond,
+      int maximumPacketBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsSettings tls,
+      boolean anyPath,
+      Reach reach,
+      Duration handshakeTimeout,
+      ProxyTls proxyTls,
+      int tlsRecordBytes,
+      boolean hasOwnPayloadLimit) {
+    this(
+        name,
+        transport,
+        bind,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maximumConnections,
+        connectionsPerSecond,
+        maximumPacketBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        anyPath,
+        reach,
+        handshakeTimeout,
+        proxyTls,
+        tlsRecordBytes,
+        hasOwnPayloadLimit,
+        null);
   }
 
   /// The constructor of release 1.1.0, kept for compatibility.
@@ -310,7 +362,8 @@ public record ListenerSettings(
             handshakeTimeout,
             before.proxyTls,
             tlsRecordBytes,
-            hasOwnPayloadLimit));
+            hasOwnPayloadLimit,
+            before.psk));
   }
 
   private static void check(boolean isValid, String name, String message) {

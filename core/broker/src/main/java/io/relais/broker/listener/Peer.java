@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param secure whether the client uses TLS, to this node or to a trusted proxy
 /// @param forwarded whether there is any sign that the connection came through a proxy, trusted or
 ///   not
-/// @param reportedName the user name that a trusted proxy has taken from the client's certificate
+/// @param reportedName the user name that a trusted proxy has taken from the client's certificate,
+///   or the identity of a pre-shared key if the listener uses it as the user name
 /// @param relayed whether the client is a browser whose connection is relayed through the
 ///   dashboard's HTTP port, see [RelayedClient]
 /// @param foreignOrigin the origin of a web page that the listener does not trust, or null. A
@@ -51,7 +52,8 @@ public record Peer(
     this(address, socketAddress, certificate, listener, secure, false, null, false, null);
   }
 
-  /// Returns the user name that the client's certificate proves, or null if the client must log in.
+  /// Returns the user name that the client's certificate or pre-shared key proves, or null if the
+  /// client must log in.
   public @Nullable String certifiedName() {
     TlsSettings tls = listener.tls();
     return reportedName != null || tls == null ? reportedName : tls.usernameFrom().of(certificate);

@@ -90,11 +90,11 @@ final class TlsQueue {
   }
 
   /// @param callback runs on the loop with the result, or with null if the work has failed
-  void compute(Supplier<@Nullable ServerHello> work, Consumer<@Nullable ServerHello> callback) {
+  <A> void compute(Supplier<@Nullable A> work, Consumer<@Nullable A> callback) {
     computing++;
     threads.execute(
         () -> {
-          ServerHello answer = null;
+          A answer = null;
           try {
             answer = work.get();
           } finally {
@@ -103,7 +103,7 @@ final class TlsQueue {
         });
   }
 
-  private void handBack(@Nullable ServerHello answer, Consumer<@Nullable ServerHello> callback) {
+  private <A> void handBack(@Nullable A answer, Consumer<@Nullable A> callback) {
     if (!loop.isShuttingDown()) {
       loop.execute(
           () -> {

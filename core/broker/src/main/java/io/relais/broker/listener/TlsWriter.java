@@ -26,24 +26,24 @@ public final class TlsWriter {
 
   private final Channel channel;
   private final Allocator allocator;
-  private final ChannelHandlerContext encryptedOutput;
-  private final SSLEngine engine;
+  private final @Nullable SslHandler tls; // null with pre-shared keys
   private final TlsRecords records;
   private final boolean isWebSocket;
   private final int reserveBytes;
 
-  private TlsWriter(Channel channel, Allocator allocator, SslHandler tls) {
+  private TlsWriter(Channel channel, Allocator allocator, @Nullable SslHandler tls) {
     ListenerSettings listener = channel.attr(Peer.KEY).get().listener();
     this.allocator = allocator;
     this.channel = channel;
-    this.encryptedOutput = channel.pipeline().context(tls);
-    this.engine = tls.engine();
+    this.tls = tls;
     this.isWebSocket = listener.transport().isWebSocket();
     this.records = new TlsRecords(listener.tlsRecordBytes(), isWebSocket);
     // Unlike the native engine, the JDK's engine requires room for a full-size record, however
     // small the input is.
     this.reserveBytes =
-        engine instanceof ReferenceCounted ? 0 : engine.getSession().getPacketBufferSize();
+        tls == null || tls.engine() instanceof ReferenceCounted
+            ? 0
+            : tls.engine().getSession().getPacketBufferSize();
   }
 
   /// Creates a writer for the channel. From then on, each buffer that is written to the channel
@@ -53,7 +53,9 @@ public final class TlsWriter {
   public static @Nullable TlsWriter takeOver(Channel channel, Allocator allocator) {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
-      return null;
+      return channel.pipeline().get(PskEncoder.class) == null
+          ? null
+          : new TlsWriter(channel, allocator, null);
     }
     tls.setWrapDataSize(0);
     return new TlsWriter(channel, allocator, tls);
@@ -69,8 +71,8 @@ public final class TlsWriter {
   public void writeAllButLast(ByteBuf packets, byte[] array, boolean isFlushed) {
     int end = packets.writerIndex();
     int at =
-        isFlushed && !isWebSocket && hasMoreThanTwoRecords(array, end)
-            ? encrypt(packets, array)
+        tls != null && isFlushed && !isWebSocket && hasMoreThanTwoRecords(array, end)
+            ? encrypt(tls, packets, array)
             : 0;
     for (int next; (next = records.endOfRecord(array, at, end)) < end; at = next) {
       channel.write(packets.readRetainedSlice(next - packets.readerIndex()), channel.voidPromise());
@@ -87,7 +89,9 @@ public final class TlsWriter {
   /// records.
   ///
   /// @return the start of the first record that is not completely written
-  private int encrypt(ByteBuf packets, byte[] array) {
+  private int encrypt(SslHandler handler, ByteBuf packets, byte[] array) {
+    SSLEngine engine = handler.engine();
+    ChannelHandlerContext encryptedOutput = channel.pipeline().context(handler);
     int end = packets.writerIndex();
     int capacity = records.encryptedBytesMax(end) + reserveBytes;
     ByteBuf encrypted = allocator.allocate(capacity);

@@ -9,6 +9,7 @@ import io.relais.broker.listener.ListenerSettings;
 import io.relais.broker.listener.Transport;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.extension.Plugins;
 import io.relais.node.settings.Settings;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
@@ -64,11 +65,13 @@ public final class Listeners {
   private final Interval errorLog;
   private final Broker broker;
   private final @Nullable SSLContext tls;
+  private final Plugins plugins;
   private volatile List<Open> open = List.of();
   private volatile @Nullable ClientAddress clientAddress;
   private volatile boolean hasStarted;
 
-  public Listeners(Broker broker, Clock clock, @Nullable SSLContext tls) {
+  public Listeners(Broker broker, Clock clock, @Nullable SSLContext tls, Plugins plugins) {
+    this.plugins = plugins;
     this.tls = tls;
     errorLog = new Interval(clock, Duration.ofMinutes(1));
     this.broker = broker;
@@ -158,7 +161,7 @@ public final class Listeners {
       desired.add(
           new ListenerSpec(
               listener,
-              Settings.listener(listener, configuration, admin.admin(), tls),
+              Settings.listener(listener, configuration, admin.admin(), tls, plugins),
               Settings.ackLevel(listener.acknowledge(configuration.mqtt()))));
     }
     List<Open> left = new ArrayList<>(open);

@@ -9,6 +9,8 @@ import io.relais.broker.access.CertificateName;
 import io.relais.broker.access.Rules;
 import io.relais.broker.listener.ClientCertificate;
 import io.relais.broker.listener.ListenerSettings;
+import io.relais.broker.listener.PskEngine;
+import io.relais.broker.listener.PskSettings;
 import io.relais.broker.listener.Reach;
 import io.relais.broker.listener.TlsSettings;
 import io.relais.broker.listener.Transport;
@@ -17,12 +19,14 @@ import io.relais.broker.rewrite.Rewrites;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.broker.view.SlowLimits;
 import io.relais.cluster.Store;
+import io.relais.node.extension.Plugins;
 import io.relais.server.config.Acknowledge;
 import io.relais.server.config.AdminConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.LimitsConfiguration;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
+import io.relais.server.config.PskConfiguration;
 import io.relais.server.config.QueueFull;
 import io.relais.server.config.RewriteConfiguration;
 import io.relais.server.config.RuleConfiguration;
@@ -128,7 +132,8 @@ public final class Settings {
       ListenerConfiguration listener,
       Configuration configuration,
       AdminConfiguration admin,
-      @Nullable SSLContext given)
+      @Nullable SSLContext given,
+      Plugins plugins)
       throws IOException {
     List<String> origins = new ArrayList<>(listener.allowedOrigins());
     if (listener.transport().isWebSocket()) {
@@ -155,7 +160,20 @@ public final class Settings {
         listener.handshakeTimeout(),
         listener.proxyTls(),
         listener.tlsRecordBytes(),
-        listener.payloadBytes() != 0);
+        listener.payloadBytes() != 0,
+        psk(listener.psk(), plugins));
+  }
+
+  private static @Nullable PskSettings psk(@Nullable PskConfiguration psk, Plugins plugins)
+      throws IOException {
+    return psk == null
+        ? null
+        : new PskSettings(
+            psk.file(),
+            psk.hint(),
+            psk.identityAsUsername(),
+            plugins.require(
+                PskEngine.class, "Pre-shared keys need io.relais:relais-psk on the class path"));
   }
 
   private static Reach reach(ListenerConfiguration listener, List<ListenerConfiguration> all) {

@@ -71,7 +71,8 @@ public record ListenerConfiguration(
                     + " itself, the dashboard and loopback are always allowed. `null` and `file://` allow local files, but any website can send `null`. `*` allows any origin.",
             defaultValue = "")
         List<String> allowedOrigins,
-    @Key("Certificates. Required for the `tls` and `secure-websocket` transports.")
+    @Key(
+            "Certificates. Required for the `tls` and `secure-websocket` transports, unless `psk` is set.")
         @Nullable TlsConfiguration tls,
     @Key("Acknowledgement level on this listener. Default: `mqtt.acknowledge`.")
         @Applies(Effect.CONNECT)
@@ -142,7 +143,11 @@ public record ListenerConfiguration(
             defaultValue = "2KiB")
         @Applies(Effect.CONNECT)
         @NewKey(5)
-        int tlsRecordBytes) {
+        int tlsRecordBytes,
+    @Key(
+            "[Pre-shared keys](tls.md#pre-shared-keys), which the `tls` transport can use instead of certificates.")
+        @NewKey(7)
+        @Nullable PskConfiguration psk) {
 
   static final String ALL = "all";
 
@@ -243,7 +248,17 @@ public record ListenerConfiguration(
             + Spelling.kebab(transport),
         "transport");
     violations.require(
-        !transport.isSecure() || tls != null,
+        psk == null || transport == Transport.TLS,
+        "psk",
+        "works only with the tls transport; this listener uses " + Spelling.kebab(transport),
+        "transport");
+    violations.require(
+        psk == null || tls == null,
+        "psk",
+        "cannot be combined with tls; use one listener for pre-shared keys, and another for certificates",
+        "tls");
+    violations.require(
+        !transport.isSecure() || tls != null || psk != null,
         "transport",
         "is %s, which needs a tls section with certificate and key, or with acme: true"
             .formatted(Spelling.kebab(transport)),
@@ -255,6 +270,66 @@ public record ListenerConfiguration(
             + Spelling.kebab(transport),
         "transport");
     violations.throwIfAny();
+  }
+
+  /// Creates a listener without pre-shared keys.
+  public ListenerConfiguration(
+      String bind,
+      Transport transport,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maxConnections,
+      int connectionRate,
+      int payloadBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsConfiguration tls,
+      @Nullable Acknowledge acknowledge,
+      @Nullable String name,
+      boolean anyPath,
+      SocketDomain socketDomain,
+      @Nullable String bindInterface,
+      List<String> userSources,
+      @Nullable Path passwordFile,
+      boolean allowRemoteAnonymous,
+      Duration handshakeTimeout,
+      ProxyTls proxyTls,
+      boolean onlyWhenReady,
+      boolean tenantsOnly,
+      boolean useUsernameAsClientId,
+      int tlsRecordBytes) {
+    this(
+        bind,
+        transport,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maxConnections,
+        connectionRate,
+        payloadBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        acknowledge,
+        name,
+        anyPath,
+        socketDomain,
+        bindInterface,
+        userSources,
+        passwordFile,
+        allowRemoteAnonymous,
+        handshakeTimeout,
+        proxyTls,
+        onlyWhenReady,
+        tenantsOnly,
+        useUsernameAsClientId,
+        tlsRecordBytes,
+        null);
   }
 
   /// Kept for compatibility with release 1.1.0.

@@ -11,6 +11,7 @@ import io.relais.broker.access.Policy;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
+import io.relais.node.extension.Plugins;
 import io.relais.node.settings.Settings;
 import io.relais.node.settings.TenancySettings;
 import io.relais.runtime.Clock;
@@ -53,7 +54,7 @@ class ListenersTest {
           Policy.OPEN,
           "test");
 
-  private final Listeners listeners = new Listeners(broker, Clock.SYSTEM, null);
+  private final Listeners listeners = new Listeners(broker, Clock.SYSTEM, null, Plugins.NONE);
 
   @BeforeEach
   void open() throws IOException {

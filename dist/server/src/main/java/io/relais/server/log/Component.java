@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The parts of Relais that can have their own log level. A logger belongs to the first component
 /// that lists one of its enclosing packages, so a subpackage must come before its parent package.
 enum Component {
-  LISTENERS("broker.listener"),
+  LISTENERS("broker.listener", "plugins.psk"),
   ACCESS("broker.access"),
   WEBHOOKS("features.webhooks"),
   MQTT("broker"),

@@ -4,6 +4,7 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
+import io.relais.testkit.Commands;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.Link;
 import io.relais.testkit.MqttSocket;
@@ -61,7 +62,7 @@ final class Probes implements AutoCloseable {
 
   /// Tries to connect to a listener in various ways.
   ///
-  /// @param kind `tcp`, `tls`, `ws`, `wss` or `unix`
+  /// @param kind `tcp`, `tls`, `psk`, `ws`, `wss` or `unix`
   void probeListener(String listener, String kind, int port, Path socket) {
     var at = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
     switch (kind) {
@@ -86,6 +87,15 @@ final class Probes implements AutoCloseable {
               options -> options);
         }
       }
+      case "psk" -> {
+        connect(listener + "-plain", () -> Link.tcp(at), options -> options);
+        String right = "--psk-identity device --psk deadbeef";
+        publish(listener + "-key-anonymous", port, right);
+        publish(listener + "-key-ann", port, right + " -u ann -P 'of ann'");
+        publish(listener + "-key-impostor", port, right + " -u ann -P guess");
+        publish(listener + "-wrong-key", port, "--psk-identity device --psk deadbeee");
+        publish(listener + "-wrong-identity", port, "--psk-identity other --psk deadbeef");
+      }
       case "ws" -> {
         logIn(listener + "-ws", () -> Link.tcp(at).webSocket("localhost", "/", List.of("mqtt")));
         connect(
@@ -101,6 +111,15 @@ final class Probes implements AutoCloseable {
                       .webSocket("localhost", "/ws", List.of("mqtt")));
       case "unix" -> logIn(listener + "-unix", () -> Link.unix(socket));
       default -> throw new IllegalArgumentException(kind);
+    }
+  }
+
+  /// Tries a login with `mosquitto_pub`, because the JDK has no pre-shared keys.
+  private void publish(String id, int port, String options) {
+    String script =
+        "mosquitto_pub -h 127.0.0.1 -p %d -t a -m x -d %s 2>&1 || true".formatted(port, options);
+    if (Commands.run("sh", "-c", script).contains("received CONNACK (0)")) {
+      allowed.add(id + " connects");
     }
   }
 

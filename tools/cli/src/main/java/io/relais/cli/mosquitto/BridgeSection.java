@@ -127,7 +127,7 @@ final class BridgeSection {
             : entries.isEmpty()
                 ? "it has no usable topic"
                 : unused.containsKey("bridge_psk")
-                    ? "Relais does not support TLS with pre-shared keys; use certificates"
+                    ? "Bridges do not support TLS with pre-shared keys; use certificates"
                     : null;
     if (problem != null) {
       report.leaveOut(connection, connection.value() + " is NOT imported: " + problem);

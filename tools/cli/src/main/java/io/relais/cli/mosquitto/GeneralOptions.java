@@ -48,7 +48,6 @@ final class GeneralOptions {
           needless(
               "pid_file",
               "the process stays in the foreground, so its parent knows the process ID"),
-          needless("psk_file", "only a listener with psk_hint uses it"),
           needless("set_tcp_nodelay", "it is always set"),
           needless("user", "the process runs as the user who starts it"),
           needless("websockets_headers_size", "Relais has its own header size limit"),

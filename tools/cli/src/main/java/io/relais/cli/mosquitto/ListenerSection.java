@@ -52,7 +52,13 @@ final class ListenerSection {
 
   /// The options that apply to all listeners, unless `per_listener_settings` is on.
   static final Set<String> ACCESS_OPTIONS =
-      Set.of("acl_file", "allow_anonymous", "password_file", "plugin", "plugin_opt_config_file");
+      Set.of(
+          "acl_file",
+          "allow_anonymous",
+          "password_file",
+          "plugin",
+          "plugin_opt_config_file",
+          "psk_file");
 
   private final @Nullable Line line;
   private final Map<String, Line> options = new LinkedHashMap<>();
@@ -114,7 +120,11 @@ final class ListenerSection {
     boolean isUnix = address(entry);
     boolean isWebSocket = choice("protocol", "mqtt", "websockets").equals("websockets");
     boolean isSecure = options.containsKey("certfile") && options.containsKey("keyfile");
-    findObstacles(isSecure, isUnix && (isSecure || isWebSocket));
+    boolean hasKeys = options.containsKey("psk_hint");
+    if (hasKeys) {
+      findPskObstacles(isSecure, isWebSocket);
+    }
+    findObstacles(isSecure, isUnix && (isSecure || hasKeys || isWebSocket));
     if (!obstacles.isEmpty()) {
       obstacles.forEach(
           (cause, reason) ->
@@ -127,7 +137,7 @@ final class ListenerSection {
         "transport",
         isWebSocket
             ? isSecure ? "secure-websocket" : "websocket"
-            : isUnix ? "unix" : isSecure ? "tls" : "tcp");
+            : isUnix ? "unix" : isSecure || hasKeys ? "tls" : "tcp");
     if (isWebSocket) {
       entry.put("any-path", true);
       entry.put("allowed-origins", List.of("*"));
@@ -150,6 +160,8 @@ final class ListenerSection {
     }
     if (isSecure) {
       entry.put("tls", tls(report));
+    } else if (hasKeys) {
+      entry.put("psk", psk(report));
     } else {
       for (String key : List.of("certfile", "keyfile", "cafile", "capath", "crlfile")) {
         noteIfSet(
@@ -233,9 +245,6 @@ final class ListenerSection {
   }
 
   private void findObstacles(boolean isSecure, boolean isUnusualSocket) throws IOException {
-    obstructIfSet(
-        "psk_hint",
-        "asks for TLS with pre-shared keys, which Relais lacks; use certificates or passwords");
     obstructIfSet("tls_engine", "has no counterpart: Relais reads its key from a file");
     if (choice("tls_keyform", "pem", "engine").equals("engine")) {
       obstructIfSet("tls_keyform", "engine has no counterpart: Relais reads its key from a file");
@@ -255,7 +264,9 @@ final class ListenerSection {
       obstructIfSet("require_certificate", "needs certfile, keyfile, and cafile or capath");
     }
     for (String key : List.of("use_identity_as_username", "use_subject_as_username")) {
-      if (flag(key) && !checksCertificates) {
+      boolean namesByKey =
+          key.equals("use_identity_as_username") && options.containsKey("psk_hint");
+      if (flag(key) && !checksCertificates && !namesByKey) {
         obstructIfSet(key, "needs require_certificate true");
       }
     }
@@ -278,6 +289,37 @@ final class ListenerSection {
           plugin,
           "is used together with password_file or acl_file, and Relais cannot combine them; remove one or the other");
     }
+  }
+
+  private void findPskObstacles(boolean hasCertificate, boolean isWebSocket) throws IOException {
+    if (hasCertificate || isWebSocket) {
+      obstructIfSet(
+          "psk_hint",
+          "cannot be combined with %s in Relais; give the pre-shared keys their own listener"
+              .formatted(hasCertificate ? "certfile" : "websockets"));
+    } else if (!options.containsKey("psk_file")) {
+      obstructIfSet(
+          "psk_hint", "needs psk_file, because Relais reads pre-shared keys only from a file");
+    }
+    if (word("tls_version", "").equalsIgnoreCase("tlsv1.3")) {
+      obstructIfSet("tls_version", "excludes TLS 1.2, which Relais needs for pre-shared keys");
+    }
+  }
+
+  private Map<String, Object> psk(Report report) throws IOException {
+    Map<String, Object> psk = new LinkedHashMap<>();
+    putPath("psk_file", psk, "file");
+    psk.put("hint", required("psk_hint").value());
+    if (flag("use_identity_as_username")) {
+      psk.put("identity-as-username", true);
+    }
+    for (String key : List.of("ciphers", "ciphers_tls1.3")) {
+      noteIfSet(
+          key,
+          "has no counterpart for pre-shared keys; docs/tls.md lists the cipher suites that Relais offers",
+          report);
+    }
+    return psk;
   }
 
   private Map<String, Object> tls(Report report) throws IOException {

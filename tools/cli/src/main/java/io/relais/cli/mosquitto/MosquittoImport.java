@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,18 @@ public final class MosquittoImport {
         access.add(listener, entry);
       }
     }
+    listeners.stream()
+        .map(listener -> listener.option("psk_file"))
+        .filter(Objects::nonNull)
+        .distinct()
+        .filter(
+            keys ->
+                listeners.stream()
+                    .noneMatch(
+                        listener ->
+                            listener.option("psk_hint") != null
+                                && keys.equals(listener.option("psk_file"))))
+        .forEach(keys -> report.note(keys, "is not needed: only a listener with psk_hint uses it"));
     root.put("listeners", entries);
     root.put("limits", general.limits(importedListeners));
     access.addTo(root, file);
