@@ -25,6 +25,12 @@ public final class Devices {
     return adminExecutor.queryLoops(loop -> loop.devices().all());
   }
 
+  /// Returns the records that have sampled messages. Unlike [#remembered], the result includes
+  /// departed clients that had no client ID of their own.
+  public CompletableFuture<List<DeviceFacts>> samples() {
+    return adminExecutor.queryLoops(loop -> loop.devices().samples());
+  }
+
   /// Returns the current connection and past activity of each of these client IDs. Unknown IDs are
   /// omitted.
   public CompletableFuture<List<DeviceFacts>> of(List<String> clientIds) {

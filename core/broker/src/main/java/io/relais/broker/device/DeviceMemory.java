@@ -40,6 +40,7 @@ public final class DeviceMemory {
   private final FairTable anonymousVisits;
   private final FairTable anonymousMessages;
   private final List<FairTable> tables;
+  private final FairTable unnamedMessages; // of clients whose generated ID is forgotten
   private int valuesLeft = VALUES_PER_SECOND;
   private int refusalsLeft = REFUSALS_PER_SECOND;
 
@@ -50,6 +51,7 @@ public final class DeviceMemory {
     userMessages = new FairTable(bytes);
     anonymousVisits = new FairTable(bytes);
     anonymousMessages = new FairTable(bytes);
+    unnamedMessages = new FairTable(bytes / 8);
     tables = List.of(refusedLogins, userVisits, userMessages, anonymousVisits, anonymousMessages);
   }
 
@@ -148,13 +150,17 @@ public final class DeviceMemory {
 
   /// Forgets a client ID that the broker generated, because it will never be used again. If one of
   /// the client's messages was refused, the record of that refusal is kept under the placeholder ID
-  /// [#UNNAMED].
+  /// [#UNNAMED]. Its sampled messages are kept only for [#samples].
   public void onUnnamedLeft(Client client) {
     addPendingSamples();
     FairTable table = client.username() == null ? anonymousMessages : userMessages;
     List<DeviceFacts> facts = table.get(client.clientId()).toList();
     forget(client.clientId());
     for (DeviceFacts part : facts) {
+      if (!part.values().isEmpty()) {
+        unnamedMessages.add(
+            client.network(), new DeviceFacts(UNNAMED, List.of(), part.values(), null, null));
+      }
       if (part.refusedMessage() != null) {
         table.add(
             client.network(),
@@ -172,6 +178,15 @@ public final class DeviceMemory {
   public List<DeviceFacts> of(List<String> clientIds) {
     addPendingSamples();
     return tables.stream().flatMap(table -> clientIds.stream().flatMap(table::get)).toList();
+  }
+
+  /// Returns the records that have sampled messages, including those of departed clients with a
+  /// generated ID.
+  public List<DeviceFacts> samples() {
+    addPendingSamples();
+    List<DeviceFacts> all = new ArrayList<>();
+    List.of(userMessages, anonymousMessages, unnamedMessages).forEach(table -> table.copyTo(all));
+    return all;
   }
 
   /// Like [#of], but for all client IDs.

@@ -48,6 +48,21 @@ class DeviceMemoryTest {
   }
 
   @Test
+  void the_messages_of_a_generated_client_id_outlive_it_without_making_a_device() {
+    for (int i = 0; i < 1_000; i++) {
+      Client once = client("relais-" + i, null, 1);
+      memory.onValue(once, i, "shed", new byte[] {1}, 0, 1);
+      memory.onUnnamedLeft(once);
+    }
+
+    assertThat(memory.all()).isEmpty();
+    assertThat(memory.samples())
+        .flatMap(DeviceFacts::values)
+        .map(DeviceFacts.Value::millis)
+        .containsExactly(999L);
+  }
+
+  @Test
   void only_the_newest_topics_and_whole_characters_are_kept() {
     byte[] payload = "€".repeat(1_000).getBytes(UTF_8);
 

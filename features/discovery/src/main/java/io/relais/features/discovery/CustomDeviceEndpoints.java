@@ -105,7 +105,7 @@ record CustomDeviceEndpoints(
   private Items<CustomDevice.Sample> topics(Call call) {
     call.caller().needs(Role.OPERATOR, Caller.PAYLOADS);
     NavigableMap<String, String> payloads =
-        new TreeMap<>(seen.containing(requireNonNullElse(call.query("filter"), "")));
+        new TreeMap<>(seen.withRetained(requireNonNullElse(call.query("filter"), "")));
     return Pages.of(
         payloads.navigableKeySet(),
         call,

@@ -5,11 +5,9 @@ import static java.util.function.Predicate.not;
 import io.relais.broker.Tap;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.DocumentStore;
-import io.relais.broker.device.DeviceFacts;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Taps;
-import io.relais.protocol.TopicTree;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.Worker;
@@ -32,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -60,7 +59,7 @@ final class Discovery implements Worker.Task {
   final CustomDevices custom;
   private final DocumentStore store;
   private final Taps taps;
-  private final Supplier<List<DeviceFacts>> clients;
+  private final Function<List<String>, List<EarlyValues.Value>> earlyValues;
   private final Supplier<Selection> selections;
   private final KeptTopics keptTopics;
   private final Clock clock;
@@ -87,11 +86,11 @@ final class Discovery implements Worker.Task {
 
   private long sweptMillis;
 
-  /// @param clients supplies what the broker remembers about its clients
+  /// @param earlyValues see [EarlyValues#of]
   Discovery(
       DocumentStore store,
       Taps taps,
-      Supplier<List<DeviceFacts>> clients,
+      Function<List<String>, List<EarlyValues.Value>> earlyValues,
       Supplier<Selection> selections,
       Supplier<Tenancy> tenancy,
       Clock clock,
@@ -99,7 +98,7 @@ final class Discovery implements Worker.Task {
       long memoryBytes) {
     this.store = store;
     this.taps = taps;
-    this.clients = clients;
+    this.earlyValues = earlyValues;
     this.selections = selections;
     keptTopics = new KeptTopics(store);
     this.clock = clock;
@@ -306,7 +305,7 @@ final class Discovery implements Worker.Task {
     eachRetained(filter, PAGE, consumer);
   }
 
-  private void eachRetained(String filter, int max, BiConsumer<String, LastMessage> consumer) {
+  void eachRetained(String filter, int max, BiConsumer<String, LastMessage> consumer) {
     String after = null;
     for (int read = 0; read < max && (read == 0 || after != null); read += PAGE) {
       RetainedPage page = BrokerAnswers.await(taps.retained(filter, after, PAGE));
@@ -381,23 +380,16 @@ final class Discovery implements Worker.Task {
       taps.tap(topic, topicTap);
     }
     added.forEach(topic -> eachRetained(topic, (unused, message) -> remember(topic, message)));
-    // A device may send its first values before Relais listens to its topics. Take such values from
-    // the broker's memory of what each client has published.
-    var silent = new TopicTree<String>();
-    added.stream()
-        .filter(topic -> messages.get(topic) == null)
-        .forEach(topic -> silent.put(topic, topic));
-    for (DeviceFacts client : clients.get()) {
-      for (DeviceFacts.Value value : client.values()) {
-        if (value.payloadBytes() == value.payload().length) {
-          silent.match(
-              value.topic(),
-              topic ->
-                  remember(
-                      topic,
-                      new LastMessage(
-                          value.payload(), value.millis(), client.clientId(), false, List.of())));
-        }
+    List<String> silent = added.stream().filter(topic -> messages.get(topic) == null).toList();
+    if (silent.isEmpty()) {
+      return;
+    }
+    for (EarlyValues.Value value : earlyValues.apply(silent)) {
+      LastMessage known = messages.get(value.topic());
+      if (known == null || known.millis() < value.millis()) {
+        remember(
+            value.topic(),
+            new LastMessage(value.payload(), value.millis(), value.clientId(), false, List.of()));
       }
     }
   }

@@ -44,7 +44,7 @@ public final class DiscoveryFeature implements Feature {
         new Discovery(
             context.documents(),
             context.taps(),
-            () -> BrokerAnswers.await(broker.devices().remembered()),
+            new EarlyValues(broker.devices(), context.api().questions())::of,
             choices::selection,
             broker.access()::tenancy,
             context.clock(),

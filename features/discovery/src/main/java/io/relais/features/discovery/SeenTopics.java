@@ -17,9 +17,12 @@ import java.util.TreeMap;
 /// Finds the last messages that the nodes remember of their clients, as the start of a custom
 /// device. Topics that a device already uses are left out.
 ///
-/// Owner: any thread that may block. Limits: each node contributes its newest [#TOPICS_MAX] topics.
+/// Owner: any thread that may block. Limits: each node contributes its newest [#TOPICS_MAX] topics,
+/// and a search reads [#RETAINED_MAX] retained messages.
 final class SeenTopics {
   private static final int TOPICS_MAX = 200;
+  private static final int RETAINED_MAX = 2_000;
+  private static final int PAYLOAD_BYTES_MAX = 512;
 
   /// @param text what a topic must contain, ignoring case
   record Search(String text) {}
@@ -55,9 +58,28 @@ final class SeenTopics {
     return payloads;
   }
 
+  /// Like [#containing], but adds topics that have only a retained message, as after a restart.
+  SortedMap<String, String> withRetained(String text) {
+    SortedMap<String, String> payloads = containing(text);
+    String wanted = text.toLowerCase(Locale.ROOT);
+    int sizeMax = payloads.size() + TOPICS_MAX;
+    discovery.eachRetained(
+        "#",
+        RETAINED_MAX,
+        (topic, message) -> {
+          if (payloads.size() < sizeMax
+              && topic.toLowerCase(Locale.ROOT).contains(wanted)
+              && isFree(topic)) {
+            int bytes = Math.min(message.payload().length, PAYLOAD_BYTES_MAX);
+            payloads.putIfAbsent(topic, new String(message.payload(), 0, bytes, UTF_8));
+          }
+        });
+    return payloads;
+  }
+
   private Found findLocally(Search request) {
     Map<String, DeviceFacts.Value> newest = new HashMap<>();
-    for (DeviceFacts client : BrokerAnswers.await(broker.devices().remembered())) {
+    for (DeviceFacts client : BrokerAnswers.await(broker.devices().samples())) {
       for (DeviceFacts.Value value : client.values()) {
         if (value.topic().toLowerCase(Locale.ROOT).contains(request.text)
             && isFree(value.topic())) {

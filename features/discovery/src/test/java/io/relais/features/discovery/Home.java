@@ -68,7 +68,7 @@ final class Home implements DeviceHistory.Recorder {
         new Discovery(
             store,
             taps,
-            List::of,
+            _ -> List.of(),
             choices::selection,
             () -> tenancy,
             store.clock,

@@ -3,6 +3,7 @@ package io.relais.systemtests.api;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
 import io.relais.manager.host.Programs;
@@ -96,6 +97,30 @@ class RelaisCtlTest {
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("ends within a minute").isTrue();
     return new CommandResult(
         process.exitValue(), Files.readString(out, UTF_8), Files.readString(err, UTF_8));
+  }
+
+  @Test
+  void a_custom_device_is_added_from_the_message_of_a_client_that_has_left() throws IOException {
+    var key = Map.of("RELAIS_KEY", String.valueOf(Api.ready(relais).token()));
+    try (var sensor = clients.open(MQTT_5)) {
+      sensor.connect("", options -> options);
+      sensor.publish("shed/temperature", "7.5", 1);
+    }
+    await().until(() -> !ctl(key, "clients").out().contains("relais-"));
+
+    CommandResult added = ctl(key, "custom-devices", "add", "shed/temperature").assertSuccess();
+    assertThat(added.out()).contains("saved shed: Temperature");
+    assertThat(added.err()).isEmpty();
+    assertThat(ctl(key, "custom-devices", "add", "sehd/humidity").assertSuccess().err())
+        .contains("no value", "sehd/humidity");
+
+    Path file =
+        Files.writeString(
+            folder.resolve("shed.json"),
+            ctl(key, "custom-devices", "show", "shed").out().replace("\"Shed\"", "\"Barn\""));
+    ctl(key, "custom-devices", "set", "shed", file.toString()).assertSuccess();
+    ctl(key, "custom-devices", "remove", "sehd").assertSuccess();
+    assertThat(ctl(key, "custom-devices").out()).contains("Barn").doesNotContain("sehd");
   }
 
   @Test

@@ -64,6 +64,16 @@ class CustomDeviceApiTest {
   }
 
   @Test
+  void a_topic_that_has_only_a_retained_message_is_offered() {
+    api.post("/api/v1/publish", json("{'topic': 'Shed/door', 'payload': 'open', 'retain': true}"))
+        .is(200);
+
+    assertThat(api.get("/api/v1/discovery/topics?filter=shed").body())
+        .contains("Shed/door", "open");
+    assertThat(api.get("/api/v1/discovery/topics?filter=barn").get("items")).isEmpty();
+  }
+
+  @Test
   void a_declaration_takes_effect_at_once_and_a_removal_ends_the_confirmation() {
     String declared =
         json(

@@ -65,7 +65,14 @@ final class CustomDeviceCommands implements Callable<Integer> {
           if (dryRun) {
             print(apiOptions, definition);
           } else {
-            put(apiOptions, api, proposal.get("key").stringValue(), definition, true);
+            JsonNode device =
+                put(apiOptions, api, proposal.get("key").stringValue(), definition, true);
+            if (device
+                .get("entities")
+                .valueStream()
+                .noneMatch(entity -> entity.hasNonNull("value"))) {
+              apiOptions.warn("the device has no value yet; check that it publishes to " + topic);
+            }
           }
         });
   }
@@ -115,7 +122,7 @@ final class CustomDeviceCommands implements Callable<Integer> {
         });
   }
 
-  private static void put(
+  private static JsonNode put(
       ApiOptions apiOptions, ApiClient api, String key, JsonNode definition, boolean isNew)
       throws IOException {
     JsonNode device =
@@ -136,6 +143,7 @@ final class CustomDeviceCommands implements Callable<Integer> {
                         .valueStream()
                         .map(entity -> entity.get("name").asString())
                         .toList())));
+    return device;
   }
 
   private static void print(ApiOptions apiOptions, JsonNode definition) {

@@ -1,0 +1,75 @@
+package io.relais.features.discovery;
+
+import io.relais.broker.Devices;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.device.DeviceFacts;
+import io.relais.protocol.TopicTree;
+import io.relais.rest.NodeRpc;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Finds the values that a device sent before Relais listened to its topics, among the messages
+/// that the nodes have sampled.
+///
+/// Owner: any thread that may block. Limits: other nodes are queried for [#REMOTE_TOPICS_MAX]
+/// topics at most.
+final class EarlyValues {
+  private static final int REMOTE_TOPICS_MAX = 1_000;
+  private static final int REMOTE_TOPIC_CHARS_MAX = 256;
+
+  /// @param topics the topics of devices, which may contain `+`
+  record Search(List<String> topics) {}
+
+  /// @param topic the entry of the [Search] that the message matches
+  @SuppressWarnings("ArrayRecordComponent") // values are never compared
+  record Value(String topic, byte[] payload, long millis, String clientId) {}
+
+  record Found(List<Value> values) {}
+
+  private final Devices devices;
+  private final NodeRpc rpc;
+  private final NodeRpc.Question<Search, Found> search;
+
+  EarlyValues(Devices devices, NodeRpc rpc) {
+    this.devices = devices;
+    this.rpc = rpc;
+    search = rpc.define("early-values", Search.class, Found.class, this::findLocally);
+  }
+
+  /// Returns the newest message of each topic from each node that responds.
+  List<Value> of(List<String> topics) {
+    List<String> remote =
+        topics.stream()
+            .filter(topic -> topic.length() <= REMOTE_TOPIC_CHARS_MAX)
+            .limit(REMOTE_TOPICS_MAX)
+            .toList();
+    return search
+        .askOthers(new Search(remote), NodeRpc.SHORT_TIMEOUT)
+        .with(rpc.self(), findLocally(new Search(topics)))
+        .answers()
+        .stream()
+        .flatMap(found -> found.values.stream())
+        .toList();
+  }
+
+  private Found findLocally(Search request) {
+    var wanted = new TopicTree<String>();
+    request.topics.forEach(topic -> wanted.put(topic, topic));
+    Map<String, Value> newest = new HashMap<>();
+    for (DeviceFacts client : BrokerAnswers.await(devices.samples())) {
+      for (DeviceFacts.Value sample : client.values()) {
+        if (sample.payloadBytes() == sample.payload().length) {
+          wanted.match(
+              sample.topic(),
+              topic ->
+                  newest.merge(
+                      topic,
+                      new Value(topic, sample.payload(), sample.millis(), client.clientId()),
+                      (a, b) -> a.millis > b.millis ? a : b));
+        }
+      }
+    }
+    return new Found(List.copyOf(newest.values()));
+  }
+}
