@@ -1,5 +1,5 @@
 import { Network } from "lucide";
-import { isEverywhere, isLoopback, urlOf } from "../api/addresses";
+import { hostOf, isEverywhere, isLoopback, parts, urlOf } from "../api/addresses";
 import { call } from "../api/call";
 import { ownNode } from "../api/cluster";
 import { may } from "../api/session";
@@ -111,7 +111,8 @@ function One({ of, editor }: { of: Listener; editor: Editor }) {
               </State>,
             ],
             [words.connections, <span class="num">{num(of.connections)}</span>],
-            [
+            !!of.psk && [words.psk, of.psk === "with-login" ? words.pskWithLogin : words.pskAsUsername],
+            of.psk !== "identity-as-username" && [
               words.anonymous,
               <State tone={of.allowAnonymous && !local ? "warn" : "good"}>
                 {of.allowAnonymous ? words.anonymousYes : of.allowLocalAnonymous ? start.reachLocal : words.anonymousNo}
@@ -122,6 +123,10 @@ function One({ of, editor }: { of: Listener; editor: Editor }) {
         {unix ? (
           <Command
             line={`mosquitto_sub --unix ${url}${of.allowAnonymous ? "" : " -u USER -P PASSWORD"} -v -t "home/#"`}
+          />
+        ) : of.psk ? (
+          <Command
+            line={`mosquitto_sub -h ${hostOf(of)} -p ${parts(of.address).port} --psk-identity NAME --psk KEY -v -t "home/#"`}
           />
         ) : (
           <div class="row">

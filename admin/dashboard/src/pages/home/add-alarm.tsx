@@ -28,7 +28,7 @@ async function subjectOfField({ measurement, field, tags }: Choice): Promise<Ala
   const { unit } = marksIn(rule.definition, history);
   return {
     owner: [measurement, ...tags.map((tag) => tag.slice(tag.indexOf(":") + 1))].join(" "),
-    entity: { name: field, value, unit, binary: false, deviceClass: "", history },
+    entity: { name: field, value, unit, binary: typeof value === "boolean", deviceClass: "", history },
     stored: () => Promise.resolve(history),
   };
 }

@@ -59,7 +59,7 @@ export function Control({ of, device, entity, name, state, refresh }: Props): JS
         toast(words.commandSent);
       }
     };
-    await (of.confirmed ? act() : confirm({ title: words.confirmTitle(cut(name)), text: <Commands of={of} />, verb: words.confirmVerb, act }));
+    await (of.confirmed ? act() : confirm({ title: words.confirmTitle(cut(name)), text: <Commands of={of} value={value} />, verb: words.confirmVerb, act }));
   });
   const actions = [...new Set(of.commands.map((one) => one.action))];
   const { value } = state;
@@ -106,7 +106,7 @@ export function Control({ of, device, entity, name, state, refresh }: Props): JS
 }
 
 /** Nothing is cut here, because the end of a topic or payload can be what matters. */
-function Commands({ of }: { of: DeviceControl }): JSX.Element {
+function Commands({ of, value }: { of: DeviceControl; value: string | undefined }): JSX.Element {
   const words = t().values;
   const shown = (one: DeviceControlSent): JSX.Element => (
     <>
@@ -119,6 +119,7 @@ function Commands({ of }: { of: DeviceControl }): JSX.Element {
     <div class="stack home-commands">
       <p>{words.confirmText}</p>
       {of.sharedWith.length > 0 && <Notice tone="bad">{words.sharedWith(visible(of.sharedWith.join(", ")))}</Notice>}
+      {value !== undefined && <p>{words.confirmValue(visible(value))}</p>}
       <Facts of={of.commands.map((one) => [of.input ? t().custom.set : words.actions[one.action], shown(one)] as const)} />
     </div>
   );

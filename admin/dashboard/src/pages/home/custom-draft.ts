@@ -66,14 +66,15 @@ export function deviceDraftOf({ name, room, entities, availability, expireAfterS
   };
 }
 
-/** Returns a key or an ID for a name, which differs from those that are taken. */
+/**
+ * Returns a key or an ID for a name, which differs from those that are taken. A name in another script gets a hash,
+ * because a new value would otherwise take over the history and alarms of a removed value.
+ */
 export function keyOf(name: string, taken: readonly string[]): string {
-  const words = name
-    .normalize("NFD")
-    .replace(/\p{M}/gu, "")
-    .toLowerCase()
-    .match(/[a-z\d]+/g);
-  const stem = (words?.join("-") ?? "device").slice(0, 58);
+  const plain = name.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+  const words = (plain.match(/[a-z\d]+/g)?.join("-") ?? "id").slice(0, 50);
+  const hash = plain.split("").reduce((sum, letter) => (Math.imul(sum, 31) + letter.charCodeAt(0)) >>> 0, 0);
+  const stem = /[a-z\d]/.test(plain) && !/(?![a-z])\p{L}/u.test(plain) ? words : `${words}-${hash.toString(36)}`;
   let key = stem;
   for (let number = 2; taken.includes(key); number++) {
     key = `${stem}-${number}`;

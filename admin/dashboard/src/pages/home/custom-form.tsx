@@ -77,6 +77,8 @@ export function DeviceForm({ of, storedKey, isRecorded, onClose }: FormProps): J
   });
   const add = (kind: Kind, name: string): void =>
     set({ entities: [...draft.entities, entityDraftOf({ id: "", kind, name })] });
+  const errors = saving.failure?.problem?.errors ?? [];
+  const errorOf = (field: string): string | undefined => errors.find((error) => error.field === field)?.message;
   const firstTopic = draft.entities.find((entity) => entity.topic !== "")?.topic ?? "";
   const base = firstTopic.slice(0, firstTopic.lastIndexOf("/") + 1);
   return (
@@ -91,6 +93,7 @@ export function DeviceForm({ of, storedKey, isRecorded, onClose }: FormProps): J
           key={index}
           of={entity}
           base={base}
+          errorOf={(key) => errorOf(`entities[${index}].${key}`)}
           set={(part) => set({ entities: draft.entities.with(index, { ...entity, ...part }) })}
           onRemove={() => set({ entities: draft.entities.toSpliced(index, 1) })}
         />
@@ -110,6 +113,7 @@ export function DeviceForm({ of, storedKey, isRecorded, onClose }: FormProps): J
           placeholder={`${base}status`}
           mono
           value={draft.availability}
+          error={errorOf("availability.topic")}
           onInput={(availability) => set({ availability })}
         />
         <div class="grid-2">
@@ -173,17 +177,24 @@ async function addToBoard(name: string, device: DiscoveredDevice): Promise<void>
   await call("PUT /boards/{name}", { path: { name }, body: { tiles } });
 }
 
-type EntityProps = { of: EntityDraft; base: string; set: (part: Partial<EntityDraft>) => void; onRemove: () => void };
+type EntityProps = {
+  of: EntityDraft;
+  base: string;
+  errorOf: (key: string) => string | undefined;
+  set: (part: Partial<EntityDraft>) => void;
+  onRemove: () => void;
+};
 
-function EntityFields({ of, base, set, onRemove }: EntityProps): JSX.Element {
+function EntityFields({ of, base, errorOf, set, onRemove }: EntityProps): JSX.Element {
   const words = t().custom;
   const { kind } = of;
   const hasCommands = isControl(kind);
   const kinds = (Object.entries(words.kinds) as [Kind, string][]).filter(([other]) => isControl(other) === hasCommands);
   const text = (
     key: Exclude<keyof EntityDraft, "kind" | "retain">,
-  ): { value: string; onInput: (value: string) => void } => ({
+  ): { value: string; error: string | undefined; onInput: (value: string) => void } => ({
     value: of[key],
+    error: errorOf(key),
     onInput: (value) => set({ [key]: value }),
   });
   return (

@@ -29,8 +29,7 @@ export default function Connect() {
   const words = t().start;
   const asked = useListeners();
   const listeners = (asked.data?.items ?? [])
-    // A TLS listener without a certificate has pre-shared keys, which the recipes do not cover.
-    .filter((one) => one.transport === "tcp" || (one.transport === "tls" && one.certificate))
+    .filter((one) => one.transport === "tcp" || (one.transport === "tls" && !one.psk))
     .sort((a, b) => rank(a) - rank(b));
   const chosen = listeners.find((one) => keyOf(one) === query("listener")) ?? listeners[0];
   return (

@@ -127,8 +127,14 @@ function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; is
   );
   // With {field}, several topics write into one series.
   const readings = (latest.data?.items[0]?.values ?? []).filter((one) => {
-    const source = rule.definition.fields?.find((mapping) => mapping.name === one.field)?.from ?? one.field;
-    return field === null || source === field || source.startsWith(`${field}.`);
+    const sources = rule.definition.fields?.filter(({ name }) => name === one.field).map(({ from }) => from) ?? [];
+    // In the rule of a device, a field names its whole topic.
+    return (
+      field === null ||
+      (sources.length > 0 ? sources : [one.field]).some(
+        (source) => source === topic || source === field || source.startsWith(`${field}.`),
+      )
+    );
   });
   const devices = useDeviceIndex();
   const fieldName = (name: string) => devices.data?.fieldName({ measurement: rule.name, field: name, tags }) ?? name;

@@ -1,6 +1,6 @@
 /** The page of the devices, and what the nodes remember of a client. */
 export const devices = {
-  about: "Devices that announced themselves through MQTT discovery.",
+  about: "Devices that you have added, or that announced themselves through MQTT discovery.",
   states: {
     connected: "connected",
     offline: "offline",

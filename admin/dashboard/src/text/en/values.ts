@@ -43,6 +43,8 @@ export const values = {
   confirmTitle: (name: string): string => `Confirm the commands of ${name}`,
   confirmText:
     "Check that these topics belong to this device: a device can announce any topic, even a lock’s. Relais asks again if the commands change.",
+  confirmValue: (value: string): string =>
+    `Relais will send the value ${value}. These examples show its topic and format:`,
   confirmVerb: "Confirm and send",
   sharedWith: (names: string): string => `This topic also belongs to ${names}.`,
   retained: "The broker retains this message.",

@@ -1,7 +1,7 @@
 import type { devices as English } from "../en/devices";
 
 export const devices: typeof English = {
-  about: "Dispositivos que se han anunciado mediante el descubrimiento MQTT.",
+  about: "Dispositivos añadidos a mano, o que se han anunciado mediante el descubrimiento MQTT.",
   states: {
     connected: "conectado",
     offline: "desconectado",

@@ -44,6 +44,8 @@ export const values: Text["values"] = {
   confirmTitle: (name: string): string => `Confirmar las órdenes de ${name}`,
   confirmText:
     "Compruebe que estos topics pertenecen a este dispositivo: un dispositivo puede anunciar cualquier topic, incluso el de una cerradura. Relais volverá a preguntar si las órdenes cambian.",
+  confirmValue: (value: string): string =>
+    `Relais enviará el valor ${value}. Estos ejemplos muestran su topic y su formato:`,
   confirmVerb: "Confirmar y enviar",
   sharedWith: (names: string): string => `Este topic también pertenece a ${names}.`,
   retained: "El broker retiene este mensaje.",

@@ -1,7 +1,7 @@
 import type { devices as English } from "../en/devices";
 
 export const devices: typeof English = {
-  about: "Les appareils qui se sont annoncés par la découverte MQTT.",
+  about: "Les appareils que vous avez ajoutés, ou qui se sont annoncés par la découverte MQTT.",
   states: {
     connected: "connecté",
     offline: "hors ligne",

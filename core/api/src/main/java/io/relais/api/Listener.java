@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///   or if `name` already ends with the path.
 /// @param allowRemoteAnonymous Whether clients that connect from other machines or through a proxy
 ///   need no user name.
+/// @param psk How the listener uses pre-shared keys: `identity-as-username` if a key replaces the
+///   login, or `with-login` if clients also log in. Null if the listener has no pre-shared keys.
 public record Listener(
     String name,
     String transport,
@@ -38,7 +40,38 @@ public record Listener(
     @Nullable List<String> hosts,
     String node,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String path,
-    boolean allowRemoteAnonymous) {
+    boolean allowRemoteAnonymous,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String psk) {
+  /// Creates a listener without pre-shared keys, for programs written for earlier releases.
+  public Listener(
+      String name,
+      String transport,
+      String bind,
+      String address,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      int connections,
+      @Nullable Certificate certificate,
+      @Nullable List<String> hosts,
+      String node,
+      @Nullable String path,
+      boolean allowRemoteAnonymous) {
+    this(
+        name,
+        transport,
+        bind,
+        address,
+        allowAnonymous,
+        allowLocalAnonymous,
+        connections,
+        certificate,
+        hosts,
+        node,
+        path,
+        allowRemoteAnonymous,
+        null);
+  }
+
   /// Creates a listener whose `allowRemoteAnonymous` equals `allowAnonymous`, for programs written
   /// for earlier releases.
   public Listener(

@@ -583,8 +583,28 @@ public final class Explainer {
               "the %s '%s' is banned".formatted(ban.kind().label(), ban.value())));
       return new Explanation("denied", steps);
     }
+    boolean isNamedByKey = "identity-as-username".equals(listener.psk());
     String username =
-        hasUsers(listener) && !"".equals(request.username()) ? request.username() : null;
+        (isNamedByKey || hasUsers(listener)) && !"".equals(request.username())
+            ? request.username()
+            : null;
+    if (isNamedByKey && username == null) {
+      steps.add(
+          new Step(
+              "authentication",
+              "denied",
+              "on this listener, each client has a user name, which is the identity of its pre-shared key"));
+      return new Explanation("denied", steps);
+    }
+    if (listener.psk() != null) {
+      steps.add(
+          new Step(
+              "authentication",
+              "assumed",
+              "this assumes that the client has the pre-shared key of "
+                  + (isNamedByKey ? "the identity '" + username + "'" : "an identity")
+                  + " in psk.file"));
+    }
     boolean isLocal = request.address() != null && Loopback.isAddress(address(request.address()));
     if (username == null
         && request.address() != null
@@ -599,7 +619,7 @@ public final class Explainer {
                   + " allow-anonymous: true"));
       return new Explanation("denied", steps);
     }
-    if (!mayLogIn(listener, username, isLocal, steps)) {
+    if (!isNamedByKey && !mayLogIn(listener, username, isLocal, steps)) {
       return new Explanation("denied", steps);
     }
     String given = request.clientId();

@@ -36,7 +36,10 @@ public record ServingListener(
         hosts(),
         node,
         listener.name().endsWith(listener.path()) ? null : listener.path(),
-        listener.acceptsRemoteAnonymous());
+        listener.acceptsRemoteAnonymous(),
+        listener.psk() == null
+            ? null
+            : listener.psk().identityAsUsername() ? "identity-as-username" : "with-login");
   }
 
   private @Nullable List<String> hosts() {

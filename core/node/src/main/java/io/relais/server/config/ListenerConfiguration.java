@@ -262,7 +262,8 @@ public record ListenerConfiguration(
         "transport",
         "is %s, which needs a tls section with certificate and key, or with acme: true"
             .formatted(Spelling.kebab(transport)),
-        "tls");
+        "tls",
+        "psk");
     violations.require(
         transport.isSecure() || tls == null,
         "tls",

@@ -3,6 +3,7 @@ package io.relais.features.discovery;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
 
 import io.relais.api.CustomDevice;
@@ -18,6 +19,7 @@ import io.relais.runtime.Worker;
 import io.relais.runtime.problem.ApiException;
 import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -128,6 +130,12 @@ final class DeviceOwnership implements Worker.Task {
       DeviceAnnouncement device = after.get(id);
       if (old != null && device != null) {
         relabelTiles(device, label(old));
+        Set<String> removed =
+            old.entities().stream().map(Entity::id).collect(toCollection(HashSet::new));
+        device.entities().forEach(entity -> removed.remove(entity.id()));
+        if (!removed.isEmpty()) {
+          tiles.remove(tile -> id.equals(tile.device()) && removed.contains(tile.entity()));
+        }
       }
     }
   }

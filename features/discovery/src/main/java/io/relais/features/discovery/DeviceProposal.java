@@ -40,7 +40,7 @@ final class DeviceProposal {
   /// JSON keys that describe the message, and not a value.
   private static final Pattern METADATA =
       Pattern.compile(
-          "(?i)time|timestamp|ts|date|datetime|id|mac|ip|unit|name|device|(device|client|sensor)[_-]?(id|name)");
+          "(?i)time|timestamp|ts|date|datetime|id|mac|ip|\\w*unit|name|device|(device|client|sensor)[_-]?(id|name)");
 
   private static final List<List<String>> ON_AND_OFF =
       List.of(
@@ -56,6 +56,7 @@ final class DeviceProposal {
   /// The first match applies.
   private static final List<Quantity> QUANTITIES =
       List.of(
+          new Quantity("factor", "", ""),
           new Quantity("ma", "mA", "current"),
           new Quantity("mv", "mV", "voltage"),
           new Quantity("mw", "mW", "power"),
@@ -138,7 +139,8 @@ final class DeviceProposal {
     if (proposal.entities.isEmpty()) {
       proposal.addValue(topic, null, lastLevel(topic), "");
     }
-    String name = title(words(lastLevel(base)), "Device");
+    // A number alone is a poor name, so `temp/1` becomes "Temp 1".
+    String name = title(words(lastLevel(base.replaceFirst("/(\\d+)$", " $1"))), "Device");
     return new CustomDevice.Entry(
         unique(name, isTaken),
         new CustomDevice(name, null, List.copyOf(proposal.entities), proposal.availability, null));
@@ -340,10 +342,16 @@ final class DeviceProposal {
         : Entity.capitalized(words.substring(0, Math.min(60, words.length())).strip());
   }
 
+  /// A name in another script gets a hash, because a new value would otherwise take over the
+  /// history and alarms of a removed value.
   private static String unique(String title, Predicate<String> isTaken) {
-    String plain =
-        ascii(title).toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-|-$", "");
-    String stem = plain.isEmpty() ? "device" : plain.substring(0, Math.min(58, plain.length()));
+    String name = ascii(title).toLowerCase(Locale.ROOT);
+    String plain = name.replaceAll("[^a-z0-9]+", "-").replaceAll("^-|-$", "");
+    String stem = plain.isEmpty() ? "id" : plain.substring(0, Math.min(50, plain.length()));
+    if (plain.isEmpty()
+        || name.codePoints().anyMatch(letter -> letter > 'z' && Character.isLetter(letter))) {
+      stem += "-" + Integer.toUnsignedString(name.hashCode(), 36);
+    }
     String key = stem;
     for (int number = 2; isTaken.test(key); number++) {
       key = stem + "-" + number;

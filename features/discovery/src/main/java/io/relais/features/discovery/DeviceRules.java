@@ -204,4 +204,36 @@ final class DeviceRules {
     }
     return lost.stream().distinct().toList();
   }
+
+  /// Says what to do about the result of [#lost].
+  ///
+  /// @return null if a user has removed the values of a custom device, and no alarm watches them
+  @Nullable String describeLost(DeviceAnnouncement device, List<String> lost) {
+    if (!device.isCustom()) {
+      return "The device no longer announces some recorded values. Check its sensors, or delete these"
+          + " fields from its data rule: "
+          + String.join(", ", lost);
+    }
+    List<String> changed =
+        device.entities().stream()
+            .map(entity -> fieldName(device, entity, new HashSet<>()))
+            .filter(lost::contains)
+            .toList();
+    if (!changed.isEmpty()) {
+      return "Record the device's history again, because these values have changed: "
+          + String.join(", ", changed);
+    }
+    List<String> watched =
+        lost.stream()
+            .filter(
+                field ->
+                    ownedBy(device).stream()
+                        .flatMap(rule -> rule.alarms().stream())
+                        .anyMatch(alarm -> field.equals(alarm.field())))
+            .toList();
+    return watched.isEmpty()
+        ? null
+        : "On the Alarms page, remove the alarms of these removed values: "
+            + String.join(", ", watched);
+  }
 }

@@ -101,12 +101,10 @@ record DeviceViews(
                   entities.stream()
                       .flatMap(entity -> Stream.ofNullable(entity.history()))
                       .collect(Collectors.toSet()));
-      if (!lost.isEmpty()) {
+      String lostProblem = lost.isEmpty() ? null : rules.describeLost(device, lost);
+      if (lostProblem != null) {
         status = status.isTrouble() ? status : ValueStatus.MISSING;
-        problem =
-            "The device no longer announces some recorded values. Check its sensors, or delete these"
-                + " fields from its data rule: "
-                + String.join(", ", lost);
+        problem = lostProblem;
       }
       String name = choices.name(device);
       String room = choices.room(device);

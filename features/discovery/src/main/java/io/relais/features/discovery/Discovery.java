@@ -380,13 +380,12 @@ final class Discovery implements Worker.Task {
       taps.tap(topic, topicTap);
     }
     added.forEach(topic -> eachRetained(topic, (unused, message) -> remember(topic, message)));
-    List<String> silent = added.stream().filter(topic -> messages.get(topic) == null).toList();
-    if (silent.isEmpty()) {
-      return;
-    }
-    for (EarlyValues.Value value : earlyValues.apply(silent)) {
+    // A known message may be outdated, because this node was down or no device used the topic.
+    for (EarlyValues.Value value : earlyValues.apply(List.copyOf(added))) {
       LastMessage known = messages.get(value.topic());
-      if (known == null || known.millis() < value.millis()) {
+      if (known == null
+          || (known.millis() < value.millis()
+              && !(known.retained() && Arrays.equals(known.payload(), value.payload())))) {
         remember(
             value.topic(),
             new LastMessage(value.payload(), value.millis(), value.clientId(), false, List.of()));

@@ -44,7 +44,7 @@ public final class DiscoveryFeature implements Feature {
         new Discovery(
             context.documents(),
             context.taps(),
-            new EarlyValues(broker.devices(), context.api().questions())::of,
+            new EarlyValues(broker.devices(), this::lastMessage, context.api().questions())::of,
             choices::selection,
             broker.access()::tenancy,
             context.clock(),
@@ -109,6 +109,10 @@ public final class DiscoveryFeature implements Feature {
       recording.start();
       owning.start();
     }
+  }
+
+  private @Nullable LastMessage lastMessage(String topic) {
+    return discovery.messages.get(topic);
   }
 
   /// Wakes the worker, because the tenants may have changed. The feature that manages tenants

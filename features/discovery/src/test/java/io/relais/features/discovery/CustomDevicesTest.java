@@ -77,6 +77,8 @@ class CustomDevicesTest {
       ina {"current_mA":5,"pressure_kPa":101}                             | Ina ONLINE, Current ma 5.0mA, Pressure k pa 101.0kPa
       dht {"device":{"temp":{"value":70,"unit":"°F"}}}                    | Dht ONLINE, Device temp 70.0°F
       温室/温度 20                                                          | 温度 ONLINE, Value 20.0
+      sensors/temp/1 20                                                   | Temp 1 ONLINE, Temp 20.0°C
+      tele/p/SENSOR {"ENERGY":{"Factor":0.5},"TempUnit":"C"}              | P ONLINE, Energy factor 0.5
       """)
   void a_proposal_reads_the_messages_that_it_was_made_from(String messages, String expected) {
     var payloads = new TreeMap<String, String>();
@@ -90,6 +92,20 @@ class CustomDevicesTest {
     home.ownership.define(proposal.key(), proposal.definition(), true);
 
     assertThat(home.summaries()).containsExactly(expected);
+  }
+
+  @Test
+  void names_in_another_script_never_share_a_key_or_an_id() {
+    List<String> keys = new ArrayList<>();
+    for (String name : List.of("свет 1", "влажность 1", "温度")) {
+      var payloads = new TreeMap<String, String>();
+      payloads.put(name, "{\"%s\": 1}".formatted(name + "x"));
+      CustomDevice.Entry proposal = DeviceProposal.of(name, payloads, _ -> false);
+      keys.add(proposal.key());
+      keys.add(proposal.definition().entities().getFirst().id());
+    }
+
+    assertThat(keys).doesNotHaveDuplicates();
   }
 
   @Test

@@ -101,7 +101,9 @@ final class KeyFile {
       }
     } catch (IOException e) {
       if (!isFailing) {
-        warnings.accept("Cannot reload %s, so the keys are unchanged: %s".formatted(file, e));
+        warnings.accept(
+            "Cannot reload %s, so the keys are unchanged: %s"
+                .formatted(file, Files.exists(file) ? e.getMessage() : "the file is missing"));
       }
       isFailing = true;
     }

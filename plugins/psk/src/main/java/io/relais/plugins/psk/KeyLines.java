@@ -90,8 +90,11 @@ final class KeyLines {
     return firstBadKey != null ? firstBadKey : keys.isEmpty() ? firstProblem : null;
   }
 
-  /// Returns a message about the skipped lines, or null if there are none.
+  /// Returns a message about skipped lines or an empty file, or null.
   @Nullable String warning() {
-    return skipped == 0 ? null : firstProblem + ". Lines skipped: " + skipped;
+    if (skipped > 0) {
+      return firstProblem + ". Lines skipped: " + skipped;
+    }
+    return keys.isEmpty() ? "has no keys, so no client can connect" : null;
   }
 }

@@ -114,7 +114,22 @@ final class SqlSink implements Sink {
     }
   }
 
+  /// Repeats the work once if the server has closed an idle connection. A repeated batch adds no
+  /// rows.
   private <T> T run(Work<T> work) throws SQLException, IOException {
+    boolean isReused = connection != null;
+    try {
+      return runOnce(work);
+    } catch (SQLException e) {
+      boolean isConnectionLost = String.valueOf(e.getSQLState()).matches("08.*|57P0[15]");
+      if (!isReused || !isConnectionLost || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      return runOnce(work);
+    }
+  }
+
+  private <T> T runOnce(Work<T> work) throws SQLException, IOException {
     if (connection == null) {
       connection = dialect.connect();
     }

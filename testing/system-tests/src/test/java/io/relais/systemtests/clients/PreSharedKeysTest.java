@@ -5,10 +5,12 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.systemtests.api.Api;
 import io.relais.testkit.RelaisProcess;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ class PreSharedKeysTest {
   /// The hexadecimal form of `a secret`.
   private static final String KEY = "6120736563726574";
 
+  private static final int ADMIN = ServerProcess.freePort();
   private static final int NAMED = ServerProcess.freePort();
   private static final int WITH_LOGIN = ServerProcess.freePort();
 
@@ -46,19 +49,24 @@ class PreSharedKeysTest {
               - bind: 127.0.0.1:%d
                 transport: tls
                 handshake-timeout: 3s
-                psk: { file: keys, hint: plant, identity-as-username: true }
+                psk: { file: %3$s, hint: plant, identity-as-username: true }
               - bind: 127.0.0.1:%d
                 transport: tls
                 allow-anonymous: false
-                psk: { file: keys }
+                psk: { file: %3$s }
             log: { levels: { listeners: debug } }
             authorization:
               rules:
                 - { effect: allow, action: all, filter: "devices/%%u/#" }
                 - { effect: allow, action: all, filter: t }
             """
-                .formatted(NAMED, WITH_LOGIN));
-    relais = RelaisProcess.start(configuration);
+                .formatted(NAMED, WITH_LOGIN, folder.resolve("keys")));
+    relais =
+        RelaisProcess.start(
+            configuration,
+            "listeners.0.transport=tcp",
+            "admin.bind=127.0.0.1:" + ADMIN,
+            "admin.password=" + Api.PASSWORD);
     Tool.require("mosquitto_pub", "mosquitto-clients");
     Tool.require("cc", "gcc");
     String source = Path.of("src/test/c/mbedtls_psk.c").toAbsolutePath().toString();
@@ -111,6 +119,25 @@ class PreSharedKeysTest {
             mosquitto("pub -V 5 -u valve -q 1 -t devices/valve/a -m x", NAMED, "pump", KEY)
                 .output())
         .contains("Not authorized");
+  }
+
+  @Test
+  void the_api_shows_and_explains_the_keys() {
+    try (Api api = Api.ready(new InetSocketAddress("127.0.0.1", ADMIN))) {
+      assertThat(api.get("/api/v1/listeners").body())
+          .contains("identity-as-username", "with-login");
+      String request = "{'listener': 'tls://127.0.0.1:%d'%s}";
+      assertThat(
+              api.post(
+                      "/api/v1/explain/connect",
+                      Api.json(request.formatted(NAMED, ", 'username': 'pump'")))
+                  .body())
+          .contains("\"outcome\":\"allowed\"", "pre-shared key of the identity 'pump'");
+      assertThat(
+              api.post("/api/v1/explain/connect", Api.json(request.formatted(NAMED, "")))
+                  .text("outcome"))
+          .isEqualTo("denied");
+    }
   }
 
   @Test

@@ -40,6 +40,18 @@ class CustomDeviceClusterTest {
                       .contains("\"value\":21.5"));
         }
       }
+
+      cluster.stop("n2");
+      try (var sensor = clients.connected(MQTT_5)) {
+        sensor.publish("kitchen/temperature", "22.5", 1);
+      }
+      cluster.start("n2");
+      try (Api restarted = api.on(cluster.node("n2"))) {
+        soon(
+            () ->
+                assertThat(restarted.get("/api/v1/discovery/devices/custom:kitchen").body())
+                    .contains("\"value\":22.5"));
+      }
     }
   }
 }

@@ -147,6 +147,25 @@ class OwnSensorTest {
   }
 
   @Test
+  void the_panel_of_one_of_a_devices_topics_offers_an_alarm() {
+    String value =
+        "{'id': '%s', 'kind': 'value', 'name': '%1$s', 'topic': 'cellar/%1$s', 'unit': 'W'}";
+    api.put(
+            "/api/v1/discovery/custom/cellar",
+            json(
+                "{'name': 'Cellar', 'entities': [%s, %s]}"
+                    .formatted(value.formatted("pump"), value.formatted("fan"))))
+        .is(200);
+    api.post("/api/v1/discovery/devices/custom:cellar/history", "").is(200);
+    sensor.publish("cellar/pump", "400", 1).publish("cellar/fan", "40", 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/topics?topic=cellar/pump").button("Add alarm").click();
+
+      assertThat(input(visitor.page(), "Upper limit")).hasValue("500");
+    }
+  }
+
+  @Test
   void an_alarm_dialog_stays_open_when_the_first_message_reaches_the_topics_page() {
     api.put("/api/v1/rules/plant", json("{'filter': 'plant/{machine}'}")).is(204);
     sensor.publish("plant/press", json("{'bar': 4}"), 1);

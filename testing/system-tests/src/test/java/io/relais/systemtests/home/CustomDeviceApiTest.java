@@ -64,6 +64,55 @@ class CustomDeviceApiTest {
   }
 
   @Test
+  void a_device_that_is_added_again_shows_the_value_sent_meanwhile() {
+    String definition =
+        json(
+            "{'name': 'K', 'entities': [{'id': 't', 'kind': 'value', 'name': 'T', 'topic': 'acme/t'}]}");
+    var sensor = relais.clients().connected(MQTT_5).publish("t", "1", 1);
+    assertThat(api.put(DEFINITION, definition).body()).contains("\"value\":1");
+    api.delete(DEVICE).is(204);
+    api.put("/api/v1/discovery/custom/other", definition.replace("acme/t", "other")).is(200);
+
+    sensor.publish("t", "2", 1);
+
+    assertThat(api.put(DEFINITION, definition).body()).contains("\"value\":2");
+  }
+
+  @Test
+  void a_removed_value_leaves_the_boards_without_a_warning() {
+    String humidity = "{'id': 'h', 'kind': 'value', 'name': 'H', 'topic': 'h', 'unit': '%'}";
+    String device = "{'name': 'K', 'entities': [%s]}";
+    api.put(DEFINITION, json(device.formatted(humidity + ", " + humidity.replace("'h'", "'t'"))))
+        .is(200);
+    api.post(DEVICE + "/history", "").is(200);
+    String tile =
+        "{'kind': 'value', 'title': 'K', 'measurement': 'k', 'field': '%s', 'device': 'custom:kitchen', 'entity': '%1$s'}";
+    api.put(
+            "/api/v1/boards/home",
+            json("{'tiles': [" + tile.formatted("h") + "," + tile.formatted("t") + "]}"))
+        .is(204);
+
+    assertThat(api.put(DEFINITION, json(device.formatted(humidity))).body())
+        .doesNotContain("problem");
+
+    assertThat(api.get("/api/v1/boards").body())
+        .contains(json("'entity':'h'"))
+        .doesNotContain(json("'entity':'t'"));
+    assertThat(
+            api.put(
+                    DEFINITION,
+                    json(
+                        device.formatted(
+                            humidity
+                                + ", "
+                                + humidity
+                                    .replace("'id': 'h'", "'id': 't'")
+                                    .replace("'topic': 'h'", "'topic': 'x'"))))
+                .body())
+        .contains("Record the device's history again");
+  }
+
+  @Test
   void a_topic_that_has_only_a_retained_message_is_offered() {
     api.post("/api/v1/publish", json("{'topic': 'Shed/door', 'payload': 'open', 'retain': true}"))
         .is(200);

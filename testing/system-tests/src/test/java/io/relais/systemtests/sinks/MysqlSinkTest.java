@@ -319,6 +319,10 @@ class MysqlSinkTest {
     sink.write("orders", points);
 
     assertThat(query("SELECT count(*) FROM orders")).containsExactly("3");
+    server.kill(); // ends the idle connection, as wait_timeout does
+    server.startAgain();
+    sink.write("orders", Writing.numbered("a", 4));
+    assertThat(query("SELECT count(*) FROM orders")).containsExactly("4");
   }
 
   @Test

@@ -71,7 +71,7 @@ final class CustomDeviceCommands implements Callable<Integer> {
                 .get("entities")
                 .valueStream()
                 .noneMatch(entity -> entity.hasNonNull("value"))) {
-              apiOptions.warn("the device has no value yet; check that it publishes to " + topic);
+              apiOptions.warn("the device has no value yet; it needs a message on " + topic);
             }
           }
         });

@@ -59,7 +59,8 @@ final class NodeCommands {
           "address",
           "connections",
           "allowAnonymous",
-          "certificate/expiresAt");
+          "certificate/expiresAt",
+          "psk");
     }
   }
 }

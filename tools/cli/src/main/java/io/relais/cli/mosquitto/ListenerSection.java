@@ -258,7 +258,9 @@ final class ListenerSection {
     if (!hasProxyV2() && flag("proxy_protocol_v2_require_tls")) {
       obstructIfSet("proxy_protocol_v2_require_tls", "needs enable_proxy_protocol 2");
     }
+    // The cipher suites for pre-shared keys have no certificates, so mosquitto ignores the option.
     if (checksCertificates
+        && !options.containsKey("psk_hint")
         && (isSecure || !hasProxyV2())
         && !(isSecure && (options.containsKey("cafile") || options.containsKey("capath")))) {
       obstructIfSet("require_certificate", "needs certfile, keyfile, and cafile or capath");
@@ -266,8 +268,12 @@ final class ListenerSection {
     for (String key : List.of("use_identity_as_username", "use_subject_as_username")) {
       boolean namesByKey =
           key.equals("use_identity_as_username") && options.containsKey("psk_hint");
-      if (flag(key) && !checksCertificates && !namesByKey) {
-        obstructIfSet(key, "needs require_certificate true");
+      if (flag(key) && (!checksCertificates || options.containsKey("psk_hint")) && !namesByKey) {
+        obstructIfSet(
+            key,
+            checksCertificates
+                ? "cannot work with pre-shared keys"
+                : "needs require_certificate true");
       }
     }
     if (isUnusualSocket && line != null) {
