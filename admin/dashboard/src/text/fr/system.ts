@@ -150,7 +150,7 @@ export const system: typeof English = {
   anonymous: "Clients anonymes",
   psk: "Clé pré-partagée",
   pskWithLogin: "requise, en plus de l’authentification",
-  pskAsUsername: "requise ; son identité sert de nom d’utilisateur",
+  pskAsUsername: "requise ; son identité sert de nom d’utilisateur",
   anonymousYes: "acceptés",
   anonymousNo: "refusés",
   connections: "Connexions",
