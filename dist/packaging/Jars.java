@@ -30,24 +30,28 @@ final class Jars {
   /// `|`.
   private void libraries(Path work, List<Path> jars) throws Exception {
     for (Path jar : jars) {
-      String name = jar.getFileName().toString();
-      SortedMap<String, byte[]> files =
-          read(jar, path -> !NATIVE.matcher(path).matches() || nativePlace(path).isPresent());
-      for (String path : List.copyOf(files.keySet())) {
-        if (NATIVE.matcher(path).matches()) {
-          write(work, nativePlace(path).orElseThrow(), files.remove(path));
-        } else if (LEGAL.matcher(path).matches()) {
-          String place = name.replace(".jar", "/") + path.replace("META-INF/", "");
-          write(work, "relais/licenses/" + place, files.get(path));
-        }
-      }
-      write(work, "relais/lib/" + name, zip(files));
+      split(work, jar);
       IO.println(describe(jar));
     }
   }
 
+  void split(Path work, Path jar) throws IOException {
+    String name = jar.getFileName().toString();
+    SortedMap<String, byte[]> files =
+        read(jar, path -> !NATIVE.matcher(path).matches() || nativePlace(path).isPresent());
+    for (String path : List.copyOf(files.keySet())) {
+      if (NATIVE.matcher(path).matches()) {
+        write(work, nativePlace(path).orElseThrow(), files.remove(path));
+      } else if (LEGAL.matcher(path).matches()) {
+        String place = name.replace(".jar", "/") + path.replace("META-INF/", "");
+        write(work, "relais/licenses/" + place, files.get(path));
+      }
+    }
+    write(work, "relais/lib/" + name, zip(files));
+  }
+
   /// Returns the target path of a native library, with the file name that its loader looks for.
-  /// Returns empty unless the library is for Linux on amd64 or arm64.
+  /// Returns empty unless the library is for Linux on amd64 or arm64, or for Windows on x64.
   private Optional<String> nativePlace(String path) {
     String name = Path.of(path).getFileName().toString();
     String place = "/relais/native/" + name.replaceFirst("\\.so_.*", ".so");
@@ -58,6 +62,11 @@ final class Jars {
     if (name.matches(".*(aarch_?64\\.so|so_linux_arm64)")
         || path.matches("(?i).*linux/aarch64/[^/]*")) {
       return Optional.of("arm64" + place);
+    }
+    if (name.matches(".*(win64\\.dll|so_windows_amd64)")
+        || path.matches("(?i)(.*/)?win(dows)?/(amd64|x86_64)/[^/]*")) {
+      return Optional.of(
+          "x64/relais/native/" + name.replaceAll("^lib|\\.(dll|so_.*)$", "") + ".dll");
     }
     return Optional.empty();
   }
@@ -107,7 +116,7 @@ final class Jars {
 
   /// Merges the modules of Relais into one jar, whose manifest lists the libraries in a fixed
   /// order.
-  private void program(Path home, List<Path> modules) throws IOException {
+  void program(Path home, List<Path> modules) throws IOException {
     String ofOneJar = "META-INF/(MANIFEST|maven).*|module-info.class";
     SortedMap<String, byte[]> files = new TreeMap<>();
     for (Path module : modules) {
@@ -149,7 +158,7 @@ final class Jars {
     SortedMap<String, byte[]> files = new TreeMap<>();
     try (Stream<Path> all = Files.walk(jarOrFolder)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
-        String path = jarOrFolder.relativize(file).toString();
+        String path = jarOrFolder.relativize(file).toString().replace(File.separatorChar, '/');
         if (isWanted.test(path)) {
           files.put(path, Files.readAllBytes(file));
         }

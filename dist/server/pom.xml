@@ -10,7 +10,8 @@
   <artifactId>relais-server</artifactId>
   <description>A node with all plugins, which has its process to itself</description>
   <properties>
-    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The test under Wine has only a JDK 24. -->
+    <maven.compiler.release>24</maven.compiler.release>
   </properties>
   <dependencies>
     <dependency>

@@ -10,7 +10,8 @@
   <artifactId>relais-cli</artifactId>
   <description>The relais command</description>
   <properties>
-    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The test under Wine has only a JDK 24. -->
+    <maven.compiler.release>24</maven.compiler.release>
     <forkCount>2</forkCount>
   </properties>
   <dependencies>

@@ -10,7 +10,8 @@
   <artifactId>relais-manager</artifactId>
   <description>Installs, upgrades and repairs groups of nodes</description>
   <properties>
-    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The test under Wine has only a JDK 24. -->
+    <maven.compiler.release>24</maven.compiler.release>
   </properties>
   <dependencies>
     <dependency>

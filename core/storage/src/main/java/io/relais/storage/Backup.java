@@ -11,11 +11,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -71,8 +73,7 @@ public final class Backup {
 
   /// Writes a backup of a running node.
   ///
-  /// @param folder a temporary folder in the data directory. It must not exist yet, and is deleted
-  ///   afterwards
+  /// @param folder a temporary folder in the data directory. It is deleted afterwards
   /// @param checkpoint creates the folder that is passed to it, with a copy of the key-value
   ///   store's files
   /// @param historyWarning what the history lacks, or null if it is complete
@@ -87,7 +88,7 @@ public final class Backup {
     try {
       // Make the folder private, because the copied table files in it are readable by all users.
       PrivateFiles.createFolder(folder);
-      Path copy = folder.resolve("state");
+      Path copy = folder.resolve("state-" + UUID.randomUUID());
       var zip = new ZipOutputStream(to);
       zip.setLevel(Deflater.BEST_SPEED);
       history.lend(
@@ -121,7 +122,28 @@ public final class Backup {
       zip.finish();
       zip.flush();
     } finally {
-      DataDirectory.delete(folder);
+      deleteCopies(folder);
+    }
+  }
+
+  /// Deletes the folder of a backup. On Windows, hard links to files that the store has open can
+  /// remain. They need no space, and a later backup or the next start deletes them.
+  private static void deleteCopies(Path path) throws IOException {
+    if (PrivateFiles.isPosix(path)) {
+      DataDirectory.delete(path);
+      return;
+    }
+    try {
+      if (Files.isDirectory(path)) {
+        try (Stream<Path> files = Files.list(path)) {
+          for (Path file : files.toList()) {
+            deleteCopies(file);
+          }
+        }
+      }
+      Files.deleteIfExists(path);
+    } catch (FileSystemException stillOpen) {
+      // The backup is complete, so a file that stays is not an error.
     }
   }
 

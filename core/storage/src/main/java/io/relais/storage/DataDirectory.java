@@ -11,7 +11,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
@@ -238,10 +237,10 @@ public final class DataDirectory implements AutoCloseable {
   public void complete(int format) throws IOException {
     Path history = importing().resolve(HISTORY);
     if (Files.exists(history)) {
-      Files.move(history, path.resolve(HISTORY), StandardCopyOption.ATOMIC_MOVE);
+      PrivateFiles.move(history, path.resolve(HISTORY));
       PrivateFiles.sync(importing());
     }
-    Files.move(importing(), state(), StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.move(importing(), state());
     PrivateFiles.write(path.resolve("format"), StoreFormat.line(format));
   }
 
@@ -256,7 +255,7 @@ public final class DataDirectory implements AutoCloseable {
     if (Files.exists(folder)) {
       try (Stream<Path> files = Files.walk(folder)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
+          PrivateFiles.delete(file);
         }
       }
     }
@@ -276,10 +275,17 @@ public final class DataDirectory implements AutoCloseable {
                 .map(file -> file.getFileName().toString())
                 .allMatch(Pattern.compile(String.join("|", OWN_FILE_PATTERNS)).asMatchPredicate());
       }
-      boolean wasOpen = PrivateFiles.makePrivate(path.resolve("state"));
+      // On Windows, a change of the data directory includes `state`.
+      boolean wasOpen =
+          (!isOurs || PrivateFiles.isPosix(path))
+              && PrivateFiles.makePrivate(path.resolve("state"));
       return isOurs && PrivateFiles.makePrivate(path) || wasOpen
-          ? "All users of this machine could read the data directory %s. Now only its owner can. To let a group read it, run chmod 750 on the directory and on 'state'"
-              .formatted(path.toAbsolutePath().normalize())
+          ? "All users of this machine could read the data directory %s. Now only its owner can. To let a group read it, %s"
+              .formatted(
+                  path.toAbsolutePath().normalize(),
+                  PrivateFiles.isPosix(path)
+                      ? "run chmod 750 on the directory and on 'state'"
+                      : "use icacls with a group that has no access to the parent directory")
           : null;
     } catch (IOException e) {
       // the directory belongs to another user, for example on a mounted volume

@@ -6,7 +6,6 @@ import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// Migrates a copy of a data directory's tables to a newer store format, so that a crash or a full
@@ -69,7 +68,7 @@ final class Migration {
   void replace() throws IOException {
     if (Files.exists(copy)) {
       DataDirectory.delete(state);
-      Files.move(copy, state, StandardCopyOption.ATOMIC_MOVE);
+      PrivateFiles.move(copy, state);
     }
     PrivateFiles.sync(directory);
   }

@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -13,15 +15,20 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// Creates folders and files that only their owner may read, on file systems with POSIX
-/// permissions.
+/// Creates folders and files that only their owner may read, and changes them in ways that work on
+/// Windows too.
 public final class PrivateFiles {
   private static final Set<PosixFilePermission> FOLDER =
       PosixFilePermissions.fromString("rwx------");
   private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
+
+  private static final int ATTEMPTS_MAX = 40;
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
   private PrivateFiles() {}
 
@@ -34,6 +41,7 @@ public final class PrivateFiles {
     }
     try {
       Files.createDirectory(folder, attributes(folder, FOLDER));
+      restrictOnWindows(folder);
       if (parent != null) {
         sync(parent);
       }
@@ -46,7 +54,53 @@ public final class PrivateFiles {
 
   /// Opens a file like [FileChannel#open]. If this creates the file, the file is private.
   public static FileChannel open(Path file, OpenOption... options) throws IOException {
-    return FileChannel.open(file, Set.of(options), attributes(file, FILE));
+    boolean needsAcl = !isPosix(file) && Files.notExists(file);
+    FileChannel channel = FileChannel.open(file, Set.of(options), attributes(file, FILE));
+    try {
+      if (needsAcl) {
+        WindowsAccess.restrict(file);
+      }
+      return channel;
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  /// Makes a new, empty file or folder private on Windows, which has no POSIX permissions.
+  public static void restrictOnWindows(Path path) throws IOException {
+    if (!isPosix(path)) {
+      WindowsAccess.restrict(path);
+    }
+  }
+
+  /// Renames a file or folder atomically.
+  public static void move(Path from, Path to) throws IOException {
+    whenReleased(from, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  public static void delete(Path path) throws IOException {
+    whenReleased(path, () -> Files.delete(path));
+  }
+
+  private interface Change {
+    void run() throws IOException;
+  }
+
+  /// On Windows, repeats a change that fails because a file is open. Virus scanners and the search
+  /// indexer open each new file for a moment.
+  private static void whenReleased(Path path, Change change) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        change.run();
+        return;
+      } catch (FileSystemException e) {
+        if (isPosix(path) || e instanceof NoSuchFileException || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+        LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      }
+    }
   }
 
   /// Writes a small file atomically: even after a crash, the file has either the new or the old
@@ -62,7 +116,7 @@ public final class PrivateFiles {
       out.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
       out.force(true);
     }
-    Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+    move(unfinished, file);
     sync(file.resolveSibling("."));
   }
 
@@ -117,7 +171,7 @@ public final class PrivateFiles {
   /// @return whether the permissions were changed
   static boolean makePrivate(Path folder) throws IOException {
     if (!isPosix(folder)) {
-      return false;
+      return WindowsAccess.removeInherited(folder);
     }
     Set<PosixFilePermission> now = Files.getPosixFilePermissions(folder);
     boolean open =

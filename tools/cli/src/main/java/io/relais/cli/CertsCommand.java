@@ -1,6 +1,7 @@
 package io.relais.cli;
 
-import io.relais.manager.group.PrivateFile;
+import io.relais.cli.text.FileArguments;
+import io.relais.cli.text.Windows;
 import io.relais.manager.secrets.CertificateAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -97,6 +99,12 @@ final class CertsCommand implements Runnable {
       clients.forEach(client -> checkName("--client", client));
       nodes.forEach(node -> checkName("--cluster", node));
       hosts.forEach(this::checkHost);
+      if (Windows.isRunning()
+          && clients.stream().map(name -> name.toLowerCase(Locale.ROOT)).distinct().count()
+              < clients.stream().distinct().count()) {
+        throw usageError(
+            "--client: two names differ only in case, so Windows would give them the same file");
+      }
       if (days < 1 || days > CertificateAuthority.CLUSTER_LIFETIME.toDays()) {
         throw usageError("--days must be 1 to " + CertificateAuthority.CLUSTER_LIFETIME.toDays());
       }
@@ -123,7 +131,7 @@ final class CertsCommand implements Runnable {
       for (Map.Entry<String, String> file : files.entrySet()) {
         Path path = dir.resolve(file.getKey());
         if (file.getKey().endsWith(".key")) {
-          PrivateFile.replace(path, file.getValue());
+          FileArguments.write(path, file.getValue());
         } else {
           Files.writeString(path, file.getValue());
         }

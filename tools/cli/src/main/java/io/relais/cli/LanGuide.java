@@ -1,5 +1,6 @@
 package io.relais.cli;
 
+import io.relais.cli.text.Windows;
 import io.relais.node.listener.OwnAddresses;
 import io.relais.server.Relais;
 import io.relais.server.config.HostPort;
@@ -38,6 +39,9 @@ final class LanGuide {
     out.println();
     out.println(signIn(node));
     out.println("Add a user for your devices in the dashboard, or run: " + addUser(node));
+    if (Windows.isRunning()) {
+      out.println(Windows.FIREWALL);
+    }
     if (node.configuration().log().refusals()) {
       out.println("If a device is refused, the reason appears here.");
     }

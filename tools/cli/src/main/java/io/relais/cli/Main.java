@@ -11,6 +11,7 @@ import io.relais.cli.manager.ManagerCommand;
 import io.relais.cli.manager.TryCommand;
 import io.relais.cli.text.CommandGroups;
 import io.relais.cli.text.CommandGroups.Group;
+import io.relais.cli.text.Windows;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -38,13 +39,15 @@ import picocli.CommandLine.Spec;
     })
 public final class Main implements Callable<Integer> {
 
+  private static final List<String> GROUP_COMMANDS = List.of("cluster", "manager");
+
   /// The subcommands, as the help lists them.
   private static final List<Group> GROUPS =
       List.of(
           new Group("Run a broker", List.of("start", "ctl", "config", "doctor")),
           new Group("Send and receive messages", List.of("pub", "sub", "rr", "bench")),
           new Group("Manage files and data", List.of("passwd", "certs", "store")),
-          new Group("Run several nodes", List.of("cluster", "manager")),
+          new Group("Run several nodes", GROUP_COMMANDS),
           new Group("Other", List.of("completion", "help")));
 
   @Spec CommandSpec spec = CommandSpec.create();
@@ -57,6 +60,10 @@ public final class Main implements Callable<Integer> {
 
   public static void main(String... arguments) {
     ConfigurationOptions start = PlainStart.parse(arguments);
+    if (arguments.length > 0 && GROUP_COMMANDS.contains(arguments[0]) && Windows.isRunning()) {
+      System.err.println("relais: " + Windows.NO_CLUSTERS);
+      System.exit(WrongUsage.CODE);
+    }
     System.exit(start != null ? PlainStart.run(start) : commandLine(arguments).execute(arguments));
   }
 

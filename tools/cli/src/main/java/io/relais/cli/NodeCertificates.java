@@ -1,6 +1,6 @@
 package io.relais.cli;
 
-import io.relais.manager.group.PrivateFile;
+import io.relais.cli.text.FileArguments;
 import io.relais.manager.secrets.CertificateAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -145,7 +145,7 @@ final class NodeCertificates {
 
   private void write(String name, String text) throws IOException {
     if (name.endsWith(".key")) {
-      PrivateFile.replace(dir.resolve(name), text);
+      FileArguments.write(dir.resolve(name), text);
     } else {
       Files.writeString(dir.resolve(name), text, StandardCharsets.ISO_8859_1);
     }

@@ -1,5 +1,6 @@
 package io.relais.cli;
 
+import io.relais.cli.text.Windows;
 import io.relais.server.Relais;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;
@@ -31,6 +32,12 @@ final class NodeProcess {
       throws IOException, InterruptedException {
     shortenDnsCache();
     Loaded loaded = options.load();
+    if (loaded.configuration().cluster() != null
+        && !loaded.configuration().usesIsolatedCopy()
+        && Windows.isRunning()) {
+      err.println("relais: the configuration has a cluster section, but " + Windows.NO_CLUSTERS);
+      return Failures.WRONG_CONFIGURATION;
+    }
     StderrLog.follow(loaded.configuration().log());
     Logger log = LoggerFactory.getLogger("io.relais.Start");
     loaded.warnings().forEach(log::warn);

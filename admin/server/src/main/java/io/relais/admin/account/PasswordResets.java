@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
@@ -90,7 +89,8 @@ public final class PasswordResets implements AutoCloseable {
         Files.getFileAttributeView(
                 unfinished, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
             .setOwner(nodeUser);
-        return Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        PrivateFiles.move(unfinished, file);
+        return file;
       } finally {
         Files.deleteIfExists(unfinished);
       }

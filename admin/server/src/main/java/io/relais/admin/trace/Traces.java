@@ -61,6 +61,8 @@ public final class Traces implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Traces.class);
   static final String FINISHED = "finished";
   private static final String SUFFIX = ".jsonl";
+  private static final Pattern DEVICE_NAME =
+      Pattern.compile("(?i)(con|prn|aux|nul|com\\d|lpt\\d)(\\..*)?");
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -224,7 +226,9 @@ public final class Traces implements AutoCloseable {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
         String name =
-            String.valueOf(file.getFileName()).replaceFirst(Pattern.quote(SUFFIX) + "$", "");
+            String.valueOf(file.getFileName())
+                .replaceFirst("^~", "")
+                .replaceFirst(Pattern.quote(SUFFIX) + "$", "");
         if (!documents.ids().contains(id(name))) {
           Files.delete(file);
         }
@@ -250,7 +254,17 @@ public final class Traces implements AutoCloseable {
   }
 
   private @Nullable Path file(String name) {
-    return folder == null ? null : folder.resolve(name + SUFFIX);
+    return folder == null ? null : fileIn(folder, name);
+  }
+
+  /// Adds a prefix to a name that Windows reserves for a device, such as `con` or `aux.1`. An
+  /// earlier version may have written the file without the prefix.
+  private static Path fileIn(Path directory, String name) {
+    Path plain = directory.resolve(name + SUFFIX);
+    boolean keepsName =
+        !DEVICE_NAME.matcher(name).matches()
+            || (PrivateFiles.isPosix(plain) && Files.exists(plain));
+    return keepsName ? plain : directory.resolve("~" + name + SUFFIX);
   }
 
   /// The maximum size of a trace.
@@ -309,7 +323,7 @@ public final class Traces implements AutoCloseable {
       onHeap.put(name, memory);
       return memory;
     }
-    Path path = directory.resolve(name + SUFFIX);
+    Path path = fileIn(directory, name);
     try {
       PrivateFiles.createFolder(directory);
       FileChannel file =

@@ -23,8 +23,13 @@ public final class OwnAddresses {
   /// Returns the addresses, with private addresses first.
   public static List<InetAddress> list() throws SocketException {
     List<InetAddress> addresses = new ArrayList<>();
-    for (NetworkInterface networkInterface :
-        Collections.list(NetworkInterface.getNetworkInterfaces())) {
+    List<NetworkInterface> interfaces = Collections.list(NetworkInterface.getNetworkInterfaces());
+    // On Windows, only the description shows an adapter of WSL, Hyper-V, VirtualBox or VMware. Such
+    // an adapter can also lead to the real network, so it is listed, but last.
+    interfaces.sort(
+        Comparator.comparing(
+            adapter -> String.valueOf(adapter.getDisplayName()).contains("Virtual")));
+    for (NetworkInterface networkInterface : interfaces) {
       if (networkInterface.isUp() && !networkInterface.isPointToPoint()) {
         networkInterface
             .inetAddresses()

@@ -11,6 +11,7 @@ import io.relais.server.config.SecretsConfiguration;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.Documents;
+import io.relais.storage.PrivateFiles;
 import io.relais.storage.table.HeapTables;
 import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
@@ -232,6 +233,11 @@ public final class StoreFiles {
         missing.values().stream().flatMap(List::stream).sorted().toList(),
         secrets.keys() != null,
         historyWarning.get());
+  }
+
+  /// Makes a new, empty file private on Windows, which has no POSIX permissions.
+  public static void restrictOnWindows(Path file) throws IOException {
+    PrivateFiles.restrictOnWindows(file);
   }
 
   /// Whether a node has generated an encryption key for its secrets in this directory. An export

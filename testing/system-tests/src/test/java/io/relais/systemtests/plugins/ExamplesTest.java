@@ -13,6 +13,7 @@ import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.clients.Tool;
+import io.relais.systemtests.windows.Wine;
 import io.relais.testkit.BrokerUnderTest;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Commands;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -128,6 +130,50 @@ class ExamplesTest {
 
     assertThat(report)
         .contains("tests=\"2\"", "errors=\"0\"", "failures=\"0\"", "netty-transport-4.1.");
+  }
+
+  @Test
+  @Tag("release")
+  void the_junit_example_passes_on_windows(@TempDir Path folder) throws IOException {
+    Path target = examples.resolve("junit/target");
+    Matcher classPath =
+        Pattern.compile("\"surefire.test.class.path\" value=\"([^\"]*)")
+            .matcher(
+                Files.readString(
+                    target.resolve("surefire-reports/TEST-com.example.ThermostatTest.xml")));
+    assertThat(classPath.find()).isTrue();
+    Path lib = Files.createDirectory(folder.resolve("lib"));
+    for (String entry : classPath.group(1).split(":", -1)) {
+      if (!entry.isEmpty()) {
+        run(folder, "cp", "-r", entry, lib.toString());
+      }
+    }
+    for (String entry : System.getProperty("java.class.path").split(":", -1)) {
+      if (entry.contains("junit-platform-launcher")) {
+        run(folder, "cp", entry, lib.toString());
+      }
+    }
+    Files.writeString(
+        folder.resolve("Run.java"),
+        """
+        import org.junit.platform.engine.discovery.DiscoverySelectors;
+        import org.junit.platform.launcher.core.*;
+        import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+        class Run {
+          public static void main(String[] arguments) {
+            var results = new SummaryGeneratingListener();
+            var tests = DiscoverySelectors.selectClass("com.example.ThermostatTest");
+            LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request().selectors(tests).build(), results);
+            results.getSummary().getFailures().forEach(failure -> failure.getException().printStackTrace());
+            System.out.println(results.getSummary().getTestsSucceededCount() + " passed on " + System.getProperty("os.name"));
+            System.exit(0);
+          }
+        }
+        """);
+
+    assertThat(Wine.java(folder, "-cp", "lib/classes;lib/test-classes;lib/*", "Run.java"))
+        .contains("2 passed on Windows");
   }
 
   @Test

@@ -23,24 +23,32 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.nio.file.WatchService;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclEntryPermission;
+import java.nio.file.attribute.AclEntryType;
+import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -48,15 +56,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - There are no POSIX attributes, and some characters are illegal in file names.
 /// - A directory cannot be opened, replaced, or moved while a file in it is open.
+/// - The name of a deleted file stays while the file is open, even under another hard link, and an
+///   open file cannot be replaced.
+/// - Names of devices, such as `con`, are reserved.
+/// - Access is controlled by ACLs, and a file has the ACL of its parent unless it is given its own.
 /// - Bytes that another process has locked cannot be read.
 /// - A database that DuckDB has open cannot be read.
 ///
-/// Owner: any thread. Limits: it does not see what native code and `java.io` do.
+/// Owner: any thread. Limits: apart from open files, it does not see what native code and `java.io`
+/// do.
 public final class WindowsFiles extends FileSystemProvider {
   private final FileSystemProvider real;
   private final FileSystem realFiles;
   private final FileSystem files = new Volume();
   private final Map<FileChannel, Path> channels = new ConcurrentHashMap<>();
+  private final Map<Path, List<AclEntry>> acls = new ConcurrentHashMap<>();
+  private final Set<Path> pendingDeletes = ConcurrentHashMap.newKeySet();
   private final Set<Path> openedForWriting = ConcurrentHashMap.newKeySet();
 
   /// The JVM calls this if `java.nio.file.spi.DefaultFileSystemProvider` names this class.
@@ -92,7 +107,8 @@ public final class WindowsFiles extends FileSystemProvider {
     if (Files.isDirectory(file)) {
       throw new AccessDeniedException(file.toString());
     }
-    if (String.valueOf(file.getFileName()).matches(".*[<>:\"|?*].*")) {
+    if (String.valueOf(file.getFileName())
+        .matches("(?i).*[<>:\"|?*].*|(con|prn|aux|nul|com\\d|lpt\\d)(\\..*)?")) {
       throw new FileSystemException(file.toString(), null, "Illegal character");
     }
     if (options.contains(WRITE) || options.contains(APPEND)) {
@@ -146,16 +162,24 @@ public final class WindowsFiles extends FileSystemProvider {
     Path from = unwrap(source).toAbsolutePath();
     channels.keySet().removeIf(channel -> !channel.isOpen());
     if (Files.isDirectory(unwrap(target))
+        || isOpen(unwrap(target))
         || (Files.isDirectory(from)
             && channels.values().stream().anyMatch(file -> file.startsWith(from)))) {
       throw new AccessDeniedException(source.toString(), target.toString(), null);
     }
     real.move(from, unwrap(target), options);
+    List<AclEntry> acl = acls.remove(from);
+    if (acl != null) {
+      acls.put(unwrap(target).toAbsolutePath(), acl);
+    }
   }
 
   @Override
   public <V extends FileAttributeView> @Nullable V getFileAttributeView(
       Path path, Class<V> type, LinkOption... options) {
+    if (type == AclFileAttributeView.class) {
+      return type.cast(new Acl(unwrap(path).toAbsolutePath().normalize()));
+    }
     return type == PosixFileAttributeView.class
         ? null
         : real.getFileAttributeView(unwrap(path), type, options);
@@ -214,7 +238,97 @@ public final class WindowsFiles extends FileSystemProvider {
 
   @Override
   public void delete(Path path) throws IOException {
-    real.delete(unwrap(path));
+    for (Path file : pendingDeletes) {
+      if (!isOpen(file) && pendingDeletes.remove(file) && !file.equals(unwrap(path))) {
+        Files.deleteIfExists(file);
+      }
+    }
+    if (isOpen(unwrap(path))) {
+      pendingDeletes.add(unwrap(path));
+    } else {
+      real.delete(unwrap(path));
+    }
+  }
+
+  /// Whether this process has a file open under any name, even in native code.
+  private boolean isOpen(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (Stream<Path> descriptors = Files.list(realFiles.getPath("/proc/self/fd"))) {
+      for (Path descriptor : descriptors.toList()) {
+        try {
+          if (Files.isSameFile(descriptor, file)) {
+            return true;
+          }
+        } catch (NoSuchFileException e) {
+          continue; // the descriptor was closed meanwhile
+        }
+      }
+    }
+    return false;
+  }
+
+  /// Returns the names of the accounts that may read a file.
+  List<String> readers(Path file) {
+    return new Acl(unwrap(file).toAbsolutePath().normalize())
+        .getAcl().stream().map(entry -> entry.principal().getName()).toList();
+  }
+
+  record Account(String getName) implements UserPrincipal {
+    AclEntry mayDo(Set<AclEntryPermission> permissions) {
+      return AclEntry.newBuilder()
+          .setType(AclEntryType.ALLOW)
+          .setPrincipal(this)
+          .setPermissions(permissions)
+          .build();
+    }
+  }
+
+  /// As on drive C, all users can read everything outside the profile folders.
+  private final class Acl implements AclFileAttributeView {
+    private static final Account USER = new Account("ann");
+    private static final AclEntry SYSTEM =
+        new Account("SYSTEM").mayDo(EnumSet.allOf(AclEntryPermission.class));
+
+    private final Path file;
+
+    Acl(Path file) {
+      this.file = file;
+    }
+
+    @Override
+    public List<AclEntry> getAcl() {
+      if (file.toString().equals(System.getProperty("user.home"))) {
+        return List.of(SYSTEM, USER.mayDo(SYSTEM.permissions()));
+      }
+      Path parent = file.getParent();
+      return acls.getOrDefault(
+          file,
+          parent == null
+              ? List.of(SYSTEM, new Account("Users").mayDo(Set.of(AclEntryPermission.READ_DATA)))
+              : new Acl(parent).getAcl());
+    }
+
+    @Override
+    public void setAcl(List<AclEntry> acl) {
+      acls.put(file, List.copyOf(acl));
+    }
+
+    @Override
+    public UserPrincipal getOwner() {
+      return USER;
+    }
+
+    @Override
+    public void setOwner(UserPrincipal owner) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public String name() {
+      return "acl";
+    }
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.relais.spi.Message;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,9 +48,18 @@ final class WindowsProgram {
         ApiClient api = signedIn(node)) {
       publish(node, "21.5");
       awaitInHistory(api, "21.5");
+      var _ = api.call("POST", "/api/v1/traces", Map.of("name", "con", "topic", "#"));
       api.download("/api/v1/store/backup", backup);
       publish(node, "22.5");
       awaitInHistory(api, "22.5");
+    }
+    // After a restart, the store has table files, and a backup makes hard links to them.
+    try (Node node = start("data=data", HISTORY);
+        ApiClient api = signedIn(node)) {
+      api.download("/api/v1/store/backup", Path.of("second.zip"));
+      api.download("/api/v1/store/backup", Path.of("second.zip"));
+      api.download("/api/v1/traces/con/download", Path.of("trace.txt"));
+      assertThat(Files.readString(Path.of("trace.txt"))).contains("plant/lyon");
     }
     assertStored("data", "22.5");
     assertThat(StoreFiles.restore(backup, Path.of("restored")).isSound()).isTrue();

@@ -2,6 +2,7 @@ package io.relais.cli.manager;
 
 import io.relais.api.LoginTime;
 import io.relais.cli.ctl.RunningNode;
+import io.relais.cli.text.Windows;
 import io.relais.manager.group.InvalidInputException;
 import io.relais.manager.host.Doctor;
 import io.relais.node.FileCheck;
@@ -59,8 +60,11 @@ public final class DoctorCommand implements Callable<Integer> {
     if (ports.stream().anyMatch(port -> port < 1 || port > 65_535)) {
       throw new InvalidInputException("--port must be 1 to 65535");
     }
+    List<Integer> needed = ports.isEmpty() && !node.isGiven() ? USUAL_PORTS : ports;
     List<Doctor.Finding> findings =
-        Doctor.checkThisMachine(ports.isEmpty() && !node.isGiven() ? USUAL_PORTS : ports, data);
+        Windows.isRunning()
+            ? WindowsDoctor.check(needed, data)
+            : Doctor.checkThisMachine(needed, data);
     findings.forEach(this::print);
     if (config != null) {
       FileCheck.of(

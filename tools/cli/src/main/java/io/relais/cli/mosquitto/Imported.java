@@ -1,9 +1,9 @@
 package io.relais.cli.mosquitto;
 
+import io.relais.cli.text.FileArguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +26,13 @@ public record Imported(
   /// Writes the configuration and its secret files. If any write fails, deletes the files that were
   /// created. Never overwrites an existing file.
   public void write(Path output) throws IOException {
-    var ownerOnly =
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     List<Path> created = new ArrayList<>();
     try {
       created.add(Files.createFile(output));
       Files.writeString(output, yaml);
       for (Map.Entry<Path, String> secret : secrets.entrySet()) {
-        created.add(Files.createFile(secret.getKey(), ownerOnly));
-        Files.writeString(secret.getKey(), secret.getValue() + "\n");
+        created.add(Files.createFile(secret.getKey()));
+        FileArguments.write(secret.getKey(), secret.getValue() + "\n");
       }
     } catch (IOException e) {
       for (Path file : created) {

@@ -194,7 +194,7 @@ final class Tty {
       try {
         Process process = program.start();
         try (var output = process.inputReader()) {
-          outputText = output.readAllAsString().strip();
+          outputText = String.join("\n", output.lines().toList()).strip();
         }
         if (process.onExit().join().exitValue() == 0) {
           return outputText;

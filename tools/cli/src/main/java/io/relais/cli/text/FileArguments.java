@@ -1,6 +1,7 @@
 package io.relais.cli.text;
 
 import io.relais.manager.group.PrivateFile;
+import io.relais.server.store.StoreFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -36,8 +37,13 @@ public final class FileArguments {
         content.writeTo(out);
       }
     } else {
-      PrivateFile.replaceBytes(file, content);
+      PrivateFile.replaceBytes(file, content, StoreFiles::restrictOnWindows);
     }
+  }
+
+  /// Writes a text like [#write(Path, PrivateFile.Bytes)].
+  public static void write(Path file, String text) throws IOException {
+    write(file, PrivateFile.bytesOf(out -> out.write(text)));
   }
 
   public static InputStream read(Path file) throws IOException {

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// Writes files that only their owner can read. A file is replaced atomically, so a reader sees
 /// either the old or the new content, never a partial file.
@@ -47,6 +46,16 @@ public final class PrivateFile {
   }
 
   public static void replaceBytes(Path file, Bytes content) throws IOException {
+    replaceBytes(file, content, temporary -> {});
+  }
+
+  /// Makes an empty file private on a system without POSIX permissions.
+  public interface Restriction {
+    void apply(Path file) throws IOException;
+  }
+
+  public static void replaceBytes(Path file, Bytes content, Restriction restriction)
+      throws IOException {
     // Resolve symbolic links, so that a link is kept and its target is replaced.
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     Path folder = target.getParent();
@@ -61,15 +70,12 @@ public final class PrivateFile {
               ? "is a directory; specify a file"
               : Files.exists(folder) ? "permission denied" : "its directory does not exist");
     }
-    Path temporary =
-        Files.createTempFile(
-            folder,
-            "." + target.getFileName(),
-            ".new",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    // With POSIX permissions, only its owner can read a temporary file.
+    Path temporary = Files.createTempFile(folder, "." + target.getFileName(), ".new");
     // also delete the file after a signal such as Ctrl-C, which skips the finally block
     temporary.toFile().deleteOnExit();
     try {
+      restriction.apply(temporary);
       try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
         content.writeTo(Channels.newOutputStream(channel));
         channel.force(true);

@@ -13,7 +13,6 @@ import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -204,7 +203,7 @@ public final class HistoryFile implements AutoCloseable {
     closeDatabase(); // closing empties the WAL
     Files.deleteIfExists(requireNonNull(folder).resolve(LOG_NAME));
     PrivateFiles.sync(folder);
-    Files.move(copy.resolve(NAME), folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.move(copy.resolve(NAME), folder.resolve(NAME));
     damageRecords.onNewFile();
     PrivateFiles.sync(folder);
     var unused = catalog();
