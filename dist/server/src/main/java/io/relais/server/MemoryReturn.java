@@ -1,34 +1,24 @@
 package io.relais.server;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.relais.broker.Administration;
-import io.relais.broker.Measurements;
-import io.relais.broker.count.Counter;
-import io.relais.storage.StateSizes;
-import java.util.concurrent.TimeUnit;
+import io.relais.broker.view.BudgetUsage;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 
-/// Returns memory to the operating system after a period of load. The garbage collector returns
+/// Returns memory to the operating system after a period of load. The Serial collector returns
 /// memory only in a full collection, and an idle program never causes one. So this class triggers a
-/// collection as soon as the node is quiet again.
+/// collection when the [CollectionRule] says so. The launcher lets G1 collect periodically instead.
 ///
-/// Owner: its own thread. Limits: it collects at most once every [#PERIOD_SECONDS] seconds, only if
-/// there is almost no traffic, and only if heap use has grown by more than [#GROWN_BYTES_MIN] since
-/// its last collection. It does not collect if the live data exceeds [#LIVE_BYTES_MAX], because the
-/// pause would be too long.
+/// Owner: its own thread.
 final class MemoryReturn {
-  private static final int PERIOD_SECONDS = 10;
-  private static final long QUIET_PACKETS_MAX = 5_000; // per period
-  private static final long GROWN_BYTES_MIN = 32L << 20;
-  private static final long LIVE_BYTES_MAX = 256L << 20;
   private static final long CONNECTION_BYTES = 3_000;
 
-  private final Measurements measurements;
-  private final StateSizes stored;
-  private long packetsBefore;
-  private long usedAfter;
+  private final Administration broker;
+  private final CollectionRule rule = new CollectionRule();
 
   private MemoryReturn(Administration broker) {
-    this.measurements = broker.measurements();
-    this.stored = broker.store().sizes();
+    this.broker = broker;
   }
 
   /// Starts the thread. Interrupt the thread to stop it.
@@ -39,26 +29,41 @@ final class MemoryReturn {
   private void run() {
     try {
       while (true) {
-        TimeUnit.SECONDS.sleep(PERIOD_SECONDS);
-        poll();
+        Duration cpuBefore = cpu();
+        Thread.sleep(CollectionRule.PERIOD);
+        boolean leadsCluster = broker.store().isShared() && broker.store().leads();
+        if (rule.isDue(
+            new CollectionRule.Sample(
+                cpu().minus(cpuBefore), used(), clientBytes(), leadsCluster))) {
+          if (collectsPeriodically()) {
+            return;
+          }
+          System.gc();
+          rule.onCollected(used(), clientBytes());
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void poll() {
-    long packets =
-        measurements.count(Counter.PACKETS_RECEIVED) + measurements.count(Counter.PACKETS_SENT);
-    boolean quiet = packets - packetsBefore < QUIET_PACKETS_MAX;
-    packetsBefore = packets;
-    long clientBytes = stored.heapBytes() + measurements.connections() * CONNECTION_BYTES;
-    if (quiet
-        && used() - usedAfter > GROWN_BYTES_MIN
-        && Math.max(usedAfter, clientBytes) < LIVE_BYTES_MAX) {
-      System.gc();
-      usedAfter = used();
-    }
+  /// Loads the management classes, so a node that never grows does not call this.
+  private static boolean collectsPeriodically() {
+    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    return jvm.getVMOption("UseG1GC").getValue().equals("true")
+        && !jvm.getVMOption("G1PeriodicGCInterval").getValue().equals("0");
+  }
+
+  private long clientBytes() {
+    BudgetUsage held = broker.measurements().budgetUsage();
+    return broker.store().sizes().heapBytes()
+        + broker.measurements().connections() * CONNECTION_BYTES
+        + held.messages()
+        + held.windows();
+  }
+
+  private static Duration cpu() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
   private static long used() {

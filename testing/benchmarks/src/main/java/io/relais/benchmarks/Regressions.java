@@ -29,7 +29,8 @@ final class Regressions {
         --only A,B    scenarios of testing/benchmarks/run; idle; fleet-LOAD with a load of
                       testing/benchmarks/fleet; cluster, or cluster-PART with a part of
                       testing/benchmarks/rabbitmq; devices-LOAD or warm-LOAD with a cold or
-                      warm load of testing/benchmarks/devices
+                      warm load of testing/benchmarks/devices; applier-p2p or
+                      applier-fanout, also with -3nodes, for the CPU time of the applier
                       (default %s)
         --rounds N    default 3, the least that gives a verdict
         --seconds S   measured time of a timed load (default 2)
@@ -100,6 +101,9 @@ final class Regressions {
               new DeviceTrial(
                   bench, List.of(load), state.equals("warm"), DeviceTrial.DEFAULT_SECONDS));
         }
+      } else if (name.startsWith("applier-")) {
+        trials.put(
+            name, new ApplierTrial(bench, name, generator.seconds(), generator.warmSeconds()));
       } else if (name.equals("cluster")) {
         clusterParts.addAll(ClusterTrial.PARTS);
       } else if (name.startsWith("cluster-")) {

@@ -1,5 +1,7 @@
 package io.relais.plugins.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.storage.table.Cursor;
 import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
@@ -17,8 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
@@ -47,6 +52,9 @@ import org.rocksdb.WriteOptions;
 public final class RocksTables implements Tables {
   private static final long WRITE_BUFFER_MAX = 64L << 20;
   private static final long WRITE_BUFFER_MIN = 2L << 20;
+
+  // the letter of a table and the ID of a queue
+  private static final int HINT_PREFIX_BYTES = 1 + Long.BYTES;
 
   // Bloom filter size as a fraction of the memtable size
   private static final double WRITE_BUFFER_BLOOM = 0.02;
@@ -170,6 +178,18 @@ public final class RocksTables implements Tables {
     }
   }
 
+  /// Makes the memtable remember where it last inserted a key of each queue. The next entry or
+  /// deletion of that queue is nearby, so RocksDB need not search the whole memtable.
+  private static Options withInsertHints() {
+    var settings = new Properties(); // the Java API has no setter for this option
+    settings.put(
+        "memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix." + HINT_PREFIX_BYTES);
+    try (var database = new DBOptions();
+        var table = requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(settings))) {
+      return new Options(database, table);
+    }
+  }
+
   private static Options options(LRUCache cache, BloomFilter bloom, long writeBufferBytes) {
     var table =
         new BlockBasedTableConfig()
@@ -180,7 +200,7 @@ public final class RocksTables implements Tables {
             .setFormatVersion(5);
     CompressionType none = CompressionType.NO_COMPRESSION;
     CompressionType lz4 = CompressionType.LZ4_COMPRESSION;
-    return BlobFiles.enable(new Options())
+    return BlobFiles.enable(withInsertHints())
         .setTableFormatConfig(table)
         .setWriteBufferSize(writeBufferBytes)
         .setMaxWriteBufferNumber(2)
