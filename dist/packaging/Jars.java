@@ -43,7 +43,8 @@ final class Jars {
       if (NATIVE.matcher(path).matches()) {
         write(work, nativePlace(path).orElseThrow(), files.remove(path));
       } else if (LEGAL.matcher(path).matches()) {
-        String place = name.replace(".jar", "/") + path.replace("META-INF/", "");
+        // Without subfolders, because Windows and macOS confuse `LICENSE` with a folder `license`.
+        String place = name.replace(".jar", "/") + path.replace("META-INF/", "").replace('/', '-');
         write(work, "relais/licenses/" + place, files.get(path));
       }
     }

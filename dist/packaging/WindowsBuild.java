@@ -13,7 +13,7 @@ final class WindowsBuild {
 
   /// @param arguments the folder of the clone
   void main(String[] arguments) throws Exception {
-    root = Path.of(arguments[0]).toAbsolutePath().normalize();
+    root = Path.of(arguments[0]).toRealPath();
     work = root.resolve("target/windows");
     Files.createDirectories(root.resolve("target"));
     // A second command waits for the first one's build.
@@ -32,7 +32,8 @@ final class WindowsBuild {
         Files.writeString(stamp, sources);
       }
     } catch (IOException e) {
-      System.err.println("relais: " + e.getMessage());
+      System.err.println(
+          "relais: " + (e instanceof FileSystemException ? "cannot build: " + e : e.getMessage()));
       System.exit(1);
     }
   }
@@ -66,17 +67,17 @@ final class WindowsBuild {
 
   private void removeOldBuild() throws IOException {
     Path old = work.resolveSibling("windows.old");
-    delete(old);
     try {
+      delete(old);
       if (Files.exists(work)) {
         Files.move(work, old); // fails as a whole while a file in the folder is open
       }
+      delete(old);
     } catch (FileSystemException e) {
       throw new IOException(
           "the sources have changed, but the last build is in use; stop the running relais commands, and try again",
           e);
     }
-    delete(old);
     delete(root.resolve("tools/cli/target/unchecked/lib"));
   }
 

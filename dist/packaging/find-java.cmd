@@ -19,6 +19,6 @@ if not exist "%~1\bin\%2.exe" exit /b
 if not exist "%~1\release" exit /b
 set "java_major=0"
 for /f "usebackq tokens=1,2 delims==" %%a in ("%~1\release") do if "%%a"=="JAVA_VERSION" set "java_major=%%~b"
-for /f "delims=.-+" %%a in ("%java_major%") do set "java_major=%%a"
+for /f "tokens=1,2 delims=.-+" %%a in ("%java_major%") do if %%a==1 (set "java_major=%%b") else set "java_major=%%a"
 if %java_major% GEQ 25 (set "found_java=%~f1") else set "older_java=, only version %java_major%"
 exit /b

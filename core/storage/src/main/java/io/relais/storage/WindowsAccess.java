@@ -42,8 +42,9 @@ final class WindowsAccess {
       return false;
     }
     Set<UserPrincipal> trusted = trusted(folder, view);
-    Set<UserPrincipal> others = allowed(parent, AclEntryPermission.READ_DATA);
-    others.retainAll(allowed(folder, AclEntryPermission.READ_DATA));
+    // Any entry counts, because Java shows the generic rights of a drive's root as no permissions.
+    Set<UserPrincipal> others = allowed(parent, Set.of());
+    others.retainAll(allowed(folder, Set.of()));
     others.removeAll(trusted);
     if (others.isEmpty()) {
       return false;
@@ -76,17 +77,17 @@ final class WindowsAccess {
     Set<UserPrincipal> accounts =
         allowed(
             path.getFileSystem().getPath(System.getProperty("user.home")),
-            AclEntryPermission.WRITE_ACL);
+            Set.of(AclEntryPermission.WRITE_ACL));
     accounts.add(file.getOwner());
     return accounts;
   }
 
-  private static Set<UserPrincipal> allowed(Path folder, AclEntryPermission permission)
+  private static Set<UserPrincipal> allowed(Path folder, Set<AclEntryPermission> permissions)
       throws IOException {
     Set<UserPrincipal> accounts = new LinkedHashSet<>();
     AclFileAttributeView view = Files.isReadable(folder) ? viewOf(folder) : null;
     for (AclEntry entry : view == null ? List.<AclEntry>of() : view.getAcl()) {
-      if (entry.type() == AclEntryType.ALLOW && entry.permissions().contains(permission)) {
+      if (entry.type() == AclEntryType.ALLOW && entry.permissions().containsAll(permissions)) {
         accounts.add(entry.principal());
       }
     }

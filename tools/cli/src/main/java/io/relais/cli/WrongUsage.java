@@ -1,5 +1,6 @@
 package io.relais.cli;
 
+import io.relais.cli.text.Windows;
 import io.relais.server.config.Spelling;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -65,7 +66,8 @@ final class WrongUsage implements IParameterExceptionHandler {
     return Optional.ofNullable(
         switch (name + " " + word) {
           case "relais stop" ->
-              "press Ctrl-C in the node's terminal, or run 'systemctl stop relais' for a service";
+              "press Ctrl-C in the node's terminal"
+                  + (Windows.isRunning() ? "" : ", or run 'systemctl stop relais' for a service");
           case "relais status", "relais ctl status" -> "run 'relais ctl nodes'";
           case "relais ctl list" -> "name only what to list, for example 'relais ctl clients'";
           default -> null;
@@ -78,6 +80,8 @@ final class WrongUsage implements IParameterExceptionHandler {
     return Pattern.compile("expected one of \\[([\\w, -]*)] \\(case-insensitive\\) but was")
         .matcher(message)
         .replaceFirst(found -> "use one of " + found.group(1).toLowerCase(Locale.ROOT) + ", not")
+        .replaceFirst(
+            "cannot convert (.*) to interface java.nio.file.Path .*", "$1 is not a valid file name")
         .replaceFirst(" is not an? (int|long)$", " is not a whole number")
         .replaceFirst(" is not a (double|float)$", " is not a number");
   }

@@ -4,6 +4,7 @@ import io.relais.spi.Extension;
 import io.relais.spi.SetBy;
 import io.relais.spi.Units;
 import java.math.BigDecimal;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -159,7 +160,12 @@ sealed interface Schema {
         throw new IllegalArgumentException(
             "is '%s'; write the path of a file or directory".formatted(text));
       }
-      return Path.of(text);
+      try {
+        return Path.of(text);
+      } catch (InvalidPathException e) {
+        throw new IllegalArgumentException(
+            "is not a valid path; put a path with backslashes in single quotes", e);
+      }
     }
 
     private Object parseChoice(String text) {

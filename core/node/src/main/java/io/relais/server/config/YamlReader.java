@@ -59,6 +59,9 @@ public final class YamlReader {
         found = line.replaceFirst("\\. \\(Do not use .*", "");
       }
     }
+    if (found.contains("escape")) {
+      found += "; put text with backslashes, such as a Windows path, in single quotes";
+    }
     return new Problem(
         at,
         "is not valid YAML: "

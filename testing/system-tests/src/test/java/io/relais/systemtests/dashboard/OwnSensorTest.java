@@ -166,6 +166,23 @@ class OwnSensorTest {
   }
 
   @Test
+  void an_alarm_on_a_boolean_fires_when_it_turns_true() {
+    api.put("/api/v1/rules/plant", json("{'filter': 'plant/{machine}'}")).is(204);
+    sensor.publish("plant/press", json("{'leak': false}"), 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/topics?topic=plant/press").button("Add alarm").click();
+      visitor.button("Save").click();
+      assertThat(visitor.dialog()).hasCount(0);
+
+      soon(
+          () -> {
+            sensor.publish("plant/press", json("{'leak': true}"), 1);
+            assertThat(api.get("/api/v1/alarms").body()).contains("plant press leak on");
+          });
+    }
+  }
+
+  @Test
   void an_alarm_dialog_stays_open_when_the_first_message_reaches_the_topics_page() {
     api.put("/api/v1/rules/plant", json("{'filter': 'plant/{machine}'}")).is(204);
     sensor.publish("plant/press", json("{'bar': 4}"), 1);

@@ -252,6 +252,13 @@ class ArchiveTest {
   }
 
   @Test
+  void no_two_names_differ_only_in_case_so_that_windows_and_macos_can_unpack_them() {
+    assertThat(sh("tar tf '%s' | sed 's|/$||' | tr A-Z a-z".formatted(Packages.small())).lines())
+        .hasSizeGreaterThan(100)
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
   @Tag("release")
   void a_second_build_gives_the_same_small_archive(@TempDir Path elsewhere) throws IOException {
     Path first = Packages.small();

@@ -306,7 +306,10 @@ public final class WindowsFiles extends FileSystemProvider {
       return acls.getOrDefault(
           file,
           parent == null
-              ? List.of(SYSTEM, new Account("Users").mayDo(Set.of(AclEntryPermission.READ_DATA)))
+              ? List.of(
+                  SYSTEM,
+                  new Account("Users").mayDo(Set.of(AclEntryPermission.READ_DATA)),
+                  new Account("Authenticated Users").mayDo(Set.of()))
               : new Acl(parent).getAcl());
     }
 

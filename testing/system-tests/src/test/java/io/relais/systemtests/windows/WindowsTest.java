@@ -65,6 +65,9 @@ class WindowsTest {
         folder.resolve("mosquitto.conf"),
         "connection up\naddress a\ntopic a out\nremote_username a\nremote_password b\n");
 
+    Files.writeString(folder.resolve("path.yaml"), "data: \"D:\\Users\\me\"");
+    assertThat(relais(2, "config check -c path.yaml")).contains("in single quotes");
+    assertThat(relais(2, "stop")).contains("Ctrl-C").doesNotContain("systemctl");
     assertThat(relais(0, "certs --client a")).contains("server.key");
     assertThat(relais(2, "certs --force --client a --client A")).contains("differ only in case");
     assertThat(relais(0, "config import mosquitto.conf -o relais.yaml")).contains("relais.yaml");

@@ -24,14 +24,17 @@ class WineTest {
         """
         cp '%s' .
         tar xf '%s'
-        mkdir 'Mes données' 'Mes données/day one' back
-        cd 'Mes données'
-        "$JAVA_HOME/bin/jar" xf "$('%s' package --windows --fast --output ..)"
+        mv "$('%s' package --windows --fast --output .)" relais.zip
+        mkdir -p 'Mes données/day one' back
         """
             .formatted(
                 Commands.inRepository("testing/system-tests/src/test/laptop/FirstDay.java"),
                 Packages.small(),
                 Commands.inRepository("relais")));
+
+    // Windows must unpack the zip, because it ignores the case of names.
+    Wine.java(
+        folder, "-m", "jdk.jartool/sun.tools.jar.Main", "-xf", "relais.zip", "-C", "Mes données");
 
     assertThat(onLinux("first")).contains(PASSED);
     move("first", "Mes données/day one");

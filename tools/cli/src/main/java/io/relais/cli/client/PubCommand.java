@@ -1,10 +1,12 @@
 package io.relais.cli.client;
 
 import io.relais.cli.client.PropertyArguments.Packet;
+import io.relais.cli.text.Windows;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
@@ -119,7 +121,12 @@ public final class PubCommand implements Callable<Integer> {
     try (var in = new BufferedInputStream(input, 1 << 16)) {
       for (int b = in.read(); b >= 0; b = in.read()) {
         if (b == '\n') {
-          publish(message.withPayload(line.toByteArray()), run);
+          byte[] bytes = line.toByteArray();
+          boolean endsWithReturn =
+              bytes.length > 0 && bytes[bytes.length - 1] == '\r' && Windows.isRunning();
+          publish(
+              message.withPayload(endsWithReturn ? Arrays.copyOf(bytes, bytes.length - 1) : bytes),
+              run);
           line.reset();
         } else {
           line.write(b);
