@@ -85,7 +85,7 @@ record ApplierTrial(Bench bench, String name, double seconds, double warmSeconds
             return Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
           }
         } catch (NoSuchFileException e) {
-          continue; // another thread has ended meanwhile
+          // Another thread has ended meanwhile.
         }
       }
     }

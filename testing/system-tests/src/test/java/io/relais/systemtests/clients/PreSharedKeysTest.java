@@ -123,7 +123,7 @@ class PreSharedKeysTest {
 
   @Test
   void the_api_shows_and_explains_the_keys() {
-    try (Api api = Api.ready(new InetSocketAddress("127.0.0.1", ADMIN))) {
+    try (Api api = Api.ready(new InetSocketAddress(InetAddress.getLoopbackAddress(), ADMIN))) {
       assertThat(api.get("/api/v1/listeners").body())
           .contains("identity-as-username", "with-login");
       String request = "{'listener': 'tls://127.0.0.1:%d'%s}";

@@ -238,7 +238,7 @@ public final class WindowsFiles extends FileSystemProvider {
 
   @Override
   public void delete(Path path) throws IOException {
-    for (Path file : pendingDeletes) {
+    for (Path file : List.copyOf(pendingDeletes)) {
       if (!isOpen(file) && pendingDeletes.remove(file) && !file.equals(unwrap(path))) {
         Files.deleteIfExists(file);
       }
@@ -262,7 +262,7 @@ public final class WindowsFiles extends FileSystemProvider {
             return true;
           }
         } catch (NoSuchFileException e) {
-          continue; // the descriptor was closed meanwhile
+          // The descriptor was closed meanwhile.
         }
       }
     }
