@@ -45,7 +45,7 @@ export const values: Text["values"] = {
   confirmText:
     "Vérifiez que ces topics appartiennent à cet appareil : un appareil peut annoncer n’importe quel topic, même celui d’une serrure. Relais redemandera si les commandes changent.",
   confirmValue: (value: string): string =>
-    `Relais va envoyer la valeur ${value}. Ces exemples montrent son topic et son format :`,
+    `Relais va envoyer la valeur ${value}. Ces exemples montrent son topic et son format :`,
   confirmVerb: "Confirmer et envoyer",
   sharedWith: (names: string): string => `Ce topic appartient aussi à ${names}.`,
   retained: "Le broker conserve ce message.",

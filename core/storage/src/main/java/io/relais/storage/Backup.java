@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -88,7 +87,7 @@ public final class Backup {
     try {
       // Make the folder private, because the copied table files in it are readable by all users.
       PrivateFiles.createFolder(folder);
-      Path copy = folder.resolve("state-" + UUID.randomUUID());
+      Path copy = Files.createTempDirectory(folder, "copy").resolve("state"); // see deleteCopies
       var zip = new ZipOutputStream(to);
       zip.setLevel(Deflater.BEST_SPEED);
       history.lend(

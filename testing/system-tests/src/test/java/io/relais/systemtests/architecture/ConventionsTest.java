@@ -42,6 +42,7 @@ class ConventionsTest {
           "io.relais.cli.Main",
           "io.relais.cli.ShellFiles",
           "io.relais.cli.Training",
+          "io.relais.cli.WindowsMain",
           "io.relais.node.NodeToolkit",
           "io.relais.plugins.raft.NoMetrics",
           "io.relais.server.log.StderrLog");
