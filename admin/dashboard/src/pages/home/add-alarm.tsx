@@ -26,11 +26,12 @@ async function subjectOfField({ measurement, field, tags }: Choice): Promise<Ala
   }
   const value = latest.items[0]?.values.find((reading) => reading.field === field)?.value ?? null;
   const { unit } = marksIn(rule.definition, history);
-  // The history stores booleans as 0 and 1. The chart beside the button shows such a value as off or on too.
+  // The history stores booleans as 0 and 1, so it cannot tell them from a counter that has just started.
   const binary = !unit && (value === 0 || value === 1);
   return {
     owner: [measurement, ...tags.map((tag) => tag.slice(tag.indexOf(":") + 1))].join(" "),
     entity: { name: field, value, unit, binary, deviceClass: "", history },
+    mayBeNumber: binary,
     stored: () => Promise.resolve(history),
   };
 }

@@ -4,7 +4,7 @@ import { call, Failure } from "../../api/call";
 import type { DiscoveredDevice, DiscoveredDeviceEntity, RuleDefinitionCondition, StoredField } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
-import { Dialog, FormActions, Name, Problem, SelectField, TextField, toast } from "../../ui";
+import { CheckField, Dialog, FormActions, Name, Problem, SelectField, TextField, toast } from "../../ui";
 import { DeclaredWarning } from "../declared";
 import { type AlarmDraft, definitionOf, draftOf } from "../telemetry/draft";
 import { DurationField, NumberField } from "../telemetry/form-parts";
@@ -79,8 +79,11 @@ export function conflict(detail: string): Failure {
 
 type AlarmValue = Pick<DiscoveredDeviceEntity, "name" | "nameTerms" | "value" | "unit" | "binary" | "deviceClass" | "history">;
 
-/** What a new alarm watches. `owner` names the device or the series, and `stored` starts the history if necessary. */
-export type AlarmSubject = { owner: string; entity: AlarmValue; stored: () => Promise<StoredField> };
+/**
+ * What a new alarm watches. `owner` names the device or the series, and `stored` starts the history if necessary.
+ * With `mayBeNumber`, the value only looks binary, so the user can choose limits instead.
+ */
+export type AlarmSubject = { owner: string; entity: AlarmValue; mayBeNumber?: boolean; stored: () => Promise<StoredField> };
 
 export function subjectOfEntity(device: DiscoveredDevice, entity: DiscoveredDeviceEntity): AlarmSubject {
   return { owner: device.name, entity, stored: () => storedField(device, entity) };
@@ -126,8 +129,9 @@ async function addAlarm({ measurement, field, tags }: StoredField, alarm: RuleDe
 }
 
 /** A new alarm, filled in from the current value. */
-export function AlarmDialog({ owner, entity, stored, onClose }: AlarmSubject & { onClose: () => void }): JSX.Element {
+export function AlarmDialog({ owner, entity: given, mayBeNumber, stored, onClose }: AlarmSubject & { onClose: () => void }): JSX.Element {
   const words = t().notifications;
+  const [entity, setEntity] = useState(given);
   const [draft, setDraft] = useState(() => firstDraft(entity));
   const [ownName, setOwnName] = useState<string | null>(null);
   const set = (part: Partial<AlarmDraft>): void =>
@@ -136,6 +140,11 @@ export function AlarmDialog({ owner, entity, stored, onClose }: AlarmSubject & {
     const { items } = await call("GET /channels", { signal });
     set(items.length === 1 ? { channels: items.map((one) => one.name ?? "") } : {});
   }, []);
+  const setIsNumber = (isNumber: boolean): void => {
+    const next = { ...given, binary: !isNumber };
+    setEntity(next);
+    setDraft({ ...firstDraft(next), channels: draft.channels });
+  };
   const name = ownName ?? proposedName(owner, entity, draft.kind);
   const alarm = definitionOf({ ...draftOf({ filter: "" }), alarms: [{ ...draft, name }] })?.alarms?.[0];
   const saving = useAction(async (wanted: RuleDefinitionCondition) => {
@@ -150,6 +159,7 @@ export function AlarmDialog({ owner, entity, stored, onClose }: AlarmSubject & {
           <Name of={entityName(entity)} /> · <strong>{reading(entity.value, entity.unit, statesOf(entity))}</strong>
         </p>
         {entity.history && <DeclaredWarning kind="data-rules" name={entity.history.measurement} />}
+        {mayBeNumber && <CheckField label={words.isNumber} checked={!entity.binary} onChange={setIsNumber} />}
         <AlarmFields of={draft} states={statesOf(entity)} set={set} />
         <TextField label={words.alarmText} value={name} onInput={setOwnName} required />
         <ChannelChoice of={draft.channels} onChange={(channels) => set({ channels })} />

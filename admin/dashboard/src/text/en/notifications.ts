@@ -2,6 +2,7 @@
 export const notifications = {
   sentence: (title: string, finding: string, time: string): string => `${title}: ${finding} for ${time}`,
   alarmText: "Alarm message",
+  isNumber: "This value is a number, not on or off",
   alarmSaved: "The alarm has been saved.",
   names: {
     warm: "too warm",

@@ -3,6 +3,7 @@ import type { Text } from "..";
 export const notifications: Text["notifications"] = {
   sentence: (title: string, finding: string, time: string): string => `${title}: ${finding} desde hace ${time}`,
   alarmText: "Mensaje de la alarma",
+  isNumber: "Este valor es un número, no un estado",
   alarmSaved: "La alarma se ha guardado.",
   names: {
     warm: "demasiado caliente",

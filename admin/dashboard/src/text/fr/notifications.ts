@@ -3,6 +3,7 @@ import type { Text } from "..";
 export const notifications: Text["notifications"] = {
   sentence: (title: string, finding: string, time: string): string => `${title} : ${finding} depuis ${time}`,
   alarmText: "Message de l’alarme",
+  isNumber: "Cette valeur est un nombre, pas un état",
   alarmSaved: "L’alarme a été enregistrée.",
   names: {
     warm: "trop chaud",

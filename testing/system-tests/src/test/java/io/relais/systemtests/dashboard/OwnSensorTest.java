@@ -183,6 +183,21 @@ class OwnSensorTest {
   }
 
   @Test
+  void a_counter_that_is_at_zero_can_get_a_limit() {
+    api.put("/api/v1/rules/plant", json("{'filter': 'plant/{machine}'}")).is(204);
+    sensor.publish("plant/press", json("{'errors': 0}"), 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/topics?topic=plant/press").button("Add alarm").click();
+      input(visitor.page(), "This value is a number, not on or off").check();
+      input(visitor.page(), "Upper limit").fill("12");
+      visitor.button("Save").click();
+
+      assertThat(visitor.dialog()).hasCount(0);
+      assertThat(api.get("/api/v1/rules").body()).contains(json("'above':12"), "errors too high");
+    }
+  }
+
+  @Test
   void an_alarm_dialog_stays_open_when_the_first_message_reaches_the_topics_page() {
     api.put("/api/v1/rules/plant", json("{'filter': 'plant/{machine}'}")).is(204);
     sensor.publish("plant/press", json("{'bar': 4}"), 1);
