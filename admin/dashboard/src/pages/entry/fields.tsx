@@ -18,7 +18,7 @@ type Input = { of: PluginKey; label: string; hint?: ComponentChildren; value: un
 /** A field for each key that the API takes. All but the `first` are folded away. The keys in `pair` share a row. */
 export function KeyFields({ first, pair = [], ...form }: Form & { first: PluginKey[]; pair?: string[] }): JSX.Element {
   const { keys, entry, onChange } = form;
-  const more = keys.filter((one) => isPlain(one) && !first.includes(one) && one.setBy !== "file");
+  const more = keys.filter((one) => isPlain(one) && !first.includes(one) && !needsFile(one, keys));
   const field = (one: PluginKey): JSX.Element => <KeyField key={one.key} of={one} {...form} />;
   const paired = first.filter(({ key }) => pair.includes(key));
   const pairRow = (
@@ -44,6 +44,14 @@ export function KeyFields({ first, pair = [], ...form }: Form & { first: PluginK
       )}
     </>
   );
+}
+
+/** Whether only the configuration file can set a setting, or a required setting of the same section. */
+function needsFile(setting: PluginKey, all: PluginKey[]): boolean {
+  const section = setting.key.slice(0, setting.key.lastIndexOf(".") + 1);
+  const isRequiredBeside = ({ key, required }: PluginKey): boolean =>
+    required && section !== "" && key.startsWith(section) && !key.includes(".", section.length);
+  return all.some((other) => other.setBy === "file" && (other === setting || isRequiredBeside(other)));
 }
 
 /** Whether a key has one field of its own. */

@@ -28,7 +28,7 @@ export function EntryForm({ section, of, saved, onSaved, onClose }: Editing): JS
   const keys = of.keys.filter((one) => !hasSecret || !["password", "headers"].includes(one.key)).map((one) => ({
     ...one,
     example: examples[one.key] || one.example,
-    required: one.key in examples && (one.required || (hasSecret && one.key === "username")),
+    required: (one.key in examples || one.setBy === "file") && (one.required || (hasSecret && one.key === "username")),
   }));
   const isForFile = hasSecret || !!of.whyNot;
   const whole = hasSecret ? { ...withValue(entry, "password", ""), ...layout.secret?.(String(entry.name ?? name)) } : entry;

@@ -73,8 +73,6 @@ export const keyHints: typeof French = {
     "use-username-as-client-id": "Sustituye el ID de cliente por el nombre de usuario y rechaza los clientes que no lo tienen.",
     "only-when-ready": "En un clúster, cierra el puerto mientras el nodo se drena o no está listo, para que un balanceador pruebe otro nodo de inmediato.",
     "tls-record-bytes": "Con TLS, Relais agrupa los paquetes en registros de hasta este tamaño, de 256 a 16KiB. Los módems celulares necesitan el valor predeterminado.",
-    "psk.hint": "Texto que indica a los clientes qué clave usar. La mayoría de los clientes lo ignoran.",
-    "psk.identity-as-username": "Usa la identidad como nombre de usuario e ignora las credenciales de CONNECT.",
     "tls.ca":
       "Archivo con las autoridades de certificación (CA) de los certificados de cliente. Relais también busca ahí sus propios certificados intermedios.",
     "tls.ca-directory": "Directorio con más certificados de CA, preparado con openssl rehash.",

@@ -72,8 +72,6 @@ export const keyHints = {
     "use-username-as-client-id": "Remplace l’ID client par le nom d’utilisateur, et refuse les clients qui n’en ont pas.",
     "only-when-ready": "Dans un cluster, ferme le port tant que le nœud est drainé ou n’est pas prêt, pour qu’un répartiteur de charge essaie aussitôt un autre nœud.",
     "tls-record-bytes": "Avec TLS, Relais regroupe les paquets dans des enregistrements de cette taille au plus, de 256 à 16KiB. Les modems cellulaires ont besoin de la valeur par défaut.",
-    "psk.hint": "Texte qui indique aux clients quelle clé utiliser. La plupart des clients l’ignorent.",
-    "psk.identity-as-username": "Utilise l’identité comme nom d’utilisateur, et ignore les identifiants de CONNECT.",
     "tls.ca":
       "Fichier des autorités de certification (AC) des certificats clients. Relais y cherche aussi ses propres certificats intermédiaires.",
     "tls.ca-directory": "Répertoire de certificats d’AC supplémentaires, préparé par openssl rehash.",

@@ -222,6 +222,8 @@ class EntryFormsTest {
       String bind = "127.0.0.1:" + ServerProcess.freePort();
       visitor.switchTo("/listeners").button("Add listener").click();
       assertThat(visitor.dialog()).containsText("listeners is set in");
+      assertThat(visitor.dialog()).containsText("tls.ciphers");
+      assertThat(visitor.dialog()).not().containsText("psk.");
 
       input(visitor, "Address").fill(bind);
       input(visitor, "Transport").selectOption("websocket");
