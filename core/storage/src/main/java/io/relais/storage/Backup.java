@@ -143,6 +143,10 @@ public final class Backup {
       Files.deleteIfExists(path);
     } catch (FileSystemException stillOpen) {
       // The backup is complete, so a file that stays is not an error.
+      System.getLogger(Backup.class.getName())
+          .log(
+              System.Logger.Level.DEBUG,
+              "A copy for a backup will be deleted later: " + stillOpen.getMessage());
     }
   }
 
