@@ -100,6 +100,32 @@ class RelaisCtlTest {
   }
 
   @Test
+  void the_listeners_have_a_psk_column_only_if_one_uses_keys() throws IOException {
+    var key = Map.of("RELAIS_KEY", String.valueOf(Api.ready(relais).token()));
+    assertThat(ctl(key, "listeners").assertSuccess().out())
+        .contains("tcp")
+        .doesNotContainIgnoringCase("psk");
+
+    Path keys = Files.writeString(folder.resolve("keys"), "pump:00c0ffee\n");
+    try (var other =
+        EmbeddedRelais.start(
+            "listeners.1.bind=127.0.0.1:0",
+            "listeners.1.transport=tls",
+            "listeners.1.psk.file=" + keys)) {
+      var there =
+          Map.of(
+              "RELAIS_KEY",
+              String.valueOf(Api.ready(other).token()),
+              "RELAIS_URL",
+              "http://127.0.0.1:" + other.api().getPort());
+
+      assertThat(ctl(there, "listeners").assertSuccess().out())
+          .containsIgnoringCase("psk")
+          .contains("with-login");
+    }
+  }
+
+  @Test
   void a_custom_device_is_added_from_the_message_of_a_client_that_has_left() throws IOException {
     var key = Map.of("RELAIS_KEY", String.valueOf(Api.ready(relais).token()));
     try (var sensor = clients.open(MQTT_5)) {

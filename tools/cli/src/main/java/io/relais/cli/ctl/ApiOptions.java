@@ -324,14 +324,25 @@ final class ApiOptions {
   int list(
       String path, Map<String, ? extends @Nullable Object> query, int maxItems, String... columns)
       throws IOException {
+    return list(path, query, maxItems, List.of(columns), List.of());
+  }
+
+  /// @param optional further columns, each of which is printed only if an item has a value for it
+  int list(
+      String path,
+      Map<String, ? extends @Nullable Object> query,
+      int maxItems,
+      List<String> columns,
+      List<String> optional)
+      throws IOException {
     return run(
         api -> {
           Lists.First first = Lists.first(api, path, query, maxItems);
-          List<String> shown = new ArrayList<>(List.of(columns));
-          if (api.isCluster()
-              && first.items().valueStream().anyMatch(item -> item.hasNonNull("node"))) {
+          List<String> shown = new ArrayList<>(columns);
+          if (api.isCluster() && first.has("node")) {
             shown.add(1, "node");
           }
+          optional.stream().filter(first::has).forEach(shown::add);
           print(first, shown.toArray(String[]::new));
         });
   }

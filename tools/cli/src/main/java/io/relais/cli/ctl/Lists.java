@@ -17,7 +17,12 @@ final class Lists {
   private Lists() {}
 
   /// @param more whether the node has more items
-  record First(ArrayNode items, boolean more) {}
+  record First(ArrayNode items, boolean more) {
+    /// Whether any item has a value for a field.
+    boolean has(String field) {
+      return items.valueStream().anyMatch(item -> item.hasNonNull(field));
+    }
+  }
 
   /// Fetches all items of a list.
   static ArrayNode all(ApiClient api, String path, Map<String, ? extends @Nullable Object> query)

@@ -2,6 +2,7 @@ package io.relais.cli.ctl;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -54,13 +55,14 @@ final class NodeCommands {
           "/api/v1/listeners",
           Map.of(),
           Lists.ALL,
-          "name",
-          "transport",
-          "address",
-          "connections",
-          "allowAnonymous",
-          "certificate/expiresAt",
-          "psk");
+          List.of(
+              "name",
+              "transport",
+              "address",
+              "connections",
+              "allowAnonymous",
+              "certificate/expiresAt"),
+          List.of("psk"));
     }
   }
 }
