@@ -18,6 +18,9 @@ final class CollectionRule {
   private static final int GAP_PERIODS_MIN = 3;
   private static final int GAP_PERIODS_MAX = 96;
 
+  /// How long a measurement of much live data prevents collections, except on a leader.
+  private static final long MEASUREMENT_PERIODS = Duration.ofHours(6).dividedBy(PERIOD);
+
   /// @param cpu the CPU time of the process during the last period
   /// @param clientBytes an estimate of the heap that clients, sessions and messages need now
   record Sample(Duration cpu, long usedBytes, long clientBytes, boolean leadsCluster) {}
@@ -29,13 +32,22 @@ final class CollectionRule {
 
   boolean isDue(Sample now) {
     periodsSince++;
+    if (now.usedBytes < usedAfter) { // The JVM has collected by itself.
+      usedAfter = now.usedBytes;
+      clientBytesAfter = now.clientBytes;
+    }
+    if (now.cpu.compareTo(QUIET_CPU_MAX) >= 0 || periodsSince < gapPeriods) {
+      return false;
+    }
     // The node's own data, such as that of plugins, was measured at the last collection.
     long live = Math.max(0, usedAfter - clientBytesAfter) + now.clientBytes;
+    if (live >= (now.leadsCluster ? LEADER_LIVE_BYTES_MAX : LIVE_BYTES_MAX)) {
+      return !now.leadsCluster
+          && periodsSince >= MEASUREMENT_PERIODS
+          && now.clientBytes < LIVE_BYTES_MAX / 2;
+    }
     boolean haveClientsLeft = clientBytesAfter - now.clientBytes > GAIN_BYTES_MIN;
-    return now.cpu.compareTo(QUIET_CPU_MAX) < 0
-        && periodsSince >= gapPeriods
-        && (haveClientsLeft || now.usedBytes - usedAfter > GAIN_BYTES_MIN)
-        && live < (now.leadsCluster ? LEADER_LIVE_BYTES_MAX : LIVE_BYTES_MAX);
+    return haveClientsLeft || now.usedBytes - usedAfter > GAIN_BYTES_MIN;
   }
 
   /// Doubles the time until the next collection if the heap has filled again soon after the last.
