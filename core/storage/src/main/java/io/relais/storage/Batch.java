@@ -19,6 +19,7 @@ final class Batch {
   private final Tables tables;
   private final Writes writes = new Writes();
   private final Overlay overlay;
+  private long reservedBytes;
 
   // These buffers are reused for every record, so copy anything that you want to keep.
   final ByteWriter key = new ByteWriter(256);
@@ -50,6 +51,11 @@ final class Batch {
     writes.deleteOnce(key);
   }
 
+  /// Changes the size of the records that will still be added before the batch is written.
+  void reserve(int deltaBytes) {
+    reservedBytes += deltaBytes;
+  }
+
   /// Makes the current changes of the batch visible for reads.
   void makeChangesVisible() {
     overlay.see();
@@ -67,12 +73,12 @@ final class Batch {
 
   /// Whether the batch should be written before the next command, because it is large.
   boolean isLong() {
-    return writes.length() >= LONG_BYTES;
+    return writes.length() + reservedBytes >= LONG_BYTES;
   }
 
   /// Whether the batch is so large that it should be written even in the middle of a command.
   boolean isOverlong() {
-    return writes.length() >= 2 * LONG_BYTES;
+    return writes.length() + reservedBytes >= 2 * LONG_BYTES;
   }
 
   /// Writes the batch to the key-value store.

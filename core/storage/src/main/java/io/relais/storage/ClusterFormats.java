@@ -13,7 +13,7 @@ import java.io.IOException;
 /// @param newest the newest format that the node can read
 public record ClusterFormats(int written, int oldest, int newest) {
   /// The formats of this build, in a cluster that has enabled the newest format.
-  public static final ClusterFormats OWN = new ClusterFormats(7, 1, 7);
+  public static final ClusterFormats OWN = new ClusterFormats(8, 1, 8);
 
   /// The cluster format that introduced `$queue` and `$replay` subscriptions, SCRAM, non-voting
   /// nodes and store format 6.
@@ -39,6 +39,9 @@ public record ClusterFormats(int written, int oldest, int newest) {
   /// The cluster format that introduced named queues that `$share` subscriptions consume, and full
   /// session queues that keep the messages of shared queues and replays.
   public static final int SEVENTH = 7;
+
+  /// The cluster format that introduced store format 10, in which queue entries can share a record.
+  public static final int EIGHTH = 8;
 
   public ClusterFormats writing(int format) {
     return new ClusterFormats(format, oldest, newest);

@@ -242,7 +242,7 @@ final class Messages {
   private void enqueue(
       StoredSession session, Message message, long pooledId, int qos, boolean retain, int[] ids) {
     var entry = new QueueEntry(session.queue.next(), message, qos, retain, ids, false);
-    queues.add(session.queue, entry, pooledId);
+    queues.append(session.queue, entry, pooledId);
     effects.queued(session.clientId, session.epoch, entry);
   }
 

@@ -19,6 +19,7 @@ public final class Queue {
   private static final int NEAR_MIN = 8;
   private static final int[] NO_BYTES = {};
   private static final long[] NO_IDS = {};
+  private static final byte[] NO_RECORDS = {};
 
   public final long id;
   private long head; // no entry has a lower sequence; equals `next` in an empty queue
@@ -34,6 +35,7 @@ public final class Queue {
   private @Nullable Map<Long, Integer> otherPacketIds;
 
   boolean changed; // whether the queue changed in the current batch
+  EntryRecords.@Nullable PendingRun pending;
 
   // Queue entries from `writtenHead` to `writtenNext` have been written to the key-value store. The
   // others are still in the pending write batch.
@@ -41,9 +43,10 @@ public final class Queue {
   long writtenNext;
 
   // Cache for the queue entries from `nearFrom` to `nearTo`: their sizes (0 if unknown or deleted),
-  // and the IDs of their messages in the `MessagePool`.
+  // the IDs of their messages in the `MessagePool`, and the values of `nearRecordLength`.
   private int[] nearBytes = NO_BYTES;
   private long[] nearPooled = NO_IDS;
+  private byte[] nearRecords = NO_RECORDS;
   private long nearFrom;
   private long nearTo;
   private boolean isRead;
@@ -100,13 +103,17 @@ public final class Queue {
     if (!isBeingRead) {
       nearBytes = NO_BYTES;
       nearPooled = NO_IDS;
+      nearRecords = NO_RECORDS;
       nearFrom = nearTo;
     }
   }
 
   /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the entry
   void added(int entryBytes, long pooledId) {
-    cacheNear(next, entryBytes, pooledId);
+    // An entry behind a backlog would keep the entries before it out of the cache.
+    if (count == 0 || (nearTo == next && nearFrom < nearTo)) {
+      cacheNear(next, entryBytes, pooledId, 1);
+    }
     next++;
     count++;
     addBytes(entryBytes);
@@ -203,7 +210,13 @@ public final class Queue {
     all.put(from, after == null ? to : after);
   }
 
-  void cacheNear(long sequence, int entryBytes, long pooledId) {
+  /// Whether the cache is in use, but has no entries.
+  boolean isCacheEmpty() {
+    return isRead && nearFrom == nearTo;
+  }
+
+  /// @param recordLength see [#nearRecordLength]
+  void cacheNear(long sequence, int entryBytes, long pooledId, int recordLength) {
     if (!isRead) {
       return;
     }
@@ -223,6 +236,7 @@ public final class Queue {
     }
     nearBytes[slot(sequence)] = entryBytes;
     nearPooled[slot(sequence)] = pooledId;
+    nearRecords[slot(sequence)] = (byte) recordLength;
     nearTo = sequence + 1;
   }
 
@@ -233,12 +247,15 @@ public final class Queue {
     }
     int[] moreBytes = new int[size];
     long[] morePooled = new long[size];
+    byte[] moreRecords = new byte[size];
     for (long i = nearFrom; i < nearTo; i++) {
       moreBytes[(int) (i & size - 1)] = nearBytes[slot(i)];
       morePooled[(int) (i & size - 1)] = nearPooled[slot(i)];
+      moreRecords[(int) (i & size - 1)] = nearRecords[slot(i)];
     }
     nearBytes = moreBytes;
     nearPooled = morePooled;
+    nearRecords = moreRecords;
   }
 
   /// Returns the cached size of an entry near the head, or 0 if it is unknown.
@@ -250,6 +267,24 @@ public final class Queue {
   /// stored in the entry. Valid only if the entry is cached, that is, if [#nearBytes] is not 0.
   long nearPooled(long sequence) {
     return nearPooled[slot(sequence)];
+  }
+
+  /// Returns the length of the record that ends with a cached entry, or 0 if the entry's run
+  /// continues.
+  int nearRecordLength(long sequence) {
+    return nearRecords[slot(sequence)];
+  }
+
+  void onRunWritten(long last, int length) {
+    for (long i = Math.max(nearFrom, last - length + 1); i <= last && i < nearTo; i++) {
+      nearRecords[slot(i)] = (byte) (i == last ? length : 0);
+    }
+  }
+
+  void onRunSplit(long last, int length) {
+    for (long i = Math.max(nearFrom, last - length + 1); i <= last && i < nearTo; i++) {
+      nearRecords[slot(i)] = 1;
+    }
   }
 
   private int slot(long sequence) {

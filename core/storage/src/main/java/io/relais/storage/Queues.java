@@ -2,7 +2,6 @@ package io.relais.storage;
 
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.Cursor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// queue limits.
 public final class Queues {
   private final Batch batch;
+  private final Progress progress;
   private final MessagePool pool;
+  private final EntryRecords records;
   private final List<Queue> changed = new ArrayList<>();
   // IDs of deleted queues whose entries still have to be removed
   private final TreeSet<Long> garbage = new TreeSet<>();
@@ -29,8 +30,10 @@ public final class Queues {
   private long sweptQueue; // the deleted queue whose leftover entries were removed most recently
   private long sweptBelow; // `sweptQueue` has no entries below this sequence
 
-  Queues(Batch batch, MessagePool pool) {
+  Queues(Batch batch, Progress progress, MessagePool pool) {
     this.batch = batch;
+    this.progress = progress;
+    this.records = new EntryRecords(batch);
     this.pool = pool;
   }
 
@@ -84,24 +87,34 @@ public final class Queues {
     }
   }
 
-  /// Adds an entry at the end or at the front.
+  /// Adds an entry at the end or at the front of a shared queue.
   ///
   /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the entry
   void add(Queue queue, QueueEntry entry, long pooledId) {
-    insert(queue, entry, pooledId);
+    records.put(queue, entry, pooledId);
+    onAdded(queue, entry, pooledId);
+  }
+
+  /// Adds an entry at the end of a session's queue, whose entries are usually removed in order.
+  ///
+  /// @param pooledId see [#add]
+  void append(Queue queue, QueueEntry entry, long pooledId) {
+    // A full queue drops its entries one by one, which would split every run.
+    if (queue.dropsFrom == Queue.UNKNOWN && progress.format() >= ClusterFormats.EIGHTH) {
+      records.append(queue, entry, pooledId);
+    } else {
+      records.put(queue, entry, pooledId);
+    }
+    onAdded(queue, entry, pooledId);
+  }
+
+  private void onAdded(Queue queue, QueueEntry entry, long pooledId) {
+    onInserted(queue, entry, pooledId);
     count++;
     pool.refer(pooledId, entry.message());
   }
 
-  private void insert(Queue queue, QueueEntry entry, long pooledId) {
-    Keys.pair(batch.key, Keys.ENTRY, queue.id, entry.sequence());
-    Message message = entry.message();
-    Records.writeEntry(
-        batch.value.clear(),
-        new Records.EntryHead(
-            entry.qos(), entry.retain(), message.bytes(), pooledId, entry.subscriptionIds()),
-        pooledId == 0 ? message : null);
-    batch.put();
+  private void onInserted(Queue queue, QueueEntry entry, long pooledId) {
     if (entry.sequence() == queue.next()) {
       queue.added(entry.bytes(), pooledId);
     } else if (entry.sequence() < queue.head()) {
@@ -130,12 +143,19 @@ public final class Queues {
     if (queue.isGone(sequence)) {
       return false;
     }
+    if (sequence >= queue.writtenNext) {
+      records.writePending(queue);
+    } else if (sequence == queue.head() && queue.isCacheEmpty()) {
+      cacheFirstRun(queue);
+    }
     int messageBytes = queue.nearBytes(sequence) - QueueEntry.OVERHEAD_BYTES;
     long pooledId;
-    if (messageBytes > 0) {
+    int recordLength = 1;
+    if (messageBytes > 0 && (sequence == queue.head() || queue.nearRecordLength(sequence) == 1)) {
       pooledId = queue.nearPooled(sequence);
+      recordLength = queue.nearRecordLength(sequence);
     } else {
-      byte[] stored = get(queue, sequence);
+      byte[] stored = records.single(queue, sequence);
       if (stored == null) {
         // The entry was removed before the last restart, so `isGone` did not know about it.
         return false;
@@ -144,15 +164,45 @@ public final class Queues {
       messageBytes = head.messageBytes();
       pooledId = head.pooledId();
     }
-    delete(queue, sequence, messageBytes);
+    delete(queue, sequence, messageBytes, recordLength);
     count--;
     pool.release(pooledId, messageBytes);
     return true;
   }
 
-  private void delete(Queue queue, long sequence, int messageBytes) {
-    Keys.pair(batch.key, Keys.ENTRY, queue.id, sequence);
-    batch.deleteOnce();
+  /// Caches the entries at the head, so that their runs need not be split. This is for the nodes
+  /// that apply a client's acknowledgements without having read its messages.
+  private void cacheFirstRun(Queue queue) {
+    long bytes = 0;
+    long below = Math.min(queue.writtenNext, queue.head() + EntryRecords.RUN_ENTRIES_MAX);
+    try (EntryCursor cursor = records.cursor(queue, queue.head(), below)) {
+      while (cursor.isValid()) {
+        byte[] stored = cursor.value();
+        if (!queue.isGone(cursor.sequence())) {
+          cache(queue, cursor, Records.readEntryHead(new ByteReader(stored)));
+        }
+        bytes += stored.length;
+        if (bytes >= EntryRecords.RUN_BYTES_MAX) {
+          return;
+        }
+        cursor.next();
+      }
+    }
+  }
+
+  private static void cache(Queue queue, EntryCursor cursor, Records.EntryHead head) {
+    queue.cacheNear(
+        cursor.sequence(),
+        head.messageBytes() + QueueEntry.OVERHEAD_BYTES,
+        head.pooledId(),
+        cursor.following() > 0 ? 0 : cursor.recordLength());
+  }
+
+  /// @param recordLength see [Queue#nearRecordLength]
+  private void delete(Queue queue, long sequence, int messageBytes, int recordLength) {
+    if (recordLength > 0) {
+      records.delete(queue.id, sequence, recordLength);
+    }
     if (queue.isReleased(sequence)) {
       Keys.pair(batch.key, Keys.RELEASED, queue.id, sequence);
       batch.deleteOnce();
@@ -165,17 +215,9 @@ public final class Queues {
     markChanged(queue);
   }
 
-  private byte @Nullable [] get(Queue queue, long sequence) {
-    if (sequence >= queue.writtenNext || sequence < queue.writtenHead) {
-      batch.makeChangesVisible();
-    }
-    Keys.pair(batch.key, Keys.ENTRY, queue.id, sequence);
-    return batch.get();
-  }
-
   /// @return the entry's QoS, or -1 if the entry does not exist
   int qos(Queue queue, long sequence) {
-    byte[] stored = queue.isGone(sequence) ? null : get(queue, sequence);
+    byte[] stored = queue.isGone(sequence) ? null : records.single(queue, sequence);
     return stored == null ? -1 : Records.readEntryHead(new ByteReader(stored)).qos();
   }
 
@@ -186,14 +228,14 @@ public final class Queues {
   ///
   /// @return null if the entry does not exist
   @Nullable Taken take(Queue queue, long sequence) {
-    byte[] stored = queue.isGone(sequence) ? null : get(queue, sequence);
+    byte[] stored = queue.isGone(sequence) ? null : records.single(queue, sequence);
     if (stored == null) {
       return null;
     }
     var record = new ByteReader(stored);
     Records.EntryHead head = Records.readEntryHead(record);
     QueueEntry entry = entry(queue, sequence, head, record);
-    delete(queue, sequence, head.messageBytes());
+    delete(queue, sequence, head.messageBytes(), 1);
     queue.dropsFrom = Queue.UNKNOWN;
     return new Taken(entry, head.pooledId());
   }
@@ -202,14 +244,16 @@ public final class Queues {
   ///
   /// @param entry the new entry, which contains the same message as `taken`
   void put(Queue queue, QueueEntry entry, Taken taken) {
-    insert(queue, entry, taken.pooledId);
+    records.put(queue, entry, taken.pooledId);
+    onInserted(queue, entry, taken.pooledId);
   }
 
   /// Records that the client has sent PUBREC for an entry.
   ///
   /// @return false if the entry does not exist
   boolean release(Queue queue, long sequence) {
-    if (queue.isGone(sequence) || queue.nearBytes(sequence) == 0 && get(queue, sequence) == null) {
+    if (queue.isGone(sequence)
+        || queue.nearBytes(sequence) == 0 && records.single(queue, sequence) == null) {
       return false;
     }
     if (!queue.isReleased(sequence)) {
@@ -242,14 +286,17 @@ public final class Queues {
       return page;
     }
     long size = 0;
-    try (Cursor cursor = entries(queue, first, queue.next())) {
+    try (EntryCursor cursor = records.cursor(queue, first, queue.next())) {
       while (cursor.isValid() && page.size() < entriesMax && size < bytesMax) {
-        long sequence = sequence(cursor.key());
+        long sequence = cursor.sequence();
         if (queue.isGone(sequence)) { // skip the whole range of removed entries
-          cursor.seek(entryKey(queue, queue.firstFrom(sequence)));
+          cursor.seek(records.key(queue.id, queue.firstFrom(sequence)));
           continue;
         }
-        QueueEntry entry = decode(queue, sequence, cursor.value());
+        var record = new ByteReader(cursor.value());
+        Records.EntryHead head = Records.readEntryHead(record);
+        cache(queue, cursor, head);
+        QueueEntry entry = entry(queue, sequence, head, record);
         page.add(entry);
         size += entry.bytes();
         // Advance the cursor only if the page has room, because advancing loads the next entry,
@@ -269,9 +316,9 @@ public final class Queues {
       return queue.head();
     }
     long first = queue.firstFrom(queue.writtenNext);
-    try (Cursor cursor = entries(queue, queue.head(), queue.writtenNext)) {
+    try (EntryCursor cursor = records.cursor(queue, queue.head(), queue.writtenNext)) {
       for (; cursor.isValid(); cursor.next()) {
-        long sequence = sequence(cursor.key());
+        long sequence = cursor.sequence();
         if (!queue.isGone(sequence)) {
           first = sequence;
           break;
@@ -288,11 +335,11 @@ public final class Queues {
       return queue.next();
     }
     int ahead = 0;
-    try (Cursor cursor = entries(queue, queue.head(), queue.writtenNext)) {
+    try (EntryCursor cursor = records.cursor(queue, queue.head(), queue.writtenNext)) {
       while (cursor.isValid()) {
-        long sequence = sequence(cursor.key());
+        long sequence = cursor.sequence();
         if (queue.isGone(sequence)) {
-          cursor.seek(entryKey(queue, queue.firstFrom(sequence)));
+          cursor.seek(records.key(queue.id, queue.firstFrom(sequence)));
         } else if (++ahead > window) {
           return sequence;
         } else {
@@ -330,7 +377,7 @@ public final class Queues {
     if (queue.dropsFrom == Queue.UNKNOWN) {
       if (queue.head() < queue.writtenHead) {
         // The oldest entry was added at the front in this batch, so reads would not see it yet.
-        batch.makeChangesVisible();
+        records.makeVisible(queue);
       }
       queue.dropsFrom = Math.max(from, endOfWindow(queue, window));
     }
@@ -358,39 +405,23 @@ public final class Queues {
 
   private @Nullable QueueEntry firstFrom(Queue queue, long from) {
     long sequence = queue.firstFrom(from);
-    byte[] stored = queue.isGone(sequence) ? null : get(queue, sequence);
+    byte[] stored = queue.isGone(sequence) ? null : records.single(queue, sequence);
     if (stored != null) {
-      return decode(queue, sequence, stored);
+      var record = new ByteReader(stored);
+      return entry(queue, sequence, Records.readEntryHead(record), record);
     }
     // The entry was removed before the last restart, so search for the next one. That entry may
     // have been added in this batch, so make the batch visible.
-    batch.makeChangesVisible();
+    records.makeVisible(queue);
     List<QueueEntry> next = read(queue, sequence, 1, Long.MAX_VALUE);
     return next.isEmpty() ? null : next.getFirst();
-  }
-
-  private Cursor entries(Queue queue, long from, long below) {
-    return batch.cursor(entryKey(queue, from), entryKey(queue, below));
-  }
-
-  private byte[] entryKey(Queue queue, long sequence) {
-    return Keys.pair(batch.key, Keys.ENTRY, queue.id, sequence).copy();
-  }
-
-  private static long sequence(byte[] entryKey) {
-    return new ByteReader(entryKey, 9).u8();
-  }
-
-  private QueueEntry decode(Queue queue, long sequence, byte[] stored) {
-    var record = new ByteReader(stored);
-    return entry(queue, sequence, Records.readEntryHead(record), record);
   }
 
   private QueueEntry entry(
       Queue queue, long sequence, Records.EntryHead head, ByteReader afterHead) {
     Message message =
         head.pooledId() == 0 ? Records.readMessage(afterHead) : pool.read(head.pooledId());
-    queue.cacheNear(sequence, head.messageBytes() + QueueEntry.OVERHEAD_BYTES, head.pooledId());
+
     return new QueueEntry(
         sequence,
         message,
@@ -403,6 +434,9 @@ public final class Queues {
 
   /// Ends a queue. Its entries are deleted later.
   void end(Queue queue) {
+    if (queue.count() > 0) {
+      records.trim(queue);
+    }
     count -= queue.count();
     Keys.number(batch.key, Keys.QUEUE, queue.id);
     batch.delete();
@@ -435,21 +469,23 @@ public final class Queues {
     }
     batch.makeChangesVisible(); // Entries that were added in the current batch must be deleted too.
     long queueId = garbage.first();
-    byte[] all = Keys.number(batch.key, Keys.ENTRY, queueId).copy();
+
     // Continue after the last deleted entry, so that the cursor need not skip everything that was
     // deleted before.
     long from = queueId == sweptQueue ? sweptBelow : 0;
-    byte[] first = Keys.pair(batch.key, Keys.ENTRY, queueId, from).copy();
+
     int swept = 0;
-    try (Cursor cursor = batch.cursor(first, Keys.behind(all))) {
+    try (EntryCursor cursor = records.leftovers(queueId, from)) {
       for (; cursor.isValid() && swept < Command.SWEPT_MAX; cursor.next(), swept++) {
         sweptQueue = queueId;
-        sweptBelow = sequence(cursor.key()) + 1;
+        sweptBelow = cursor.sequence() + 1;
         Records.EntryHead head = Records.readEntryHead(new ByteReader(cursor.value()));
         pool.release(head.pooledId(), head.messageBytes());
-        batch.key.clear().bytes(cursor.key());
-        batch.deleteOnce();
+        if (cursor.following() == 0) {
+          records.delete(queueId, cursor.sequence(), cursor.recordLength());
+        }
       }
+      records.dropEarlier(queueId, cursor);
     }
     if (swept < Command.SWEPT_MAX) {
       garbage.remove(queueId);
@@ -461,6 +497,7 @@ public final class Queues {
   /// Writes the records of changed queues to the batch.
   void flush() {
     for (Queue queue : changed) {
+      records.writePending(queue);
       queue.changed = false;
       queue.written();
       if (queue.gone) {

@@ -57,7 +57,7 @@ public final class State implements KeptState, AutoCloseable {
     usage = new Usage(batch);
     pool = new MessagePool(batch, progress, usage);
     schedule = new Schedule(batch);
-    queues = new Queues(batch, pool);
+    queues = new Queues(batch, progress, pool);
     retained = new RetainedMessages(batch, progress, usage, pool, schedule);
     nodes = new Nodes(batch, progress);
     sessions = new Sessions(batch, usage);

@@ -12,7 +12,8 @@ public final class StoreFormat {
   static final int OLDEST = 5;
 
   /// All readable formats. Formats 2 to 4 were never released.
-  public static final List<Integer> KNOWN = List.of(FIRST, OLDEST, 6, 7, 8, DataDirectory.FORMAT);
+  public static final List<Integer> KNOWN =
+      List.of(FIRST, OLDEST, 6, 7, 8, 9, DataDirectory.FORMAT);
 
   private static final String PREFIX = "relais store format ";
 
@@ -26,7 +27,7 @@ public final class StoreFormat {
     if (clusterFormat < ClusterFormats.SIXTH) {
       return clusterFormat < ClusterFormats.FIFTH ? 7 : 8;
     }
-    return DataDirectory.FORMAT;
+    return clusterFormat < ClusterFormats.EIGHTH ? 9 : DataDirectory.FORMAT;
   }
 
   /// The line that names a format in a data directory or a backup.

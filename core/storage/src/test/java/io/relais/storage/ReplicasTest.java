@@ -130,14 +130,14 @@ class ReplicasTest {
 
   private static Map<String, String> records(Tables tables) {
     Map<String, String> records = new TreeMap<>();
-    try (Cursor cursor = tables.cursor(new byte[0], new byte[] {(byte) 255})) {
-      for (; cursor.isValid(); cursor.next()) {
-        records.put(
-            HexFormat.of().formatHex(cursor.key()),
-            HexFormat.of()
-                .formatHex(cursor.key()[0] == Keys.QUEUE ? withoutHead(cursor) : cursor.value()));
-      }
-    }
+    UnpackedRecords.forEach(
+        tables,
+        cursor ->
+            records.put(
+                HexFormat.of().formatHex(cursor.key()),
+                HexFormat.of()
+                    .formatHex(
+                        cursor.key()[0] == Keys.QUEUE ? withoutHead(cursor) : cursor.value())));
     return records;
   }
 }

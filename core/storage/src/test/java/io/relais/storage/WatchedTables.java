@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A wrapper around [Tables] that records how the tables are accessed.
@@ -14,6 +15,7 @@ final class WatchedTables implements Tables {
   private final Tables tables;
   int steps; // the number of next() and seek() calls on all cursors
   final List<Reach> cursors = new ArrayList<>();
+  Consumer<Writes> beforeWrite = writes -> {};
   Runnable afterWrite = () -> {};
 
   WatchedTables(Tables tables) {
@@ -79,6 +81,7 @@ final class WatchedTables implements Tables {
 
   @Override
   public void write(Writes writes, boolean sync) {
+    beforeWrite.accept(writes);
     tables.write(writes, sync);
     afterWrite.run();
   }

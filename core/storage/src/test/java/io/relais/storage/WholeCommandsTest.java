@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.protocol.MalformedPacket;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.Cursor;
 import io.relais.storage.table.HeapTables;
 import io.relais.storage.table.Tables;
 import java.util.ArrayList;
@@ -119,12 +118,11 @@ class WholeCommandsTest {
   /// time are set to zero, so that the records of two stores can be compared.
   private static Map<String, String> records(Tables tables) {
     Map<String, String> records = new TreeMap<>();
-    try (Cursor cursor = tables.cursor(new byte[0], new byte[] {(byte) 255})) {
-      for (; cursor.isValid(); cursor.next()) {
-        records.put(
-            HexFormat.of().formatHex(cursor.key()), HexFormat.of().formatHex(cursor.value()));
-      }
-    }
+    UnpackedRecords.forEach(
+        tables,
+        cursor ->
+            records.put(
+                HexFormat.of().formatHex(cursor.key()), HexFormat.of().formatHex(cursor.value())));
     Meta meta = Meta.read(new ByteReader(HexFormat.of().parseHex(records.get(META))));
     var value = new ByteWriter(128);
     long[] numbers = meta.numbers();

@@ -1,5 +1,6 @@
 package io.relais.storage.tools;
 
+import io.relais.storage.EntryCursor;
 import io.relais.storage.Keys;
 import io.relais.storage.Records;
 import io.relais.storage.table.ByteReader;
@@ -75,7 +76,7 @@ public final class PoolReferences {
   /// (inclusive).
   private int[] count(long[] ids, int size, long above, long maxId, Found found) {
     int[] counts = new int[size];
-    try (Cursor entries = tables.cursor(Keys.first(Keys.ENTRY), Keys.behind(Keys.ENTRY))) {
+    try (Cursor entries = EntryCursor.of(tables)) {
       for (; entries.isValid(); entries.next()) {
         byte[] key = entries.key();
         if (queues.test(new ByteReader(key, 1).u8())) {

@@ -3,6 +3,7 @@ package io.relais.storage.tools;
 import static io.relais.storage.tools.CheckedTables.require;
 import static io.relais.storage.tools.CheckedTables.whole;
 
+import io.relais.storage.EntryCursor;
 import io.relais.storage.Keys;
 import io.relais.storage.Message;
 import io.relais.storage.Queue;
@@ -62,7 +63,7 @@ final class QueueCheck {
   /// Scans the queue records and the entries in step, like a merge join.
   void run() {
     try (Cursor heads = tables.cursor(Keys.QUEUE);
-        Cursor entries = tables.cursor(Keys.ENTRY)) {
+        Cursor entries = EntryCursor.of(tables.tables())) {
       while (heads.isValid() || entries.isValid()) {
         boolean isHead = heads.isValid();
         if (isHead && entries.isValid()) {

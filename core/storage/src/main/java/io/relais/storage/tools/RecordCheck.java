@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Command.Due;
+import io.relais.storage.EntryCursor;
 import io.relais.storage.ExclusiveHolder;
 import io.relais.storage.Keys;
 import io.relais.storage.Message;
@@ -272,9 +273,10 @@ final class RecordCheck {
   }
 
   private void requireEntry(byte[] at) {
-    byte[] entry = at.clone();
-    entry[0] = Keys.ENTRY;
-    require(tables.get(entry) != null, "its entry is missing");
+    var parts = new ByteReader(at, 1);
+    require(
+        EntryCursor.exists(tables.tables(), parts.u8(), whole(parts, ByteReader::u8)),
+        "its entry is missing");
   }
 
   private void received(byte[] at, byte[] value) {
@@ -289,7 +291,7 @@ final class RecordCheck {
     queues.requireSession(queue);
     long sequence = whole(parts, ByteReader::u8);
     require(
-        tables.get(Keys.pair(key, Keys.ENTRY, queue, sequence)) != null,
+        EntryCursor.exists(tables.tables(), queue, sequence),
         "its entry %d in queue %d is missing",
         sequence,
         queue);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.DataDirectory;
+import io.relais.storage.EntryCursor;
 import io.relais.storage.ExclusiveHolder;
 import io.relais.storage.Keys;
 import io.relais.storage.Message;
@@ -263,7 +264,7 @@ public final class StoreReader {
 
   /// Reads the entries of one queue at a time, reusing the same cursors.
   private final class Entries implements AutoCloseable {
-    private final Cursor entries = cursor(Keys.ENTRY);
+    private final Cursor entries = EntryCursor.of(tables);
     private final Cursor released = cursor(Keys.RELEASED);
     private final Cursor packetIds = cursor(Keys.PACKET_ID);
     private final Cursor origins = cursor(Keys.ORIGIN);

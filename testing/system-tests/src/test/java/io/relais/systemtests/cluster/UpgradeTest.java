@@ -105,7 +105,7 @@ class UpgradeTest {
 
     for (String name : ALL) {
       await().atMost(TIMEOUT).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
-      assertThat(storeFormat(name)).hasContent("relais store format 9");
+      assertThat(storeFormat(name)).hasContent("relais store format 10");
     }
     change(cluster.api(first), newKey).is(200);
     restart(first, null);
@@ -195,7 +195,7 @@ class UpgradeTest {
   }
 
   private static String storeFormatOf(int clusterFormat) {
-    return "relais store format " + List.of(5, 6, 6, 7, 8, 9).get(clusterFormat - 1);
+    return "relais store format " + List.of(5, 6, 6, 7, 8, 9, 9, 10).get(clusterFormat - 1);
   }
 
   private Path storeFormat(String node) {

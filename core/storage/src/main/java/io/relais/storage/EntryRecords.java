@@ -1,0 +1,203 @@
+package io.relais.storage;
+
+import io.relais.storage.table.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Writes and deletes the records of the table [Keys#ENTRY].
+///
+/// Most of the cost of a small entry is per record. So the consecutive entries that one batch adds
+/// to a session's queue share a record, called a run. Removing the head of a queue does not change
+/// its run, which is deleted with its last entry. Any other access to one entry of a run first
+/// splits the run into a record for each entry, so a run has no gaps.
+///
+/// Runs depend on where batches end, so replicas have different runs. No result may depend on them.
+///
+/// Owner: the applier. Limits: [#RUN_ENTRIES_MAX] and [#RUN_BYTES_MAX] per run.
+final class EntryRecords {
+  static final int RUN_ENTRIES_MAX = 64;
+  static final int RUN_BYTES_MAX = 16 << 10;
+
+  /// The entries that the current batch has added to a queue, and that have no record yet.
+  static final class PendingRun {
+    private final List<Queues.Taken> entries = new ArrayList<>();
+    private int bytes;
+  }
+
+  private final Batch batch;
+
+  EntryRecords(Batch batch) {
+    this.batch = batch;
+  }
+
+  /// Writes a record with one entry.
+  void put(Queue queue, QueueEntry entry, long pooledId) {
+    writePending(queue);
+    putSingle(queue, entry, pooledId);
+  }
+
+  /// Adds the entry with the sequence [Queue#next] to the queue's pending run, if it is small.
+  void append(Queue queue, QueueEntry entry, long pooledId) {
+    int bytes = sizeAtMost(entry, pooledId);
+    if (bytes > RUN_BYTES_MAX / 4) {
+      put(queue, entry, pooledId);
+      return;
+    }
+    PendingRun run = queue.pending;
+    if (run == null || run.entries.size() == RUN_ENTRIES_MAX || run.bytes + bytes > RUN_BYTES_MAX) {
+      writePending(queue);
+      run = new PendingRun();
+      queue.pending = run;
+    }
+    run.entries.add(new Queues.Taken(entry, pooledId));
+    run.bytes += bytes;
+    batch.reserve(bytes);
+  }
+
+  private static int sizeAtMost(QueueEntry entry, long pooledId) {
+    return 24 + 5 * entry.subscriptionIds().length + (pooledId == 0 ? entry.message().bytes() : 0);
+  }
+
+  /// Writes the queue's pending run to the batch.
+  void writePending(Queue queue) {
+    PendingRun run = queue.pending;
+    if (run == null) {
+      return;
+    }
+    queue.pending = null;
+    batch.reserve(-run.bytes);
+    Queues.Taken last = run.entries.getLast();
+    if (run.entries.size() == 1) {
+      putSingle(queue, last.entry(), last.pooledId());
+      return;
+    }
+    ByteWriter value = batch.value.clear();
+    for (Queues.Taken next : run.entries) {
+      int start = value.u2(0).length();
+      encode(value, next.entry(), next.pooledId());
+      value.u2At(start - Short.BYTES, value.length() - start);
+    }
+    setKey(queue.id, last.entry().sequence(), run.entries.size());
+    batch.put();
+    queue.onRunWritten(last.entry().sequence(), run.entries.size());
+  }
+
+  private void putSingle(Queue queue, QueueEntry entry, long pooledId) {
+    encode(batch.value.clear(), entry, pooledId);
+    setKey(queue.id, entry.sequence(), 1);
+    batch.put();
+  }
+
+  private static void encode(ByteWriter to, QueueEntry entry, long pooledId) {
+    Message message = entry.message();
+    Records.writeEntry(
+        to,
+        new Records.EntryHead(
+            entry.qos(), entry.retain(), message.bytes(), pooledId, entry.subscriptionIds()),
+        pooledId == 0 ? message : null);
+  }
+
+  /// A run has the key of its last entry, so that a seek to any of its entries finds the run.
+  private ByteWriter setKey(long queue, long lastSequence, int length) {
+    ByteWriter key = Keys.pair(batch.key, Keys.ENTRY, queue, lastSequence);
+    return length == 1 ? key : key.u1(length);
+  }
+
+  /// Returns an entry, which has its own record afterwards.
+  ///
+  /// @return null if the entry does not exist
+  byte @Nullable [] single(Queue queue, long sequence) {
+    if (sequence >= queue.writtenNext || sequence < queue.writtenHead) {
+      makeVisible(queue);
+    }
+    setKey(queue.id, sequence, 1);
+    byte[] stored = batch.get();
+    if (stored != null || !splitRunOf(queue, sequence)) {
+      return stored;
+    }
+    setKey(queue.id, sequence, 1);
+    return batch.get();
+  }
+
+  /// @return false if the entry is in no run
+  private boolean splitRunOf(Queue queue, long sequence) {
+    try (EntryCursor cursor = cursor(queue, sequence, sequence + RUN_ENTRIES_MAX)) {
+      if (!cursor.isValid() || cursor.sequence() != sequence) {
+        return false;
+      }
+      long last = sequence + cursor.following();
+      int length = cursor.recordLength();
+      cursor.seek(key(queue.id, last - length + 1));
+      split(queue.id, cursor);
+      queue.onRunSplit(last, length);
+    }
+    return true;
+  }
+
+  /// Writes the pending run, and removes the entries before the head from the first run. Call this
+  /// before deleting the queue's record, which is the only place that says where the queue begins.
+  void trim(Queue queue) {
+    writePending(queue);
+    if (queue.head() >= queue.writtenNext) {
+      batch.makeChangesVisible();
+    }
+    try (EntryCursor cursor = cursor(queue, queue.head(), queue.head() + RUN_ENTRIES_MAX)) {
+      dropEarlier(queue.id, cursor);
+    }
+  }
+
+  /// Removes the entries before the cursor from the run that the cursor is in.
+  void dropEarlier(long queue, EntryCursor cursor) {
+    if (cursor.isValid() && cursor.isInsideRun()) {
+      split(queue, cursor);
+    }
+  }
+
+  /// Replaces the cursor's run with a record for each entry from the cursor on.
+  private void split(long queue, EntryCursor cursor) {
+    delete(queue, cursor.sequence() + cursor.following(), cursor.recordLength());
+    while (true) {
+      batch.value.clear().bytes(cursor.value());
+      setKey(queue, cursor.sequence(), 1);
+      batch.put();
+      if (cursor.following() == 0) {
+        break;
+      }
+      cursor.next();
+    }
+    batch.makeChangesVisible(); // The run must not be found again.
+  }
+
+  /// Deletes a record.
+  ///
+  /// @param length the number of entries that the record was written with
+  void delete(long queue, long lastSequence, int length) {
+    setKey(queue, lastSequence, length);
+    batch.deleteOnce();
+  }
+
+  /// Lets reads see the changes that the current batch has made to a queue.
+  void makeVisible(Queue queue) {
+    writePending(queue);
+    batch.makeChangesVisible();
+  }
+
+  /// Opens a cursor at an entry. It reads the records that end below the sequence `below`.
+  EntryCursor cursor(Queue queue, long from, long below) {
+    long head = queue.head();
+    return EntryCursor.open(
+        batch.cursor(key(queue.id, from), key(queue.id, below)), unused -> head, from);
+  }
+
+  /// Opens a cursor at an entry of a queue that has ended.
+  EntryCursor leftovers(long queue, long from) {
+    byte[] behind = Keys.behind(Keys.number(batch.key, Keys.ENTRY, queue).copy());
+    return EntryCursor.open(batch.cursor(key(queue, from), behind), unused -> 0, from);
+  }
+
+  /// The key to seek to for an entry.
+  byte[] key(long queue, long sequence) {
+    return setKey(queue, sequence, 1).copy();
+  }
+}
