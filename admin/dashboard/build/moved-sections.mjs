@@ -3,6 +3,8 @@
  * test/manual.test.mjs fails if a released address is missing both here and in the manual.
  */
 export const MOVED = {
+  "decisions/0085-own-pbkdf2-for-mosquitto-hashes#85-relais-has-its-own-pbkdf2-for-the-hashes-of-mosquitto":
+    "decisions/0085-own-pbkdf2-for-mosquitto-hashes",
   devices: "troubleshooting#the-list-of-clients",
   "devices#devices": "troubleshooting#the-list-of-clients",
   "devices#what-you-see": "troubleshooting#the-details-of-a-client",

@@ -1,4 +1,6 @@
 package io.relais.broker.access;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.SecretKeyFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -108,7 +110,12 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
   }
 
   private static byte[] derived(String password, byte[] salt, int iterations) {
-    return Pbkdf2Sha512.derive(password.getBytes(StandardCharsets.UTF_8), salt, iterations);
+    var key = new PBEKeySpec(password.toCharArray(), salt, iterations, HASH_BYTES * Byte.SIZE);
+    try {
+      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").generateSecret(key).getEncoded();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This JVM has no PBKDF2 with HMAC-SHA512", e);
+    }
   }
 
   @Override
