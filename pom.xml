@@ -111,8 +111,8 @@
     <acme4j.version>4.0.0</acme4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hivemq-client.version>1.4.2</hivemq-client.version>
-    <saslprep.version>2.2</saslprep.version>
-    <scram.version>3.2</scram.version>
+    <saslprep.version>2.4</saslprep.version>
+    <scram.version>3.4</scram.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <paho.version>1.2.5</paho.version>
     <!-- The oldest one that the starter supports. -->
