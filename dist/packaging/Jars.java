@@ -11,6 +11,16 @@ final class Jars {
   private static final Pattern NATIVE = Pattern.compile(".*\\.(a|so|so_\\w+|dll|dylib|jnilib)");
   private static final Pattern LEGAL =
       Pattern.compile("(?i)(?!.*\\.class$).*(licen[cs]e|notice|copying).*");
+  private static final Pattern DESCRIPTOR = Pattern.compile("META-INF/maven/.+/pom\\.properties");
+
+  /// How the PostgreSQL driver names the libraries that it contains.
+  private static final Pattern LICENSE_FOLDER =
+      Pattern.compile("META-INF/licenses/([\\w.]+)/([\\w-]+)-(\\d[\\w.]*)/.+");
+
+  /// The libraries without a descriptor in the list of Ratis, which also names some that it omits.
+  private static final Pattern LISTED =
+      Pattern.compile("(io\\.grpc|io\\.perfmark|com\\.google\\.protobuf):([\\w-]+):jar:(\\S+)");
+
   private static final LocalDateTime TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
   /// @param arguments the mode (`libraries` or `program`), the output folder, and the class path
@@ -26,8 +36,8 @@ final class Jars {
   }
 
   /// Splits jars from a Maven repository into classes, native libraries and licenses. Prints one
-  /// line per jar with its group, name, version, classifier, SHA-256 and licenses, separated by
-  /// `|`.
+  /// line per jar with its group, name, version, classifier, SHA-256, shaded libraries and
+  /// licenses, separated by `|`.
   private void libraries(Path work, List<Path> jars) throws Exception {
     for (Path jar : jars) {
       split(work, jar);
@@ -95,8 +105,34 @@ final class Jars {
     }
     byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
     String licenses = String.join("|", texts(pom, "licenses/license/name")).replace('"', '\'');
+    String shaded = String.join(" ", shadedInto(jar, group + "/" + name + "@" + version));
     return String.join(
-        "|", group, name, version, classifier, HexFormat.of().formatHex(hash), licenses);
+        "|", group, name, version, classifier, HexFormat.of().formatHex(hash), shaded, licenses);
+  }
+
+  /// Returns the other libraries whose classes a jar contains, each as `GROUP/NAME@VERSION`.
+  private SortedSet<String> shadedInto(Path jar, String own) throws IOException {
+    SortedMap<String, byte[]> files = read(jar, path -> path.matches("META-INF/(maven/|licenses/|DEPENDENCIES).*"));
+    SortedSet<String> found = new TreeSet<>();
+    for (var file : files.entrySet()) {
+      if (DESCRIPTOR.matcher(file.getKey()).matches()) {
+        var pom = new Properties();
+        pom.load(new ByteArrayInputStream(file.getValue()));
+        found.add(pom.get("groupId") + "/" + pom.get("artifactId") + "@" + pom.get("version"));
+      }
+      LICENSE_FOLDER.matcher(file.getKey()).results().map(this::coordinates).forEach(found::add);
+    }
+    found.remove(own);
+    byte[] dependencies = files.get("META-INF/DEPENDENCIES");
+    if (!found.isEmpty() && dependencies != null) {
+      String list = new String(dependencies, StandardCharsets.UTF_8);
+      LISTED.matcher(list).results().map(this::coordinates).forEach(found::add);
+    }
+    return found;
+  }
+
+  private String coordinates(MatchResult match) {
+    return match.group(1) + "/" + match.group(2) + "@" + match.group(3);
   }
 
   private Node parse(Path pom) throws Exception {

@@ -231,13 +231,23 @@ class ArchiveTest {
   void the_bill_of_materials_lists_java_and_every_library_with_its_license() throws IOException {
     Path home = folder.resolve("full home/relais");
 
-    List<JsonNode> components =
+    List<JsonNode> all =
         JsonMapper.shared()
             .readTree(home.resolve("sbom.json"))
             .get("components")
             .valueStream()
             .toList();
+    List<JsonNode> components = all.stream().filter(one -> !one.has("description")).toList();
 
+    assertThat(all)
+        .filteredOn(one -> one.has("description"))
+        .map(one -> one.get("description").asString() + " " + one.get("purl").asString())
+        .anyMatch(line -> line.matches(".* ratis-.* pkg:maven/io.netty/netty-codec-http2@4.*"))
+        .anyMatch(line -> line.matches(".* ratis-.* pkg:maven/io.grpc/grpc-core@1.*"))
+        .anyMatch(line -> line.matches(".* ratis-.*/protobuf-java@\\d.*"))
+        .anyMatch(line -> line.matches(".* postgresql .*/scram-client@3.*"))
+        .anyMatch(line -> line.matches(".* nimbus-jose-jwt .*/gson@2.*"))
+        .noneMatch(line -> line.contains("null"));
     assertThat(components)
         .noneMatch(component -> component.at("/licenses/0/license/name").asString().isEmpty());
     try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
