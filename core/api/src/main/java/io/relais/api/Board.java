@@ -8,9 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A board: a dashboard page made of tiles, each of which shows a chart or a current value. The
-/// data comes from the history (the built-in time series database) or from a [DiscoveredDevice].
-/// Listed by `GET /api/v1/boards`, and accepted by `PUT /api/v1/boards/{name}`. There can be up to
-/// 50 boards.
+/// data comes from the history or from a [DiscoveredDevice]. Listed by `GET /api/v1/boards`, and
+/// accepted by `PUT /api/v1/boards/{name}`. There can be up to 50 boards.
 ///
 /// @param name The board name. Can be null or omitted in requests, because the server takes it from
 ///   the path.
@@ -53,8 +52,7 @@ public record Board(
   }
 
   /// The definition of one chart or value on a board. A tile shows one field of up to ten time
-  /// series from the history (the built-in time series database), or one entity (a value or
-  /// control) of a [DiscoveredDevice].
+  /// series from the history, or one entity (a value or control) of a [DiscoveredDevice].
   ///
   /// @param kind Whether the tile shows a chart or the current value.
   /// @param title The title, with up to 200 characters. It can be empty if `device` is set, and the

@@ -27,8 +27,8 @@ public record BoardValues(Board board, List<Tile> tiles) {
   ///   no `aggregate`. Empty for a tile that shows only the current value, or if the request has
   ///   `curves=false`.
   /// @param alarms The titles of the active alarms on the tile's values.
-  /// @param problem Why the tile's data could not be read from the history (the built-in time
-  ///   series database). Null if there is no problem.
+  /// @param problem Why the tile's data could not be read from the history. Null if there is no
+  ///   problem.
   /// @param sparkline The points of the small trend chart on a value tile. They cover up to the
   ///   last day, as `[epochMillis, value]` pairs, oldest first. Null if the tile has no sparkline,
   ///   or the request has `curves=false`.
@@ -60,8 +60,8 @@ public record BoardValues(Board board, List<Tile> tiles) {
   /// @param deviceClass The Home Assistant device class of the entity, such as `temperature`. Empty
   ///   if there is none.
   /// @param value The value as the device last reported it. Null if no value is known, or if the
-  ///   caller may not see the value. Also null if the tile instead shows the value from the time
-  ///   series database, which is in the `latest` field of the tile's data.
+  ///   caller may not see the value. Also null if the tile instead shows the value from the
+  ///   history, which is in the `latest` field of the tile's data.
   /// @param updatedAt When the device last reported the value. Null if that is unknown, or the tile
   ///   shows no discovered device.
   /// @param control The commands that the entity accepts. Null if there are none, or the caller may

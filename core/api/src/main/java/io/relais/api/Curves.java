@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The values of one field over time, from the history (the built-in time series database), with
-/// one curve per time series. Returned by `GET /api/v1/history/query`.
+/// The values of one field over time, from the history, with one curve per time series. Returned by
+/// `GET /api/v1/history/query`.
 ///
 /// @param series The curves of the matching series. A response has up to 100 series and 100,000
 ///   points.
@@ -68,8 +68,8 @@ public record Curves(
   ///   before the next listed point, and the response omits those changes.
   public record Curve(Map<String, String> tags, List<List<Object>> points) {}
 
-  /// A period for which a node's history (the built-in time series database) is incomplete:
-  /// messages arrived at the broker during this period, but this history did not store all of them.
+  /// A period for which a node's history is incomplete: messages arrived at the broker during this
+  /// period, but this history did not store all of them.
   ///
   /// @param from The start of the period, as an arrival time at the broker rather than a timestamp
   ///   from a payload.

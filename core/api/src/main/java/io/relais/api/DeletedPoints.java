@@ -2,8 +2,8 @@ package io.relais.api;
 
 import java.time.Instant;
 
-/// The result of deleting a time range from the history (the built-in time series database). For a
-/// dry run, it shows what would be deleted. Returned by `DELETE /api/v1/history/points`.
+/// The result of deleting a time range from the history. For a dry run, it shows what would be
+/// deleted. Returned by `DELETE /api/v1/history/points`.
 ///
 /// @param points The number of points that lose at least one value.
 /// @param summaries The number of deleted summaries whose original points had already expired. A

@@ -34,8 +34,8 @@ public record DeviceBelongings(
   ///
   /// @param name The name of the data rule, which is also the name of the measurement that holds
   ///   its points.
-  /// @param to Where the rule writes its points: `history` (the built-in time series database) and
-  ///   the names of sinks (external destinations, such as InfluxDB or Kafka).
+  /// @param to Where the rule writes its points: `history` and the names of sinks (external
+  ///   destinations, such as InfluxDB or Kafka).
   /// @param declared Whether the data rule comes from the configuration file, the environment or
   ///   `relais ctl apply`. If so, removing the device does not change the rule.
   public record DataRule(String name, List<String> to, boolean declared) {}

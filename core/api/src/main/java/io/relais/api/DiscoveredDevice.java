@@ -161,8 +161,7 @@ public record DiscoveredDevice(
   /// @param value The current value: a number, string or boolean. Null if no value is known, or the
   ///   caller lacks the `operator` role or the `subscribe:read` scope.
   /// @param history The measurement, field and tags under which a data rule ([RuleDefinition])
-  ///   records the value in the history (the built-in time series database). Null if no rule
-  ///   records it.
+  ///   records the value in the history. Null if no rule records it.
   /// @param id The entity ID, which is unique within the device. Null only in responses from
   ///   earlier releases.
   /// @param status Whether the value is current or needs attention, for example because it is stale

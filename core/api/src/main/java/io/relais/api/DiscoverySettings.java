@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///   any sequence of characters. A device is never ignored if someone has named it, controlled it,
 ///   chosen to record it or put it on a dashboard board.
 /// @param history The topic filters for automatic recording. If the topic of a device value matches
-///   a filter, Relais records the value in the history (the built-in time series database).
+///   a filter, Relais records the value in the history.
 /// @param proposed Up to 200 topic filters that Relais suggests for `history`. They cover the
 ///   values of the current devices that can be recorded.
 /// @param problem Why a device is not recorded as these settings specify. Null if there is no
@@ -31,7 +31,7 @@ public record DiscoverySettings(
     @Nullable String problem,
     @JsonInclude(NON_NULL) @Nullable List<String> sinks) {
   /// Creates settings with `sinks` set to null, which means that the recorded values go only to the
-  /// built-in time series database.
+  /// history.
   public DiscoverySettings(
       String prefix,
       List<String> ignored,
@@ -51,8 +51,7 @@ public record DiscoverySettings(
   public record Ignored(List<String> patterns) {}
 
   /// A request to set which discovered devices, including future ones, are recorded automatically
-  /// in the history (the built-in time series database). Accepted by `PUT
-  /// /api/v1/discovery/history`.
+  /// in the history. Accepted by `PUT /api/v1/discovery/history`.
   ///
   /// @param filters Up to 200 topic filters, which replace the current ones. Relais records the
   ///   device values whose topics match.

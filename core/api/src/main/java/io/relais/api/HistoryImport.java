@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The result of importing a file into the history (the built-in time series database), or of a dry
-/// run. Returned by `POST /api/v1/history/import`.
+/// The result of importing a file into the history, or of a dry run. Returned by `POST
+/// /api/v1/history/import`.
 ///
 /// @param points The number of points in the file, including points that the history already had.
 /// @param rejected The number of points that the history rejected during the import because it

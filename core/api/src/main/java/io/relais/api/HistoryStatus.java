@@ -2,8 +2,8 @@ package io.relais.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// Whether a cluster node's history (its built-in time series database) has all points. A history
-/// is complete if no member that the node can reach has more. Part of [Node].
+/// Whether a cluster node's history has all points. A history is complete if no member that the
+/// node can reach has more. Part of [Node].
 ///
 /// @param state `complete`, `checking` (the node has not compared its history with the other nodes
 ///   yet), `copying` (it copies a fuller history), `stalled` (the copy or the comparison does not

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// The latest value of each field of a time series in the history (the built-in time series
-/// database). Listed by `GET /api/v1/history/latest`.
+/// The latest value of each field of a time series in the history. Listed by `GET
+/// /api/v1/history/latest`.
 ///
 /// @param measurement The name of the measurement. A measurement holds the points of one data rule
 ///   ([RuleDefinition]), and has the name of that rule.

@@ -2,8 +2,8 @@ package io.relais.api;
 
 import java.util.List;
 
-/// A measurement: all time series that one data rule ([RuleDefinition]) has recorded in the history
-/// (the built-in time series database). Listed by `GET /api/v1/history/measurements`.
+/// A measurement: all time series that one data rule ([RuleDefinition]) has recorded in the
+/// history. Listed by `GET /api/v1/history/measurements`.
 ///
 /// @param name The name of the measurement, which is also the name of its data rule.
 /// @param tags The names of the tags.

@@ -3,9 +3,9 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Expired data in a node's history (the built-in time series database) whose deletion is
-/// postponed. The data expired because the retention period was shortened or the clock jumped
-/// ahead, and either may be an accident. Listed by `GET /api/v1/history/pending-deletions`.
+/// Expired data in a node's history whose deletion is postponed. The data expired because the
+/// retention period was shortened or the clock jumped ahead, and either may be an accident. Listed
+/// by `GET /api/v1/history/pending-deletions`.
 ///
 /// @param measurement The name of the measurement. A measurement holds the points of one data rule
 ///   ([RuleDefinition]), and has the name of that rule.

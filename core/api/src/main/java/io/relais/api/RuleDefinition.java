@@ -15,13 +15,11 @@ import tools.jackson.databind.JsonNode;
 /// @param filter The topic filter that selects the messages. A level can be a name in braces, as in
 ///   `plant/{site}/{machine}`, which matches any value and stores it as a tag. A level named
 ///   `{field}` provides the field name instead. The filter is empty if `database` is true.
-/// @param to The destinations of the points: `history` (the built-in time series database) or the
-///   names of sinks (external destinations, such as InfluxDB or Kafka). Use an empty list for a
-///   rule that only publishes new messages with `republish`. If null or omitted, the points go to
-///   the history.
-/// @param retentionSeconds How long the history (the built-in time series database) keeps the
-///   points, in seconds. 4294967295 means forever. If null or omitted,
-///   `telemetry.history.retention` applies.
+/// @param to The destinations of the points: `history` or the names of sinks (external
+///   destinations, such as InfluxDB or Kafka). Use an empty list for a rule that only publishes new
+///   messages with `republish`. If null or omitted, the points go to the history.
+/// @param retentionSeconds How long the history keeps the points, in seconds. 4294967295 means
+///   forever. If null or omitted, `telemetry.history.retention` applies.
 /// @param fields The fields to keep, up to 200. If null or omitted, all fields are kept.
 /// @param otherFields Whether to also keep the fields that `fields` does not list. If null or
 ///   omitted, it is false.

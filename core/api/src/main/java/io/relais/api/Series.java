@@ -3,8 +3,8 @@ package io.relais.api;
 import java.util.List;
 import java.util.Map;
 
-/// A time series in the history (the built-in time series database): the points of a measurement
-/// that have the same tags. Listed by `GET /api/v1/history/series`.
+/// A time series in the history: the points of a measurement that have the same tags. Listed by
+/// `GET /api/v1/history/series`.
 ///
 /// @param measurement The name of the measurement. A measurement holds the points of one data rule
 ///   ([RuleDefinition]), and has the name of that rule.

@@ -1,7 +1,7 @@
 package io.relais.api;
 
-/// An SQL query on the history (the built-in time series database). Accepted by `POST
-/// /api/v1/history/sql` and `POST /api/v1/history/sql/export`.
+/// An SQL query on the history. Accepted by `POST /api/v1/history/sql` and `POST
+/// /api/v1/history/sql/export`.
 ///
 /// @param sql One SELECT statement in DuckDB's dialect. Each measurement (the points that one data
 ///   rule has recorded) is a table whose columns are `time`, its tags and its fields.

@@ -3,8 +3,8 @@ package io.relais.api;
 import java.util.List;
 import java.util.Map;
 
-/// A reference to recorded values in the history (the built-in time series database): one field of
-/// a measurement, with the tags that select its time series.
+/// A reference to recorded values in the history: one field of a measurement, with the tags that
+/// select its time series.
 ///
 /// @param measurement The name of the measurement. A measurement holds the points of one data rule
 ///   ([RuleDefinition]), and has the name of that rule.

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A sink, with its counters. A sink is a destination, such as InfluxDB or Kafka, to which data
 /// rules ([RuleDefinition]) write their points or messages. Listed by `GET /api/v1/sinks`. The
-/// history (the built-in time series database) is a sink too, and is listed once for each node of a
-/// cluster. Each counter is a sum over the rules that currently write to the sink, and counts from
-/// the time when each rule began to do so.
+/// history is a sink too, and is listed once for each node of a cluster. Each counter is a sum over
+/// the rules that currently write to the sink, and counts from the time when each rule began to do
+/// so.
 ///
-/// @param name The name of the sink, or `history` for the built-in time series database.
+/// @param name The name of the sink, or `history` for the node's own history.
 /// @param type The type of the sink: `history`, `influxdb`, `postgresql`, `mysql`, `http`, `kafka`,
 ///   `rabbitmq`, `redis`, or a type that a plugin provides.
 /// @param address The address of the destination, without secrets.

@@ -16,7 +16,7 @@ public interface ClientObserver {
 
   void onUnsubscribed(Client client, String filter);
 
-  /// Called for every dropped message, not just a sample. May be called on the store's apply thread
-  /// as well as on event loops.
+  /// Called for every dropped message, not just a sample. May be called on the applier as well as
+  /// on event loops.
   void onDropped(io.relais.broker.count.Drop drop);
 }

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 /// Listeners are also notified of their own changes; they compare, and do nothing if their copy is
 /// up to date.
 ///
-/// Owner: the store's apply thread records changes, and the `relais-documents` thread calls the
-/// listeners, which may block. Limits: several pending changes to one collection of records cause a
-/// single notification.
+/// Owner: the applier records changes, and the `relais-documents` thread calls the listeners, which
+/// may block. Limits: several pending changes to one collection of records cause a single
+/// notification.
 public final class DocumentChanges implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DocumentChanges.class);
 

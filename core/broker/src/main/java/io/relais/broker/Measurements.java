@@ -116,7 +116,7 @@ public final class Measurements {
   /// Submits an empty task to a thread, and completes when the task runs. The delay shows how busy
   /// the thread is.
   ///
-  /// @param index the index of a loop, or [#loops()] for the store's apply thread
+  /// @param index the index of a loop, or [#loops()] for the applier
   public CompletableFuture<?> reach(int index) {
     if (index == loops()) {
       return adminExecutor.queryState(state -> Boolean.TRUE);

@@ -31,8 +31,8 @@ import java.util.function.Predicate;
 /// notified of new messages in their queues, with one task per loop for each batch of commands.
 /// Loops also receive wills, delayed messages, and messages from other nodes, and publish them.
 ///
-/// Owner: the store's apply thread. Limits: about [NodeBudgets#transitBytesMax] bytes can wait to
-/// be passed to the loops.
+/// Owner: the applier. Limits: about [NodeBudgets#transitBytesMax] bytes can wait to be passed to
+/// the loops.
 final class NodeEffects implements Effects {
   /// The new queue entries for the sessions of one loop.
   private static final class Wakes implements Runnable {

@@ -29,7 +29,7 @@ public interface Lane {
   /// messages. If the disk has no room for one message of the series, the store also refuses all
   /// later messages, which would otherwise overtake the refused message.
   ///
-  /// Owner: the store's apply thread.
+  /// Owner: the applier.
   final class Series {
     public boolean isRefused;
   }
@@ -40,8 +40,8 @@ public interface Lane {
   ///
   /// @param series groups the messages of one publisher, or null. Once the disk has no room for one
   ///   of these messages, the later messages are refused too
-  /// @param applied also receives the outcome, on the store's apply thread, before the next command
-  ///   is applied. It is not called if the command is refused before it is applied
+  /// @param applied also receives the outcome, on the applier, before the next command is applied.
+  ///   It is not called if the command is refused before it is applied
   void submit(
       Command command,
       @Nullable Series series,
@@ -114,12 +114,12 @@ public interface Lane {
   /// acknowledged. In a cluster, this costs a log entry, and so requires a majority.
   void catchUp();
 
-  /// Runs a query on the store's apply thread. The query sees the changes of all commands that any
-  /// loop has flushed earlier. It must be fast, because no commands are applied while it runs.
+  /// Runs a query on the applier. The query sees the changes of all commands that any loop has
+  /// flushed earlier. It must be fast, because no commands are applied while it runs.
   <T> void look(Function<KeptState, T> query, Consumer<T> onResult);
 
-  /// Runs a query on the store's apply thread. Unlike [#look], it does not wait for commands that
-  /// are still being replicated, so it also works in a cluster without a majority.
+  /// Runs a query on the applier. Unlike [#look], it does not wait for commands that are still
+  /// being replicated, so it also works in a cluster without a majority.
   <T> void lookNow(Function<KeptState, T> query, Consumer<T> onResult);
 
   void flush();

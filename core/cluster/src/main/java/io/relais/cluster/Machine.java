@@ -25,7 +25,7 @@ interface Machine {
   /// Starts responding to the other nodes and monitoring them.
   PeerView connect(Peers.Duties duties, ClusterAddresses addresses) throws IOException;
 
-  /// Whether the store's database exists on disk. May be called from any thread.
+  /// Whether the store's tables exist on disk. May be called from any thread.
   boolean hasTables();
 
   /// Prepares the disk for a cluster that this node has found or is creating.
@@ -33,8 +33,8 @@ interface Machine {
   /// @param hasData whether the disk has the data of a standalone node
   void prepare(Membership found, boolean hasData) throws IOException, InterruptedException;
 
-  /// Moves this node's database, checkpoints and log into a separate folder, so that the node can
-  /// be repaired with a copy of another node's data.
+  /// Moves this node's tables, checkpoints and log into a separate folder, so that the node can be
+  /// repaired with a copy of another node's data.
   void setDataAside() throws IOException;
 
   boolean hasDataSetAside();

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Metrics about the cluster's log replication, as seen from this node.
 ///
-/// Owner: the store's apply thread. Any thread may read the metrics.
+/// Owner: the applier. Any thread may read the metrics.
 public final class Replication {
   private final TimeCounts times = new TimeCounts();
   private final AtomicLong entries = new AtomicLong();

@@ -125,10 +125,10 @@ public final class Store implements AutoCloseable {
   /// Opens the store of a single node. Restores the stored data, and marks the sessions that had a
   /// connection when the node last stopped as disconnected. Commands wait until [#start] is called.
   ///
-  /// @param tables the key-value database, which is closed with the store
+  /// @param tables closed with the store
   /// @param reserveBytes how much disk space must stay free. If less is free, messages are refused
   /// @param failed called if the thread that applies commands has failed. The node must then stop
-  /// @throws StoreException if the database cannot be read or written
+  /// @throws StoreException if the tables cannot be read or written
   public static Store ofSingleNode(
       String node, Tables tables, long reserveBytes, Consumer<Throwable> failed) {
     var local = new NodeState(tables, Clock.SYSTEM);
@@ -150,7 +150,7 @@ public final class Store implements AutoCloseable {
   /// [ClusterNode#open]. Returns when the node has caught up with the other nodes, which requires a
   /// majority.
   ///
-  /// @param tables the key-value database, which is closed with the store
+  /// @param tables closed with the store
   /// @param log opens the log
   /// @param failed called if the thread that applies commands has failed. The node must then stop
   public static Store ofCluster(
@@ -177,7 +177,7 @@ public final class Store implements AutoCloseable {
   ///
   /// @param limits the limits in the configuration
   /// @param effects receives the actions that must follow a command, such as publishing a will. It
-  ///   is first called during this call, and later on the store's apply thread
+  ///   is first called during this call, and later on the applier
   public void start(StoreLimits limits, Effects effects) {
     prepare(limits, effects);
     requests.setApplier(applier);
@@ -445,7 +445,7 @@ public final class Store implements AutoCloseable {
     try {
       local.tables.verifyCheckpoint(copy);
     } catch (StoreException e) {
-      // Verify the original database too. If it is damaged, this throws an error that names the
+      // Verify the original tables too. If they are damaged, this throws an error that names the
       // original file rather than the copy, so that the operator can find it.
       local.tables.verify();
       throw e;

@@ -4,7 +4,7 @@ import io.relais.runtime.Clock;
 
 /// Measures how long it takes to write a batch of commands and sync it to disk.
 ///
-/// Owner: the store's apply thread. Any thread may read it.
+/// Owner: the applier. Any thread may read it.
 public final class SyncTimes {
   private final Clock clock;
   private volatile long count;
@@ -22,7 +22,7 @@ public final class SyncTimes {
     inProgress = true;
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // only the store's apply thread writes
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only the applier writes
   public void end() {
     long took = clock.nanos() - sinceNanos;
     nanos += took;

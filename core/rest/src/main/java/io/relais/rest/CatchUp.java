@@ -41,8 +41,8 @@ public final class CatchUp {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
     }
-    // The store's apply thread may still be working on the last log entry, so wait until that
-    // thread has run an empty task. Passing the index `loops()` to `reach` selects the apply thread
+    // The applier may still be working on the last log entry, so wait until that
+    // thread has run an empty task. Passing the index `loops()` to `reach` selects the applier
     // instead of an event loop.
     var unused = BrokerAnswers.await(broker.measurements().reach(broker.measurements().loops()));
     return true;

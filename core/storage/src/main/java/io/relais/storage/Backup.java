@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - `relais-backup`: the format version
 /// - `secrets`: what a restore must know about the stored secrets
-/// - `history/`: the files of the built-in time series database
-/// - `history/incomplete.txt`: what that database lacks, if it is known to be incomplete. Earlier
+/// - `history/`: the files of the history
+/// - `history/incomplete.txt`: what the history lacks, if it is known to be incomplete. Earlier
 ///   versions restore it as a file, which does no harm
 /// - `state/`: the files of the key-value store (sessions, messages, users and so on)
 /// - `end`: a marker that shows that the backup is complete
@@ -92,7 +92,7 @@ public final class Backup {
       zip.setLevel(Deflater.BEST_SPEED);
       history.lend(
           files -> {
-            // Copy the key-value store while the files of the time series database cannot change.
+            // Copy the key-value store while the files of the history cannot change.
             // Then every message that is missing from the copied time series is still waiting in
             // the copied store.
             checkpoint.accept(copy);

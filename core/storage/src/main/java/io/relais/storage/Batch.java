@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// written together. Reads do not see these changes until [#makeChangesVisible] is called. A batch
 /// is written in the middle of a command only if [#isOverlong] is true.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class Batch {
   private static final int LONG_BYTES = 8 << 20;
   private static final int KEPT_VALUE_BYTES_MAX = 4 << 20;

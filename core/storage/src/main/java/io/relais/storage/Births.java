@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 /// with a line that says where each stream (a data rule's message log) ended when the birth was
 /// replaced.
 ///
-/// Owner: the store's apply thread. Any thread may call the public methods. Limits: [#SHARES] times
-/// the usual memory limit of a document collection, and [#EARLIER_MAX] earlier births per topic.
-/// Beyond these limits, a birth becomes unknown; a wrong birth is never returned.
+/// Owner: the applier. Any thread may call the public methods. Limits: [#SHARES] times the usual
+/// memory limit of a document collection, and [#EARLIER_MAX] earlier births per topic. Beyond these
+/// limits, a birth becomes unknown; a wrong birth is never returned.
 public final class Births {
   private static final String COLLECTION = "sparkplug-births";
   private static final int EARLIER_MAX = 16;
@@ -45,7 +45,7 @@ public final class Births {
   /// Returns the metric definitions from the Sparkplug birth message that was current when a stored
   /// message arrived. `stream` and `offset` locate that message in a data rule's message log.
   public String at(String topic, long stream, long offset) {
-    // Read the current Sparkplug birth before the earlier ones. The store's apply thread writes
+    // Read the current Sparkplug birth before the earlier ones. The applier writes
     // them in the opposite order, so a birth that is being replaced is not missed.
     String current = current(topic);
     for (String earlierBirth : earlier(topic).values()) {

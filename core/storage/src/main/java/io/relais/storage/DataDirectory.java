@@ -52,7 +52,7 @@ public final class DataDirectory implements AutoCloseable {
   /// The folder in which a backup is created.
   public static final String BACKUP = "backup";
 
-  /// The folder of the built-in time series database.
+  /// The folder of the history.
   public static final String HISTORY = "history";
 
   /// The file with the certificate from an ACME CA, and its private key.
@@ -228,7 +228,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /// The folder in which an import builds the key-value store. It can also contain the imported
-  /// time series database in a `history` folder, which [#complete] moves to its usual place.
+  /// history in a `history` folder, which [#complete] moves to its usual place.
   public Path importing() {
     return path.resolve(IMPORTING);
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Messages that are published later (`$delayed/...`). They stay in the key-value store until then.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class DelayedMessages {
   private final Batch batch;
   private final Progress progress;

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// and so on. Each document is a string in a named collection. The store does not parse these
 /// strings.
 ///
-/// Owner: the store's apply thread. Any thread may read documents. Limits: each collection has its
-/// own memory limit, so a full collection, such as the audit log, does not keep administrators from
-/// signing in.
+/// Owner: the applier. Any thread may read documents. Limits: each collection has its own memory
+/// limit, so a full collection, such as the audit log, does not keep administrators from signing
+/// in.
 public final class Documents {
   private static final int OVERHEAD_BYTES = 150;
 

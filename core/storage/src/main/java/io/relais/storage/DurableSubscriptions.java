@@ -18,12 +18,12 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A topic tree, with one leaf per filter, that contains the subscriptions of all persistent
-/// sessions and the filters of the streams (stored message logs). For each message, the store's
-/// apply thread finds the sessions and shared subscriptions that need the message in their queues.
-/// Loops only check whether any such subscriber exists ([#qosMax], [#hasQueue]).
+/// sessions and the filters of the streams (stored message logs). For each message, the applier
+/// finds the sessions and shared subscriptions that need the message in their queues. Loops only
+/// check whether any such subscriber exists ([#qosMax], [#hasQueue]).
 ///
-/// Owner: the store's apply thread. Any thread may read the tree, and the `qosMax`, `queues` and
-/// `streams` fields of a leaf.
+/// Owner: the applier. Any thread may read the tree, and the `qosMax`, `queues` and `streams`
+/// fields of a leaf.
 public final class DurableSubscriptions {
   private static final int CACHED_TOPICS_MAX = 10_000;
   // The matches of a topic are cached only if the topic's length plus the number of matching

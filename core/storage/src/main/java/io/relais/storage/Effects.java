@@ -4,10 +4,9 @@ import io.relais.protocol.SubscriptionFilter;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The actions that the node must perform after the store has applied commands. The store's apply
-/// thread calls these methods in order, so they must not block. Only `flush` may block, if the
-/// loops are far behind. `flush` is called after each batch of commands, once the batch is safely
-/// stored.
+/// The actions that the node must perform after the store has applied commands. The applier calls
+/// these methods in order, so they must not block. Only `flush` may block, if the loops are far
+/// behind. `flush` is called after each batch of commands, once the batch is safely stored.
 public interface Effects {
   /// A session has a new entry in its queue. If the entry's sequence number is
   /// [QueueEntry#NOT_QUEUED], the message is not stored, and only a connected client gets it.

@@ -8,8 +8,8 @@ import java.util.Set;
 /// never touches retained or delayed messages, or the queues of `$share` and `$queue`
 /// subscriptions.
 ///
-/// Owner: the store's apply thread. Limits: [#MESSAGES_MAX] messages per command, so that other
-/// commands do not wait long.
+/// Owner: the applier. Limits: [#MESSAGES_MAX] messages per command, so that other commands do not
+/// wait long.
 final class Eviction {
   private static final int MESSAGES_MAX = 10_000;
 

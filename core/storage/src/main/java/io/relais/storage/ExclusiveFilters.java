@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The filters of `$exclusive/` subscriptions, each with the one client that holds it.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class ExclusiveFilters {
   private final Batch batch;
   private final Usage usage;

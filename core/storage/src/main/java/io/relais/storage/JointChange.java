@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// objects such as API keys). The memory limits are checked first. That check ignores the memory
 /// that the changes free, so no change can fail after the check, whatever their order.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class JointChange {
   private final Users users;
   private final Documents documents;

@@ -12,9 +12,9 @@ import java.util.Map;
 /// count, and is deleted with its last reference. A message that only one record uses is stored in
 /// that record, not in the pool.
 ///
-/// Owner: the store's apply thread. Limits: the reference counts of [#KNOWN_MAX] messages are
-/// cached, plus the counts that the current batch has changed. The cache of messages that were read
-/// uses up to [#RECENT_BYTES_MAX].
+/// Owner: the applier. Limits: the reference counts of [#KNOWN_MAX] messages are cached, plus the
+/// counts that the current batch has changed. The cache of messages that were read uses up to
+/// [#RECENT_BYTES_MAX].
 final class MessagePool {
   private static final int KNOWN_MAX = 50_000;
   private static final long RECENT_BYTES_MAX = 8 << 20;

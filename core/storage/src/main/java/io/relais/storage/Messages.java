@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// logs for data rules and `$replay` subscriptions, and as retained messages. If a limit is
 /// reached, it drops older messages. Also removes messages after clients have acknowledged them.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class Messages {
   /// How many messages fit into a queue whose bytes are taken by spared entries.
   private static final int RESERVE_MESSAGES = 64;

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// The resources that one tenant uses in the store. Each node computes the usage locally: it is not
 /// stored, and no command depends on it.
 ///
-/// Owner: the store's apply thread. Any thread may call the public methods.
+/// Owner: the applier. Any thread may call the public methods.
 public final class MountUsage {
   // the filters of the tenant's `$queue` queues
   final Set<String> namedQueues = ConcurrentHashMap.newKeySet();

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 /// Updates the usage counters ([MountUsage]) of the affected tenant when sessions, queues or
 /// messages in the store change.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class MountUsages {
   final NavigableMap<String, MountUsage> byPrefix = new TreeMap<>();
 

@@ -8,7 +8,7 @@ import java.util.Set;
 /// The nodes that the store knows. For each node, it records the number of the node's latest run
 /// (`incarnation`) and the last batch of commands that the node sent.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 public final class Nodes {
   /// The latest information about a node.
   ///

@@ -4,7 +4,7 @@ package io.relais.storage;
 /// queues, messages and scheduled events. Commands get the time and these numbers only from here,
 /// so they have the same result on every node.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class Progress {
   private long position;
   private long nowMillis;

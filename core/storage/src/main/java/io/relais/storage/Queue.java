@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// entries are in the key-value store. While a client reads the queue, this object also caches
 /// details of the first entries, because they will soon be acknowledged and deleted.
 ///
-/// Owner: the store's apply thread. Limits: [#NEAR_MAX] cached entries near the head.
+/// Owner: the applier. Limits: [#NEAR_MAX] cached entries near the head.
 public final class Queue {
   static final long UNKNOWN = -1;
 

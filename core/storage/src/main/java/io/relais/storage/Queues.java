@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// After a queue has been deleted, [#sweep] removes its entries a few at a time. Until then, they
 /// are called garbage.
 ///
-/// Owner: the store's apply thread. Limits: none are enforced here, so the caller must check the
-/// queue limits.
+/// Owner: the applier. Limits: none are enforced here, so the caller must check the queue limits.
 public final class Queues {
   private final Batch batch;
   private final Progress progress;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// topic, so neither startup time nor memory use depends on their number. A search with wildcards
 /// skips topics that cannot match.
 ///
-/// Owner: the store's apply thread. Limits: [#CACHE_BYTES_MAX] for the cached details of recent
-/// topics. A page of search results ends after [#STEPS_MAX] topics or [#PAGE_BYTES_MAX].
+/// Owner: the applier. Limits: [#CACHE_BYTES_MAX] for the cached details of recent topics. A page
+/// of search results ends after [#STEPS_MAX] topics or [#PAGE_BYTES_MAX].
 public final class RetainedMessages {
   private static final long CACHE_BYTES_MAX = 8 << 20;
   private static final int CACHE_OVERHEAD_BYTES = 100; // per cache entry, excluding the topic

@@ -10,7 +10,7 @@ import java.util.List;
 /// The events are kept in the key-value store, sorted by time, and only the time of the next event
 /// is kept in memory.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class Schedule {
   private final Batch batch;
   private long firstMillis = Long.MAX_VALUE; // no event is due before this time

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Starts and ends sessions. A connection owns its session until it closes, and a session without a
 /// connection ends when it expires. This class also publishes or deletes the clients' wills.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class SessionLifecycle {
   private final Progress progress;
   private final Usage usage;

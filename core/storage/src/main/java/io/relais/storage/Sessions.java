@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// All sessions by client ID, in memory and in the key-value store. [SessionLifecycle] decides when
 /// they begin and end.
 ///
-/// Owner: the store's apply thread. Any thread may call [#isKept], [#isPersistent], [#ownerOf] and
-/// [#clientIds].
+/// Owner: the applier. Any thread may call [#isKept], [#isPersistent], [#ownerOf] and [#clientIds].
 final class Sessions {
   private final Batch batch;
   private final Usage usage;

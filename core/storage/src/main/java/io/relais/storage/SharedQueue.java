@@ -11,7 +11,7 @@ import io.relais.protocol.SubscriptionFilter;
 /// A returned message gets a new sequence number at the front of the queue, so a late command for
 /// the old number has no effect.
 ///
-/// Owner: the store's apply thread. Any thread may read the final fields and `qosMax`.
+/// Owner: the applier. Any thread may read the final fields and `qosMax`.
 public final class SharedQueue {
   /// The first sequence number of a new queue. It leaves room below for messages that come back
   /// from a subscriber, which are added at the front.

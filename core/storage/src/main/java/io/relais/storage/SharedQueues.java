@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// a subscriber leaves before acknowledging them. The queues of `$queue` filters are created and
 /// deleted by dedicated commands.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class SharedQueues {
   /// How many bytes one [Command.EndShared] removes from a queue that continues to exist. All nodes
   /// of a cluster must use the same value.

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// A batch is any number of [#apply] calls and one [#commit]. After the commit, the changes are as
 /// durable as the underlying key-value store ([Tables]) allows.
 ///
-/// Owner: the store's apply thread. Any thread may call [#hasSession], [#clientIds], [#durable],
-/// [#users], [#documents], [#births], [#streams], [#replayStreams] and [#sizes]. Limits:
-/// [StoreLimits], set by a command.
+/// Owner: the applier. Any thread may call [#hasSession], [#clientIds], [#durable], [#users],
+/// [#documents], [#births], [#streams], [#replayStreams] and [#sizes]. Limits: [StoreLimits], set
+/// by a command.
 public final class State implements KeptState, AutoCloseable {
   private final Tables tables;
   private final Batch batch;

@@ -1,7 +1,6 @@
 package io.relais.storage;
 
-/// The size of the store's data, for metrics. The store's apply thread writes it, and any thread
-/// may read it.
+/// The size of the store's data, for metrics. The applier writes it, and any thread may read it.
 public final class StateSizes {
   volatile int sessions;
   volatile int subscriptions;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A session in memory, with its subscriptions and the packet IDs of received messages.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 public final class StoredSession {
   private static final BitSet NONE = new BitSet(0);
   private static final int PERSISTENT = 1;

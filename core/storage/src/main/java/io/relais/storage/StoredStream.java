@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// called blocks, so storing a message costs little more than copying its bytes. See [StreamState]
 /// for the fields.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 public final class StoredStream {
   private static final int BLOCK_BYTES = 64 << 10;
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// reader [#REPLAY], whose offset never advances, so its messages stay until a size or age limit is
 /// reached.
 ///
-/// Owner: the store's apply thread. Any thread may call the public methods. Limits: set by
+/// Owner: the applier. Any thread may call the public methods. Limits: set by
 /// [Command.TrimStreams]. If the total size of the streams exceeds the limit, the largest stream
 /// loses its oldest messages. Publishers are never refused because of this limit.
 public final class Streams {
@@ -94,8 +94,8 @@ public final class Streams {
     return bytesMax / Math.max(1, published.size());
   }
 
-  /// @param callback runs on the store's apply thread after each batch of commands that has changed
-  ///   a stream, so it must return quickly
+  /// @param callback runs on the applier after each batch of commands that has changed a stream, so
+  ///   it must return quickly
   public void whenChanged(Runnable callback) {
     listener = callback;
   }
@@ -303,7 +303,7 @@ public final class Streams {
     }
   }
 
-  /// Called before each write of the store's pending changes to the database.
+  /// Called before each write of the store's pending changes to the tables.
   void flush() {
     changed.forEach(StoredStream::flush);
   }

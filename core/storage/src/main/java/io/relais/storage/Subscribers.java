@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The sessions that subscribe to one filter, by client ID. Every change takes constant time.
 ///
-/// Owner: the store's apply thread. Any thread may call [#size].
+/// Owner: the applier. Any thread may call [#size].
 final class Subscribers {
   /// The subscriptions by client ID. Most filters have only one session, so this starts as an
   /// immutable map, which needs far less memory than a mutable one.

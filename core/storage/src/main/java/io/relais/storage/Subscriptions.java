@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// subscriptions into their queues. [DurableSubscriptions] finds the subscriptions that match a
 /// message.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class Subscriptions {
   private final Batch batch;
   private final Usage usage;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// subscriptions need. The heap size is an estimate, based on measured overheads plus the length of
 /// the strings.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 final class Usage {
   private static final int SESSION_BYTES = 320;
   private static final int SUBSCRIPTION_BYTES = 300;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored users, with their password hashes and groups.
 ///
-/// Owner: the store's apply thread. Any thread may read them. Limits: [StoreLimits#userBytes] for
-/// all users together.
+/// Owner: the applier. Any thread may read them. Limits: [StoreLimits#userBytes] for all users
+/// together.
 public final class Users {
   public record Kept(String passwordHash, List<String> groups) {
     public Kept {
@@ -33,7 +33,7 @@ public final class Users {
   private final Batch batch;
   private final Usage usage;
   private final Effects effects;
-  private long bytes; // accessed only by the store's apply thread
+  private long bytes; // accessed only by the applier
 
   Users(Batch batch, Usage usage, Effects effects) {
     this.batch = batch;

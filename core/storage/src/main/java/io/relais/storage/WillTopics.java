@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// be taken from the retained message itself, which may have been empty, have expired, or have been
 /// replaced by another will.
 ///
-/// Owner: the store's apply thread. Limits: one entry for each topic with a will, with a key of at
-/// most [#NAME_CHARS_MAX] characters.
+/// Owner: the applier. Limits: one entry for each topic with a will, with a key of at most
+/// [#NAME_CHARS_MAX] characters.
 final class WillTopics {
   private static final int NAME_CHARS_MAX = 100;
 

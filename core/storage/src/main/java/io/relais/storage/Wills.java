@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The wills of sessions. They are kept in the key-value store until they are published. A session
 /// only has the size and the delay of its will in memory.
 ///
-/// Owner: the store's apply thread. Limits: the wills of the current batch are in memory.
+/// Owner: the applier. Limits: the wills of the current batch are in memory.
 final class Wills {
   private final Batch batch;
   private final Usage usage;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that the total size of the data that clients leave in the store is limited, both on the
-/// heap and in the key-value database.
+/// heap and in the tables.
 class HeldBytesTest {
   private static final long NOW = 1_000;
 

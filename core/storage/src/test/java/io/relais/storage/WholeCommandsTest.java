@@ -16,10 +16,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Tests that commands are written atomically. Whenever the process exits, the database must
-/// contain the complete changes of all commands up to some point, and no changes of later commands.
-/// To check this, the test compares the database after every write with that of a second store,
-/// which writes each command separately.
+/// Tests that commands are written atomically. Whenever the process exits, the tables must contain
+/// the complete changes of all commands up to some point, and no changes of later commands. To
+/// check this, the test compares the tables after every write with those of a second store, which
+/// writes each command separately.
 class WholeCommandsTest {
 
   @Test

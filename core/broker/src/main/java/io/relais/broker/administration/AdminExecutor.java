@@ -20,8 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
-/// Runs administrative requests on the store's apply thread or on the sessions' loops. The futures
-/// complete on this executor's thread or on a loop, so their callbacks must not block.
+/// Runs administrative requests on the applier or on the sessions' loops. The futures complete on
+/// this executor's thread or on a loop, so their callbacks must not block.
 ///
 /// Owner: the broker. Any thread may submit requests.
 public final class AdminExecutor implements AutoCloseable {

@@ -39,7 +39,7 @@ public final class TopicMeter {
   private final long[] values;
 
   /// @param loops the number of loops. Each loop gets its own row of counters, and so does the
-  ///   store's apply thread
+  ///   applier
   public TopicMeter(String filter, int loops) {
     this.filter = filter;
     this.rows = loops + 1;

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /// stored, and in a cluster everything that goes through the Raft log. The first loop routes all of
 /// these messages, so subscribers on all nodes get them in log order.
 ///
-/// Owner: the store's apply thread. Any loop may call [#append] and its variants. Limits:
-/// [LoopBackpressure] limits the bytes that are waiting for the first loop.
+/// Owner: the applier. Any loop may call [#append] and its variants. Limits: [LoopBackpressure]
+/// limits the bytes that are waiting for the first loop.
 public final class AppliedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedMessages.class);
 

@@ -3,8 +3,8 @@ package io.relais.broker.loop;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Applies backpressure to messages that the store's apply thread or other nodes pass to the loops.
-/// These producers cannot be paused like a socket, so their threads block here.
+/// Applies backpressure to messages that the applier or other nodes pass to the loops. These
+/// producers cannot be paused like a socket, so their threads block here.
 ///
 /// Owner: any thread except a loop. Limits: [NodeBudgets#transitBytesMax].
 public final class LoopBackpressure {

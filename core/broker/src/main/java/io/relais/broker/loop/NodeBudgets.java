@@ -57,8 +57,7 @@ public final class NodeBudgets {
   }
 
   /// Returns the maximum size of the messages that may be in transit between threads. The limit
-  /// applies separately to each path, such as from the store's apply thread to the loops, or
-  /// between the loops.
+  /// applies separately to each path, such as from the applier to the loops, or between the loops.
   public long transitBytesMax() {
     return transitBytesMax;
   }

@@ -4,7 +4,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import java.util.List;
 
-/// The counters of the whole node, summed over all loops and the store's apply thread.
+/// The counters of the whole node, summed over all loops and the applier.
 ///
 /// Owner: any thread.
 public record NodeCounters(List<Loop> loops, Counters applier) {

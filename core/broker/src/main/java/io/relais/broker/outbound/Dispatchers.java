@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The dispatchers of this node. Each [Dispatcher] distributes the queued messages of one shared
 /// subscription.
 ///
-/// Owner: the store's apply thread adds and removes dispatchers, and any loop may look them up.
+/// Owner: the applier adds and removes dispatchers, and any loop may look them up.
 public final class Dispatchers implements RemoteNodes.GroupObserver {
   private final Map<SubscriptionFilter, Dispatcher> byFilter = new ConcurrentHashMap<>();
   // the queue entries that the store's current batch of commands has added, per dispatcher

@@ -379,7 +379,7 @@ public final class SubscriptionTree {
   /// Counts a dropped message in each [TopicMeter] whose filter matches the topic.
   ///
   /// @param row the calling thread's row of counters: the index of its loop, or the last row for
-  ///   the store's apply thread
+  ///   the applier
   public void meterDrop(String topic, int row) {
     if (meterCount > 0) {
       match(

@@ -15,12 +15,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates the checkpoints of a running node, which are snapshots of its database, and fetches a
+/// Creates the checkpoints of a running node, which are copies of its tables, and fetches a
 /// checkpoint from another node if this node is too far behind. Writing and syncing happen on a
-/// separate thread, so the store's apply thread only has to link the database files into the
-/// checkpoint.
+/// separate thread, so the applier only has to link the tables' files into the checkpoint.
 ///
-/// Owner: the store's apply thread, unless a method says otherwise.
+/// Owner: the applier, unless a method says otherwise.
 public final class CheckpointKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointKeeper.class);
 
@@ -40,7 +39,7 @@ public final class CheckpointKeeper implements AutoCloseable {
   private final Runnable wake;
   private final ExecutorService thread;
   private final AtomicBoolean isCreating = new AtomicBoolean();
-  // whether the store's apply thread can now link the database files into the checkpoint
+  // whether the applier can now link the tables' files into the checkpoint
   private volatile boolean isPrepared;
   private volatile @Nullable Exception failure;
   private volatile boolean hasFetched;
@@ -49,7 +48,7 @@ public final class CheckpointKeeper implements AutoCloseable {
   private long createdNanos;
   private int renewals;
 
-  /// @param wake wakes the store's apply thread, so that it calls [#poll] soon
+  /// @param wake wakes the applier, so that it calls [#poll] soon
   /// @param thread the executor for writing and syncing, which [#close] shuts down
   public CheckpointKeeper(
       CheckpointStorage checkpoints,
@@ -82,8 +81,8 @@ public final class CheckpointKeeper implements AutoCloseable {
   }
 
   /// Requests two new checkpoints after a compaction. The compaction has removed deleted data from
-  /// the database, but the checkpoints and the log still contain that data. A node keeps its last
-  /// two checkpoints, so it takes two new ones to get rid of the data.
+  /// the tables, but the checkpoints and the log still contain that data. A node keeps its last two
+  /// checkpoints, so it takes two new ones to get rid of the data.
   public void renewAll() {
     renewals = 2;
   }
@@ -133,7 +132,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     }
   }
 
-  /// Continues a pending checkpoint. The store's apply thread calls this between two log entries.
+  /// Continues a pending checkpoint. The applier calls this between two log entries.
   ///
   /// @throws StoreException if a checkpoint cannot be created
   public void poll(Position last) {

@@ -22,8 +22,8 @@ public interface CheckpointStorage {
   /// checkpoint.
   Position newest();
 
-  /// Begins a checkpoint by copying the store's database, which must not change during the call.
-  /// The copy is quick.
+  /// Begins a checkpoint by copying the store's tables, which must not change during the call. The
+  /// copy is quick.
   void begin(Tables tables) throws IOException;
 
   /// Makes the copy from [#begin] durable.

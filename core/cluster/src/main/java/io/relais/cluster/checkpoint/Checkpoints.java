@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Snapshots of a node's database, each taken after a specific log entry. The log continues after
-/// the newest checkpoint, and other nodes download that checkpoint. A node also starts from it if
-/// the log position of its own database is unknown, for example after a power cut.
+/// Copies of a node's tables, each taken after a specific log entry. The log continues after the
+/// newest checkpoint, and other nodes download that checkpoint. A node also starts from it if the
+/// log position of its own tables is unknown, for example after a power cut.
 ///
 /// Two checkpoints are kept, so one always exists while the next is being created. Each checkpoint
 /// is a folder that is named after its log entry.
@@ -82,15 +82,15 @@ public final class Checkpoints {
     release(doomed);
   }
 
-  /// Creates a checkpoint of the store's database.
+  /// Creates a checkpoint of the store's tables.
   ///
-  /// @param at the last log entry that was applied to the database
+  /// @param at the last log entry that was applied to the tables
   public void make(Tables tables, Position at) throws IOException {
     begin(tables);
     finish(at);
   }
 
-  /// Copies the database, which must not change during the call. This is the quick first part of
+  /// Copies the tables, which must not change during the call. This is the quick first part of
   /// [#make]. Only one checkpoint may be in progress at a time.
   void begin(Tables tables) throws IOException {
     DataDirectory.delete(unfinished);

@@ -1,4 +1,4 @@
-/// Creates checkpoints, which are snapshots of a node's database after a specific log entry, and
+/// Creates checkpoints, which are copies of a node's tables after a specific log entry, and
 /// transfers them between nodes. Start with `CheckpointKeeper`.
 ///
 /// This package is internal.

@@ -6,7 +6,7 @@ import java.time.Duration;
 /// cluster without a leader for a moment, and only the former leader knows that it was planned. So
 /// the warning is delayed by [#GRACE].
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 public final class LeaderLoss {
   /// How long the cluster may be without a leader before a warning is due. A planned leadership
   /// transfer that takes longer has failed.

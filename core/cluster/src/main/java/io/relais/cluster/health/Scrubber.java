@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all database files periodically, to find damage before a client needs the data, and while
-/// other nodes or a recent backup still have an intact copy. The scrubber stops at the first
+/// Reads all files of the tables periodically, to find damage before a client needs the data, and
+/// while other nodes or a recent backup still have an intact copy. The scrubber stops at the first
 /// corrupt file, but retries after a read error.
 ///
 /// Owner: its thread. Limits: [#BYTES_PER_SECOND] on average, in bursts of one file.
@@ -85,7 +85,7 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /// Waits until the current file has been read, because the database must not be closed while the
+  /// Waits until the current file has been read, because the tables must not be closed while the
   /// scrubber uses it.
   @Override
   public void close() {

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 /// One unhealthy node must not stop the cluster. So messages are delayed by at most [#HOLD_MAX],
 /// and are never delayed for a node that is starting, is unreachable, or makes no progress.
 ///
-/// Owner: the store's apply thread. Any thread may call [#names]. Limits: keeps the apply times of
-/// at most [#MARKS_MAX] log entries.
+/// Owner: the applier. Any thread may call [#names]. Limits: keeps the apply times of at most
+/// [#MARKS_MAX] log entries.
 public final class SlowNodes {
   static final Duration LAG_MAX = Duration.ofSeconds(20);
   static final long LAG_BYTES_MAX = 64 << 20;

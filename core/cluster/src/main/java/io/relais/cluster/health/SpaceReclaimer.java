@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Reclaims the disk space of deleted data. The store's database compacts its files only while new
+/// Reclaims the disk space of deleted data. The store's tables compact their files only while new
 /// data arrives, so an idle node would otherwise never free that space.
 ///
 /// The files are rewritten when they are more than twice as large as their live data. A rewrite
@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 /// low, so any excess that remains after a rewrite counts as live, and does not trigger another
 /// rewrite.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 public final class SpaceReclaimer {
   static final long CHECK_INTERVAL_MILLIS = 20_000;
 
-  /// How much wasted disk space is tolerated without rewriting the database files. This is larger
-  /// than the database's write buffer, because the database frees that much space by itself.
+  /// How much wasted disk space is tolerated without rewriting the tables' files. This is larger
+  /// than the tables' write buffer, because the tables free that much space by themselves.
   static final long TOLERATED_BYTES = 80 << 20;
 
   private static final int QUEUE_ENTRY_BYTES = 40;
@@ -51,7 +51,7 @@ public final class SpaceReclaimer {
             .sum();
   }
 
-  /// Rewrites the database files if they waste too much space. Called between batches of commands.
+  /// Rewrites the tables' files if they waste too much space. Called between batches of commands.
   ///
   /// @return whether a rewrite has ended since the last call
   public boolean poll(long nowMillis) {

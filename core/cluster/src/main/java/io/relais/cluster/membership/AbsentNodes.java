@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Releases the sessions and the exclusive subscriptions held by nodes that have stopped responding
 /// or were removed. Only the leader does this.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 public final class AbsentNodes {
   private static final Logger LOG = LoggerFactory.getLogger(AbsentNodes.class);
 

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// messages until free space exceeds the reserve by a quarter. This leaves room for
 /// acknowledgements and deletions, so no write fails because the disk is full.
 ///
-/// Owner: the store's apply thread. Any thread may call [#isFull] and [#spareBytes].
+/// Owner: the applier. Any thread may call [#isFull] and [#spareBytes].
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
   static final Outcome FULL =

@@ -40,7 +40,7 @@ public final class LocalOrder implements Order {
   private final SpaceReclaimer reclaimer;
   private final SyncSchedule syncSchedule;
 
-  // Used only by the store's apply thread.
+  // Used only by the applier.
   private final ArrayDeque<Request> batch = new ArrayDeque<>();
   private final List<Request> answers = new ArrayList<>();
   // applied requests whose responses wait for the next sync
@@ -159,8 +159,8 @@ public final class LocalOrder implements Order {
     return false;
   }
 
-  /// Returns how long the store's apply thread may sleep before it calls [#step] again, unless a
-  /// request wakes it earlier.
+  /// Returns how long the applier may sleep before it calls [#step] again, unless a request wakes
+  /// it earlier.
   long pauseNanos() {
     long dueMillis = Math.min(state.nextDueMillis(), syncSchedule.wakeMillis());
     return TimeUnit.MILLISECONDS.toNanos(

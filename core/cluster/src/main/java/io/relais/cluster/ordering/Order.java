@@ -23,7 +23,7 @@ public interface Order {
   void begin(StoreLimits limits);
 
   /// Applies commands until the `Store` is closing and all submitted commands have been applied.
-  /// This is the body of the store's apply thread.
+  /// This is the body of the applier.
   void run(Closing closing);
 
   /// Releases this object's resources, but leaves the store's data (`State`) open. Must also work

@@ -12,8 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// need little memory even if all clients read at once. A page counts against the limit only until
 /// the event loop that requested it has handled it, so no read has to wait for a client.
 ///
-/// Owner: the store's apply thread. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one
-/// page.
+/// Owner: the applier. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one page.
 public final class PageReads {
   /// The limit for the total size of the pages that have been read, but not yet handled by their
   /// loops. It is small, so that pages are short-lived and the garbage collector rarely has to copy

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// entry is resent if it was refused, or if a new leader was elected. A timeout is only the last
 /// resort, because a large entry takes a long time on a slow network.
 ///
-/// Owner: the store's apply thread. Another thread sends the entry, and any thread may read the
-/// final fields.
+/// Owner: the applier. Another thread sends the entry, and any thread may read the final fields.
 final class Proposal {
   private static final long RETRY_MILLIS_MIN = 10;
   private static final long UNKNOWN_MILLIS = 1_000;

@@ -63,8 +63,7 @@ import org.slf4j.LoggerFactory;
 /// loops are appended to the log, one entry at a time. Every node applies all log entries,
 /// including its own. The node that sent an entry then responds to its loops.
 ///
-/// Owner: the store's apply thread. The log's thread delivers entries, and another thread sends
-/// them.
+/// Owner: the applier. The log's thread delivers entries, and another thread sends them.
 public final class ReplicatedOrder implements Order {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedOrder.class);
   private static final int ENTRIES_WAITING_MAX = 64;
@@ -73,12 +72,12 @@ public final class ReplicatedOrder implements Order {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(2);
 
-  /// How often the store's apply thread polls while commands of this node are waiting, or are in
-  /// flight and may have to be resent.
+  /// How often the applier polls while commands of this node are waiting, or are in flight and may
+  /// have to be resent.
   private static final long IN_FLIGHT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// How often the store's apply thread polls while this node may soon have to send an empty log
-  /// entry, for example to trigger an expiry.
+  /// How often the applier polls while this node may soon have to send an empty log entry, for
+  /// example to trigger an expiry.
   private static final long DUE_SOON_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long IDLE_MILLIS = 500;
@@ -138,7 +137,7 @@ public final class ReplicatedOrder implements Order {
   private final Lag lag = new Lag();
   private final DiskSpace space;
 
-  // Used only by the store's apply thread.
+  // Used only by the applier.
   private final List<Request> fresh = new ArrayList<>();
   private final ArrayDeque<Request> gathered = new ArrayDeque<>();
   private long gatheredNanos; // when `gathered` became non-empty
@@ -214,7 +213,7 @@ public final class ReplicatedOrder implements Order {
     this.absent = new AbsentNodes(node, state, this.log, members, clock);
   }
 
-  /// Passes log entries from the log's thread to the store's apply thread.
+  /// Passes log entries from the log's thread to the applier.
   private final class LogReader implements ReplicatedLog.Replica {
     @Override
     public Position newestCheckpoint() {
@@ -428,8 +427,8 @@ public final class ReplicatedOrder implements Order {
     return next != null || hasRead || isBusy;
   }
 
-  /// Returns how long the store's apply thread may sleep before it calls [#step] again, unless a
-  /// log entry or a request arrives earlier.
+  /// Returns how long the applier may sleep before it calls [#step] again, unless a log entry or a
+  /// request arrives earlier.
   public long pauseNanos() {
     if (sent != null || !gathered.isEmpty()) {
       return IN_FLIGHT_POLL_NANOS;

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries commands and reads from the event loops to the store's apply thread (the applier), and
-/// the responses back.
+/// Carries commands and reads from the event loops to the applier (the applier), and the responses
+/// back.
 ///
 /// Owner: each [Lane] belongs to its loop, and everything else to the applier. Limits: if more than
 /// [#CONGESTED_AT] requests or [#CONGESTED_BYTES] are waiting, loops stop reading from publishers.
@@ -45,11 +45,11 @@ public final class Requests {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong offeredBytes = new AtomicLong();
-  // used only by the store's apply thread
+  // used only by the applier
   private final List<LoopLane> lanesWithResponses = new ArrayList<>();
   private final PageReads pages = new PageReads(this::wake);
   private volatile @Nullable Thread applier;
-  // Set in addition to calling `unpark`, because that wake-up is lost if the store's apply thread
+  // Set in addition to calling `unpark`, because that wake-up is lost if the applier
   // happens to be waiting for a lock.
   private volatile boolean isWoken;
   private volatile boolean isPolling;
@@ -59,7 +59,7 @@ public final class Requests {
     applier = thread;
   }
 
-  /// Wakes the store's apply thread. May be called from any thread.
+  /// Wakes the applier. May be called from any thread.
   public void wake() {
     isWoken = true;
     LockSupport.unpark(applier);
@@ -70,7 +70,7 @@ public final class Requests {
     return isWoken;
   }
 
-  /// Waits for requests, for at most the given time. Called by the store's apply thread.
+  /// Waits for requests, for at most the given time. Called by the applier.
   void await(long nanos) {
     if (!isWoken()) {
       LockSupport.parkNanos(this, nanos);
@@ -78,7 +78,7 @@ public final class Requests {
     isWoken = false;
   }
 
-  /// Sets whether the store's apply thread is polling for requests. While it polls,
+  /// Sets whether the applier is polling for requests. While it polls,
   /// [acknowledgements][Request#isAcknowledgement] from subscribers do not wake it. So that thread
   /// must call [#gather] once more after it has stopped polling, or it could miss them.
   void setPolling(boolean polls) {
@@ -256,11 +256,10 @@ public final class Requests {
 
     Lane.@Nullable Series series;
 
-    /// A callback that receives the outcome on the store's apply thread, as soon as the command is
-    /// applied.
+    /// A callback that receives the outcome on the applier, as soon as the command is applied.
     Consumer<Outcome> applied = unused -> {};
 
-    /// Set by the store's apply thread.
+    /// Set by the applier.
     Outcome outcome = Outcome.DONE;
 
     /// Whether the command was refused before it was sent to the log. Used only in a cluster.
@@ -275,7 +274,7 @@ public final class Requests {
       this.awaited = awaited;
     }
 
-    /// Called by the store's apply thread when it has applied the command.
+    /// Called by the applier when it has applied the command.
     void onApplied(Outcome result) {
       outcome = result;
       // The outcome contains retained messages, which count against the memory limit for read
@@ -337,7 +336,7 @@ public final class Requests {
       this.listener = listener;
     }
 
-    /// Runs the query and keeps its result. Called on the store's apply thread.
+    /// Runs the query and keeps its result. Called on the applier.
     void evaluate(State state) {
       T answer = query.apply(state);
       found = answer;
@@ -381,7 +380,7 @@ public final class Requests {
     private long offeredInTurn;
     // message bytes passed to `submit` since the last flush; owned by the loop
     private long submittedInTurn;
-    // responses to send to the loop in one task; owned by the store's apply thread
+    // responses to send to the loop in one task; owned by the applier
     private @Nullable List<Request> responses;
 
     LoopLane(Executor loop) {
@@ -541,8 +540,8 @@ public final class Requests {
       submittedInTurn = 0;
       boolean canWait = areOnlyAcknowledgements(batch);
       arrived.add(batch);
-      // Read isPolling only after adding the batch. Then either the last poll of the store's apply
-      // thread finds the batch, or this thread sees that polling has stopped and wakes the apply
+      // Read isPolling only after adding the batch. Then either the last poll of the applier finds
+      // the batch, or this thread sees that polling has stopped and wakes the apply
       // thread.
       if (!canWait || !isPolling) {
         wake();

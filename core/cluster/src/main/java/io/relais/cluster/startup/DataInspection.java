@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// normally once its files are restored. The inspection removes only what a crash has left
 /// incomplete. It does not check a log on an external server, see [ExternalStart].
 ///
-/// The database files are read completely only after a read error, or before the database is
-/// rebuilt from a checkpoint, because the startup time must not depend on the size of the store.
-/// The `Scrubber` reads them later, in the background.
+/// The tables' files are read completely only after a read error, or before the tables are rebuilt
+/// from a checkpoint, because the startup time must not depend on the size of the store. The
+/// `Scrubber` reads them later, in the background.
 ///
 /// Owner: the thread that starts the node.
 public final class DataInspection {
@@ -47,7 +47,7 @@ public final class DataInspection {
   private final Path data;
   private final TableEngine engine;
   private @Nullable Membership membership;
-  // the last log entry that was applied to the database, or null if the node must resume from its
+  // the last log entry that was applied to the tables, or null if the node must resume from its
   // checkpoint
   private @Nullable Position tablesEnd;
   private long tablesTimeMillis;
@@ -158,7 +158,7 @@ public final class DataInspection {
       return;
     }
     // Version 1.2 moves its only membership file to the BEFORE_REPAIR folder during a repair, so a
-    // node without a database looks for the file there.
+    // node without tables looks for the file there.
     if (!engine.hasTables(tables())) {
       Membership former = new MembershipFiles(data.resolve(DataDirectory.BEFORE_REPAIR)).read();
       membership = former == null ? null : former.in(Phase.JOINING);
@@ -212,8 +212,8 @@ public final class DataInspection {
       onFailure(Kind.WITNESS, "An earlier run has found that the data is damaged or wrong", false);
     } else {
       if (hasLog) {
-        // If the file that records the last log entry in the database (AppliedMark) is missing, a
-        // crash may have interrupted the replacement of the database. An unreadable database is
+        // If the file that records the last log entry in the tables (AppliedMark) is missing, a
+        // crash may have interrupted the replacement of the tables. Unreadable tables are
         // then not reported as damage.
         Kind otherwise = applied.equals(AppliedMark.Left.NOTHING) ? Kind.INTACT : Kind.REBUILD;
         passes(otherwise, () -> checkTables(files, applied));
@@ -245,8 +245,8 @@ public final class DataInspection {
     }
     engine.checkCheckpoint(checkpoint);
     try (Tables tables = engine.openToRead(checkpoint, CACHE_BYTES)) {
-      // The checkpoint shares files with the database, so verify the checkpoint fully if the
-      // database is damaged or had a read error.
+      // The checkpoint shares files with the tables, so verify the checkpoint fully if the
+      // tables are damaged or had a read error.
       if (files.needsVerification() || kind == Kind.REBUILD) {
         tables.verify();
       }
@@ -280,8 +280,8 @@ public final class DataInspection {
   }
 
   /// Detects that the whole log folder was replaced by an older copy. Such a copy is consistent in
-  /// itself, so only a comparison with the database reveals it. The database's timestamp comes from
-  /// a log entry that was synced before the database was written, so it cannot be later than the
+  /// itself, so only a comparison with the tables reveals it. The tables' timestamp comes from a
+  /// log entry that was synced before the tables were written, so it cannot be later than the
   /// newest timestamp in an intact log.
   private boolean isOlderThanTables(Consensus.StoredLog log, long checkpoint) throws IOException {
     if (tablesTimeMillis <= checkpointTimeMillis) {

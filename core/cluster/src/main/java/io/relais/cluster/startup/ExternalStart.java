@@ -32,9 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts a node whose cluster log is stored on an external server ([LogServer]). The node needs a
-/// checkpoint (a snapshot of its database) whose last log record is still on the server. Until the
-/// node has such a checkpoint, its database is left untouched, because it may be the only copy of
-/// the data.
+/// checkpoint whose last log record is still on the server. Until the node has such a checkpoint,
+/// its tables are left untouched, because they may be the only copy of the data.
 ///
 /// Owner: the thread that starts the node, except for [#waitsFor] and [#remember].
 public final class ExternalStart {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The database, its checkpoints and the replicated log in the data directory of a cluster node.
-/// Opening them brings the database as far up to date as is possible without the other nodes.
+/// The tables, their checkpoints and the replicated log in the data directory of a cluster node.
+/// Opening them brings the tables as far up to date as is possible without the other nodes.
 ///
 /// Owner: the thread that starts the node.
 public final class NodeFiles {
@@ -35,7 +35,7 @@ public final class NodeFiles {
   /// makes the next start verify all table files.
   static final String VERIFY = "verify";
 
-  /// An open database, and the position of the last log entry that was applied to it.
+  /// Open tables, and the position of the last log entry that was applied to them.
   record Opened(Tables tables, Position at) {}
 
   final Path tables;
@@ -79,19 +79,19 @@ public final class NodeFiles {
     }
   }
 
-  /// Opens the node's database, and applies the committed entries of its local log. Afterwards, the
-  /// database is at the same log position as the newest checkpoint, and the log continues from
+  /// Opens the node's tables, and applies the committed entries of its local log. Afterwards, the
+  /// tables are at the same log position as the newest checkpoint, and the log continues from
   /// there.
   public EntryApplier open(Membership membership, Clock clock) throws IOException {
     useDownloaded();
-    // With an external log, do not resume from the existing database. That log can lose entries, so
+    // With an external log, do not resume from the existing tables. That log can lose entries, so
     // the node must start from a checkpoint whose last entry is known to be still in the log.
     boolean hasLog = membership.logType().equals(Presence.OWN_LOG);
     AppliedMark.Left lastRun = AppliedMark.read(logFolder);
     Opened opened = hasLog ? openIfCurrent(tables, lastRun) : null;
     if (opened == null) {
       // First delete the file that records the last applied log entry. Otherwise, a crash while the
-      // database is replaced would look like damage at the next start.
+      // tables are replaced would look like damage at the next start.
       AppliedMark.delete(logFolder);
       opened = openCheckpoint(tables);
     }
@@ -115,8 +115,8 @@ public final class NodeFiles {
     }
   }
 
-  /// @param folder the folder with this node's database, or with a copy of it
-  /// @return the open database, or null if its last applied log entry is unknown or precedes the
+  /// @param folder the folder with this node's tables, or with a copy of them
+  /// @return the open tables, or null if their last applied log entry is unknown or precedes the
   ///   newest checkpoint
   @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left lastRun) throws IOException {
     if (lastRun.equals(AppliedMark.Left.NOTHING)) {
@@ -134,8 +134,8 @@ public final class NodeFiles {
     }
   }
 
-  /// Returns the position of the last log entry that was applied to the database, or null if it is
-  /// unknown or precedes the newest checkpoint.
+  /// Returns the position of the last log entry that was applied to the tables, or null if that
+  /// position is unknown or precedes the newest checkpoint.
   @Nullable Position endOf(Tables found, AppliedMark.Left lastRun) {
     Position at = lastRun.entryAt(State.positionIn(found));
     return at != null && at.index() >= checkpoints.newest().index() ? at : null;
@@ -150,7 +150,7 @@ public final class NodeFiles {
     return new Opened(engines.openTables(folder), checkpoints.newest());
   }
 
-  /// Turns the database of a standalone node, or an empty database, into the first checkpoint of a
+  /// Turns the tables of a standalone node, or empty tables, into the first checkpoint of a
   /// cluster.
   public void makeFirstCheckpoint(Position at) throws IOException {
     PrivateFiles.createFolder(tables);
@@ -216,7 +216,7 @@ public final class NodeFiles {
     }
   }
 
-  /// Deletes the checkpoints and the log of an earlier cluster, but keeps the database.
+  /// Deletes the checkpoints and the log of an earlier cluster, but keeps the tables.
   public void clear() throws IOException {
     checkpoints.clear();
     DataDirectory.delete(logFolder);

@@ -125,8 +125,8 @@ public final class Recovery {
               .formatted(toSkip));
     }
     if (notes.isEmpty() && oldCommands > commandsIn(tables, false)) {
-      // The old database has applied more commands than the replay of the log did, because the log
-      // is damaged or is on an external server. So use the old database.
+      // The old tables have applied more commands than the replay of the log did, because the log
+      // is damaged or is on an external server. So use the old tables.
       copyOldTables(tables);
       lastEntry = -1;
       entries = 0;
@@ -274,8 +274,8 @@ public final class Recovery {
     }
   }
 
-  /// Returns the number of commands that have been applied to the database in a folder, or 0 if
-  /// there is no readable database.
+  /// Returns the number of commands that have been applied to the tables in a folder, or 0 if there
+  /// are no readable tables.
   ///
   /// @param verifies whether to read and verify all files
   private long commandsIn(Path folder, boolean verifies) throws IOException {

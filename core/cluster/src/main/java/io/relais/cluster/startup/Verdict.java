@@ -21,7 +21,7 @@ public record Verdict(
   public enum Kind {
     /// The node can start. This includes a node without data.
     INTACT,
-    /// The node's database is damaged, but can be rebuilt from the node's checkpoint and log.
+    /// The node's tables are damaged, but can be rebuilt from the node's checkpoint and log.
     REBUILD,
     /// The node needs a copy of another node's data, but its log is intact. So it still takes part
     /// in elections while it waits for the repair.

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file that records which log entry was last applied to the node's database, so that the node
-/// can resume from that database at the next start. The file identifies the last two entries, each
-/// with the total number of commands that had been applied after that entry.
+/// A file that records which log entry was last applied to the node's tables, so that the node can
+/// resume from those tables at the next start. The file identifies the last two entries, each with
+/// the total number of commands that had been applied after that entry.
 ///
-/// The file is never synced, so after a crash the database may have stopped at some other entry.
-/// That is safe: each entry increases the command count, so neither recorded count then matches the
-/// database, and the node starts from its checkpoint.
+/// The file is never synced, so after a crash the tables may have stopped at some other entry. That
+/// is safe: each entry increases the command count, so neither recorded count then matches the
+/// tables, and the node starts from its checkpoint.
 ///
 /// Owner: the thread that applies entries.
 public final class AppliedMark implements AutoCloseable {

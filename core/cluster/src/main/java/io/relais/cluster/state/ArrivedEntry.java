@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An entry that the replicated log has delivered, and that is waiting to be applied to the store.
 ///
-/// Owner: the store's apply thread. Any thread may read the final fields.
+/// Owner: the applier. Any thread may read the final fields.
 public final class ArrivedEntry {
   public final Position at;
   public final int size;

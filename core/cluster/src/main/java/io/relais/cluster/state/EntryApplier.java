@@ -32,9 +32,9 @@ public final class EntryApplier implements AutoCloseable {
   private final SystemClocks clocks;
   private volatile Position last;
 
-  /// @param last the last log entry that has been applied to the node's database
+  /// @param last the last log entry that has been applied to the node's tables
   /// @param mark the file that records which entry was applied last, so that the node can resume
-  ///   from this database after a restart. Null if that is not needed. [#close] closes the file
+  ///   from these tables after a restart. Null if that is not needed. [#close] closes the file
   /// @param unfinished the index of the entry that was being applied when the last run ended, or -1
   ///   if there was none
   public EntryApplier(
@@ -135,7 +135,7 @@ public final class EntryApplier implements AutoCloseable {
                         Collectors.counting())));
   }
 
-  /// Closes the [AppliedMark] file, but not the node's database.
+  /// Closes the [AppliedMark] file, but not the node's tables.
   @Override
   public void close() {
     if (mark != null) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// entry, and the first entry of each recent Raft term. A cluster that is restored from older
 /// snapshots always starts a new term, so if two logs diverge, they do so at one of these entries.
 ///
-/// Owner: the store's apply thread writes, and any thread reads. Limits: [#TERMS_MAX] terms.
+/// Owner: the applier writes, and any thread reads. Limits: [#TERMS_MAX] terms.
 public final class Milestones {
   static final int TERMS_MAX = 32;
 

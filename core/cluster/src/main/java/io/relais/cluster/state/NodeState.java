@@ -9,7 +9,7 @@ import io.relais.storage.table.Tables;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The data that this node stores, together with its database and the store's clock.
+/// The data that this node stores, together with its tables and the store's clock.
 ///
 /// Owner: the thread that opens it until the `Store` starts, then the applier.
 public final class NodeState {
@@ -36,10 +36,10 @@ public final class NodeState {
   private final long startNanos;
   private final long startWallMillis;
 
-  /// Loads the stored data from the database. The store's clock continues from its last stored
-  /// time, and does not include the downtime until [#resumeTime] is called.
+  /// Loads the stored data from the tables. The store's clock continues from its last stored time,
+  /// and does not include the downtime until [#resumeTime] is called.
   ///
-  /// @throws StoreException if the database cannot be read
+  /// @throws StoreException if the tables cannot be read
   public NodeState(Tables tables, Clock clock) {
     this.clock = clock;
     this.syncs = new SyncTimes(clock);
@@ -81,8 +81,8 @@ public final class NodeState {
   }
 
   /// Advances the store's clock if the given time, such as a timestamp from another node, is ahead
-  /// of it. Called by the store's apply thread.
-  @SuppressWarnings("NonAtomicVolatileUpdate") // only the store's apply thread writes
+  /// of it. Called by the applier.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only the applier writes
   void advanceTo(long millis) {
     long behind = millis - logTimeMillis();
     if (behind > 0) {

@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
 /// An outvoted node is declared wrong only after its own digest is in the log, because the node
 /// then stops, and the other nodes need that digest to raise an alarm.
 ///
-/// Owner: the store's apply thread. Any thread may call [#differing]. Limits: it remembers [#KEPT]
-/// entries.
+/// Owner: the applier. Any thread may call [#differing]. Limits: it remembers [#KEPT] entries.
 public final class ReplicaCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
   private static final int KEPT = 4_096;

@@ -5,7 +5,7 @@ import java.time.Duration;
 /// Decides when a single node syncs writes for which no client is waiting. Every sync wears out
 /// flash memory, so QoS 0 messages and the offsets of sinks share one sync per interval.
 ///
-/// Owner: the store's apply thread. Any thread may call [#setInterval] and [#interval].
+/// Owner: the applier. Any thread may call [#setInterval] and [#interval].
 public final class SyncSchedule {
   /// The maximum delay of a sync while a command's outcome is waiting for it. This is also the
   /// shortest sync interval.
@@ -57,7 +57,7 @@ public final class SyncSchedule {
     outcomesDueMillis = Math.min(outcomesDueMillis, lingerEndMillis);
   }
 
-  /// Returns the time at which the store's apply thread must run again, even if nothing wakes it.
+  /// Returns the time at which the applier must run again, even if nothing wakes it.
   public long wakeMillis() {
     return Math.min(dueMillis(), lingerEndMillis);
   }

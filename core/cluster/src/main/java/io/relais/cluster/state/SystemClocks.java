@@ -10,7 +10,7 @@ import java.util.Map;
 /// the time of the clock that is furthest ahead is safe: at worst, the store's clock does not
 /// advance during an outage of the whole cluster.
 ///
-/// Owner: the store's apply thread. Limits: one number for each node that has sent a log entry.
+/// Owner: the applier. Limits: one number for each node that has sent a log entry.
 final class SystemClocks {
   private final Map<String, Long> aheadOfLogTime = new HashMap<>();
   private final long aheadAtStart;

@@ -27,7 +27,7 @@ class ScrubberTest {
           Proxy.newProxyInstance(
               getClass().getClassLoader(), new Class<?>[] {Tables.class}, new TwoFiles());
 
-  /// Simulates a database that consists of two files of 64 MiB each.
+  /// Simulates tables that consist of two files of 64 MiB each.
   private final class TwoFiles implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) {

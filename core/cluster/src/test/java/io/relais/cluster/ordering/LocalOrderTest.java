@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Counts the wake-ups, writes and syncs that the store's apply thread needs for stored messages.
-/// The test runs that thread's work step by step, and advances the clock.
+/// Counts the wake-ups, writes and syncs that the applier needs for stored messages. The test runs
+/// that thread's work step by step, and advances the clock.
 class LocalOrderTest {
   private record Cost(int wakeUps, int writes, int syncs) {}
 
@@ -29,7 +29,7 @@ class LocalOrderTest {
   private final Requests requests = new Requests();
   private final Lane lane = requests.lane(Runnable::run);
   private final LocalOrder order;
-  private long timeoutNanos; // the time at which the store's apply thread stops waiting
+  private long timeoutNanos; // the time at which the applier stops waiting
   private long epoch;
   private long acknowledged;
   private long confirmed;

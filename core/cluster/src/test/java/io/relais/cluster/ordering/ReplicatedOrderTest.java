@@ -109,8 +109,8 @@ class ReplicatedOrderTest {
     }
   }
 
-  /// Submits a new command from the callback of the previous one, which runs on the store's apply
-  /// thread. So a command is always waiting whenever that thread could send a log entry.
+  /// Submits a new command from the callback of the previous one, which runs on the applier. So a
+  /// command is always waiting whenever that thread could send a log entry.
   private static void submitContinuously(Lane lane, Store store) {
     if (!store.clientIds().isEmpty()) {
       lane.submit(new Command.EndSession("nobody"), _ -> submitContinuously(lane, store));

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests how a starting node finds out which log entry its previous run last applied to the
-/// database.
+/// Tests how a starting node finds out which log entry its previous run last applied to the tables.
 class AppliedMarkTest {
   private static final Position FIRST = new Position(1, 7);
   private static final Position SECOND = new Position(2, 9);

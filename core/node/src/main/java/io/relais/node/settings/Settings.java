@@ -120,7 +120,7 @@ public final class Settings {
         limits.sessions(),
         onDisk
             ? standard.heapBytes()
-            // a smaller share, because an in-memory store also keeps its database on the heap
+            // a smaller share, because an in-memory store also keeps its tables on the heap
             : standard.heapBytes() / 3);
   }
 

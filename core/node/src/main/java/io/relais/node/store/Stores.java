@@ -122,8 +122,8 @@ public final class Stores {
     Tables tables = directory == null ? new HeapTables() : directory.openTables(cacheBytes);
     try {
       if (directory != null) {
-        // Raise the data directory's format version only after opening the database, because the
-        // new format implies that the database exists. A cluster instead raises the version when
+        // Raise the data directory's format version only after opening the tables, because the
+        // new format implies that the tables exist. A cluster instead raises the version when
         // its upgrade is finalized.
         DataDirectory.raiseFormat(directory.path());
       }

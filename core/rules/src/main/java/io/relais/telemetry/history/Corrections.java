@@ -4,9 +4,8 @@ import io.relais.spi.Batch;
 import io.relais.spi.Sink;
 import java.io.IOException;
 
-/// Changes values in the node's time series database, [History]. Each change also updates the
-/// precomputed aggregates (summaries) and the latest value of each field, and can be retried after
-/// a failure.
+/// Changes values in the node's [History]. Each change also updates the precomputed aggregates
+/// (summaries) and the latest value of each field, and can be retried after a failure.
 ///
 /// Owner: any thread that may block.
 public interface Corrections {

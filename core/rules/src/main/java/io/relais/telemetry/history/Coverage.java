@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Describes which messages a node's time series database has recorded. The nodes of a cluster
-/// compare their coverages, so that a node with gaps can copy a more complete database.
+/// Describes which messages a node's history has recorded. The nodes of a cluster compare their
+/// coverages, so that a node with gaps can copy a more complete database.
 ///
 /// @param parts the coverage of each measurement, by measurement name
 public record Coverage(Map<String, Part> parts) {

@@ -5,8 +5,8 @@ import java.util.Map;
 
 /// The result of a [Query].
 ///
-/// @param gaps the periods for which the time series database is missing messages. The periods
-///   refer to when the messages arrived at the broker, not to the timestamps of their points
+/// @param gaps the periods for which the history is missing messages. The periods refer to when the
+///   messages arrived at the broker, not to the timestamps of their points
 public record Curves(List<Curve> series, boolean truncated, List<Gap> gaps) {
   public static final Curves NONE = new Curves(List.of(), false, List.of());
 

@@ -2,7 +2,7 @@ package io.relais.telemetry.history;
 
 import java.nio.file.Path;
 
-/// Damage in the files of the node's time series database.
+/// Damage in the files of the node's history.
 ///
 /// @param subject the name of the damaged file, folder or table, which distinguishes this damage
 ///   from others
@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /// @param isInUse whether the damaged files are still in use, so that a backup would copy them.
 ///   False for files that have been moved aside
 public record Damage(String subject, String message, boolean isInUse) {
-  /// @param folder the folder with the files of a time series database that could not be opened
+  /// @param folder the folder with the files of a history that could not be opened
   public static Damage ofFilesSetAside(Path folder) {
     return new Damage(
         folder.getFileName().toString(),

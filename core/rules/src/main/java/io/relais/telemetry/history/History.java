@@ -16,38 +16,37 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The node's time series database, called the history, which keeps points for charts and queries.
-/// It is a sink that stores its position in the sequence of messages together with the points, so
-/// it receives each point exactly once. A plugin provides the implementation.
+/// The node's history, which keeps points for charts and queries. It is a sink that stores its
+/// position in the sequence of messages together with the points, so it receives each point exactly
+/// once. A plugin provides the implementation.
 ///
 /// Owner: the thread that delivers points to the history calls the methods of [Sink]. Any thread
 /// may call the other methods.
 public interface History extends Sink {
   /// The settings under `telemetry.history`.
   interface Settings extends HistoryConfiguration {
-    /// Opens the time series database.
+    /// Opens the history.
     ///
     /// @param folder the folder for the database files, or null to keep everything in memory
     /// @param spareBytes returns how many more bytes the disk can hold
     /// @param heapBytes how much of the heap the node may use
     History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes);
 
-    /// Checks a closed time series database for damage, by reading all data in its folder. Changes
-    /// nothing.
+    /// Checks a closed history for damage, by reading all data in its folder. Changes nothing.
     ///
     /// @return the damage that was found, or an empty list
     default List<Damage> check(Path folder) throws IOException {
       return List.of();
     }
 
-    /// Counts the points of a closed time series database. Changes nothing.
+    /// Counts the points of a closed history. Changes nothing.
     default long countPoints(Path folder) throws IOException {
       return 0;
     }
   }
 
-  /// Downloads the files of another node's time series database into an empty folder. The other
-  /// node provides them through [History#lend].
+  /// Downloads the files of another node's history into an empty folder. The other node provides
+  /// them through [History#lend].
   interface Download {
     void into(Path folder) throws IOException;
   }
@@ -167,8 +166,8 @@ public interface History extends Sink {
   /// of new points wait until `to` has finished.
   void lend(Backup.Reader to) throws IOException;
 
-  /// Replaces all data with a copy of another node's time series database. Only the thread that
-  /// delivers points to this database may call this method.
+  /// Replaces all data with a copy of another node's history. Only the thread that delivers points
+  /// to this database may call this method.
   void replace(Download download) throws IOException;
 
   /// Whether the disk can hold this many more bytes and still have room for new points.

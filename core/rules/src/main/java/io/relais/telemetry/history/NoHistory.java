@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// An empty placeholder for the time series database, on a node that has no history plugin.
+/// An empty placeholder for the history, on a node that has no history plugin.
 public record NoHistory() implements History, History.Settings, Queries {
   /// The error message for an operator who tries to use the history.
   public static final String MISSING =

@@ -7,8 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Queries the node's time series database, [History]. A query that is invalid or takes too long
-/// throws [QueryException].
+/// Queries the node's [History]. A query that is invalid or takes too long throws [QueryException].
 ///
 /// Owner: any thread that may block.
 public interface Queries {

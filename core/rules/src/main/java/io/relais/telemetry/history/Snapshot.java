@@ -5,8 +5,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads points from the node's time series database within one transaction. Query languages are
-/// implemented on top of this internal interface.
+/// Reads points from the node's history within one transaction. Query languages are implemented on
+/// top of this internal interface.
 ///
 /// A value is a `Double`, a `Long`, a `String` or null. Results arrive in no particular order.
 /// Every method can throw [QueryException].

@@ -1,5 +1,5 @@
-/// The interface of the history, the broker's time series database, which stores data points and
-/// runs queries on them. The built-in implementation uses DuckDB.
+/// The interface of the history, which stores data points and runs queries on them. The built-in
+/// implementation uses DuckDB.
 @NullMarked
 package io.relais.telemetry.history;
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///   points
 /// @param filter a topic filter with named levels, like `plant/{site}/{machine}`. Empty if InfluxDB
 ///   clients write the points, see [#isDatabase]
-/// @param to the destinations: names of sinks, or [#HISTORY] for the built-in time series database
+/// @param to the destinations: names of sinks, or [#HISTORY] for the history
 /// @param retention how long the built-in database keeps the points, or null for its default
 /// @param fields the fields to keep. If the list is empty, all fields are kept unchanged
 /// @param otherFields whether fields that are not listed are kept too

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// that are not stored yet. Sorting these changes by key takes time, so they become visible only
 /// when a command calls [#see].
 ///
-/// Owner: the store's apply thread. Limits: the size of the batch.
+/// Owner: the applier. Limits: the size of the batch.
 public final class Overlay {
   private static final byte[] DELETED = new byte[0]; // sentinel, compared by identity
 

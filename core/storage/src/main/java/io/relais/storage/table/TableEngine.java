@@ -56,7 +56,7 @@ public interface TableEngine {
   /// @throws StoreException with the name of a damaged file
   void checkCheckpoint(Path folder) throws IOException;
 
-  /// Checks that a node's live database has not lost files or writes, which [#open] would overlook.
+  /// Checks that a node's live tables have not lost files or writes, which [#open] would overlook.
   /// For a checkpoint, use [#checkCheckpoint] instead.
   void checkFiles(Path folder) throws IOException;
 

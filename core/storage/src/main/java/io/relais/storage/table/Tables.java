@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// The sorted key-value store that holds the broker's persistent data. Changes are written in
 /// batches. Keys are compared as unsigned bytes. The first byte of a key identifies its table.
 ///
-/// Owner: the store's apply thread. Errors are [StoreException]s. After a failed write, nothing
-/// more may be written.
+/// Owner: the applier. Errors are [StoreException]s. After a failed write, nothing more may be
+/// written.
 public interface Tables extends AutoCloseable {
   /// Whether data survives a crash of the machine after a sync.
   boolean isDurable();

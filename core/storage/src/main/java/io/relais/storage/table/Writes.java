@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// show whether an unreadable part had already been synced. If so, the log is damaged; otherwise
 /// only its tail is incomplete.
 ///
-/// Owner: the store's apply thread.
+/// Owner: the applier.
 public final class Writes {
   public static final int HEADER = 12;
   static final int DELETE = 0;

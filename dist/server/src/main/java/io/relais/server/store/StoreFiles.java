@@ -64,17 +64,17 @@ public final class StoreFiles {
       long messageBytes,
       long diskBytes) {}
 
-  /// Whether a check has covered the built-in time series database (the history).
+  /// Whether a check has covered the history.
   public enum HistoryCheck {
     NONE,
     CHECKED,
-    /// The slim distribution cannot check the built-in time series database, because it does not
-    /// include the history plugin.
+    /// The slim distribution cannot check the history, because it does not include the history
+    /// plugin.
     SKIPPED
   }
 
-  /// @param damages the problems in the built-in time series database, followed by the first
-  ///   [StoreCheck#DAMAGES_MAX] problems in the store
+  /// @param damages the problems in the history, followed by the first [StoreCheck#DAMAGES_MAX]
+  ///   problems in the store
   /// @param damageCount the total number of problems
   public record Checked(
       Contents contents, HistoryCheck history, List<Damage> damages, int damageCount) {

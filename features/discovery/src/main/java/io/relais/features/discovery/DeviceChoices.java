@@ -117,8 +117,7 @@ final class DeviceChoices {
         pattern -> pattern.isBlank() ? "is empty; write a pattern like Toyota-*" : null);
   }
 
-  /// The topic filters that select which device values are automatically recorded in the built-in
-  /// time series database.
+  /// The topic filters that select which device values are automatically recorded in the history.
   List<String> recorded() {
     return list("filters");
   }

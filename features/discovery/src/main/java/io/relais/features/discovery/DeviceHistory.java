@@ -39,8 +39,7 @@ final class DeviceHistory implements Worker.Task {
   /// Access to the node's data rules.
   interface Recorder {
     /// @param call the API request, or null if the data rule is created automatically
-    /// @param sinks where a new rule sends its data points, in addition to the built-in time series
-    ///   database
+    /// @param sinks where a new rule sends its data points, in addition to the history
     /// @param sinkTags the tags that sinks receive with the data points of a new rule
     void put(
         @Nullable Call call,

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the inputs from which a [Projection] computes the result columns: the function results,
-/// fields and tags of one measurement. The time series database filters and aggregates the points.
-/// This class then fills empty buckets and applies transformations like `derivative()`.
+/// fields and tags of one measurement. The history filters and aggregates the points. This class
+/// then fills empty buckets and applies transformations like `derivative()`.
 ///
 /// Owner: the query thread.
 final class InputReader {

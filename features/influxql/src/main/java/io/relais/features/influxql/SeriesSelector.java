@@ -24,8 +24,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the `WHERE` conditions on tags to the series of one measurement, and turns the
-/// conditions on fields into a filter that the time series database applies to each point. A
-/// missing tag counts as the empty string.
+/// conditions on fields into a filter that the history applies to each point. A missing tag counts
+/// as the empty string.
 ///
 /// Owner: the query thread.
 final class SeriesSelector {

@@ -1,4 +1,4 @@
-/// Serves the history (the built-in time series database) through the HTTP API of InfluxDB 1.
+/// Serves the history through the HTTP API of InfluxDB 1.
 ///
 /// `QueryEndpoint` receives a query request, `StatementParser` parses its statements, `SelectQuery`
 /// or `ShowQuery` runs each statement on a snapshot of the history, and `ResponseWriter` writes the

@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// In-memory time series database with a few points in the first minutes of 2024, which tests query
-/// through a [QueryEndpoint].
+/// In-memory history with a few points in the first minutes of 2024, which tests query through a
+/// [QueryEndpoint].
 final class SampleHistory implements AutoCloseable {
   static final String HOSTILE = "x'); DROP TABLE \"plant\"; --%s $1 ?";
 

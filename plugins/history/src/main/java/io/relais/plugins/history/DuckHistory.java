@@ -43,8 +43,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The built-in time series database (the history), stored in DuckDB. The DuckDB library is loaded
-/// only when it is needed.
+/// The history, stored in DuckDB. The DuckDB library is loaded only when it is needed.
 ///
 /// Owner: see [History]. Limits: [HistorySettings]. The history stops writing before the disk is so
 /// full that the broker refuses messages.

@@ -4,7 +4,7 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// The built-in time series database, based on DuckDB.
+/// The history, based on DuckDB.
 public final class HistoryPlugin implements Plugin {
   @Override
   public String name() {

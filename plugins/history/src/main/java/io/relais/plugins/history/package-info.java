@@ -1,4 +1,4 @@
-/// The built-in time series database, which uses DuckDB. Start with `DuckHistory`.
+/// The history, which uses DuckDB. Start with `DuckHistory`.
 ///
 /// The subpackages are layers. ARCHITECTURE.md lists them, and `LayersTest` checks their order.
 @NullMarked

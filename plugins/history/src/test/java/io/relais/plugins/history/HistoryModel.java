@@ -18,8 +18,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// A reference model of the time series database, which computes the expected query results from
-/// all individual sensor values.
+/// A reference model of the history, which computes the expected query results from all individual
+/// sensor values.
 final class HistoryModel {
   static final long QUARTER = 15 * MINUTE;
 

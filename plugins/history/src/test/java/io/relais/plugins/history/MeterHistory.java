@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// A time series database on disk for tests, with the single data rule `meter`, and with clocks
-/// that the test sets.
+/// A history on disk for tests, with the single data rule `meter`, and with clocks that the test
+/// sets.
 public final class MeterHistory implements AutoCloseable {
   public static final String NAME = "meter";
   public static final long MINUTE = 60_000;

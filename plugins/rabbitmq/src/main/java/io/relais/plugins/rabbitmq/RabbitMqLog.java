@@ -24,7 +24,7 @@ public record RabbitMqLog(Remote remote, String queue) implements LogServer {
   private static final int RECORDS_AT_ONCE = 16;
 
   /// The arguments of a new RabbitMQ stream. Clients cannot delete records from a stream, so it has
-  /// a size limit. A node snapshots its data after every 256 MiB of log, so this limit leaves
+  /// a size limit. A node creates a checkpoint after every 256 MiB of log, so this limit leaves
   /// plenty of room. There is no age limit, so that a cluster can stay down indefinitely.
   private static final Map<String, Object> ARGUMENTS =
       Map.of(

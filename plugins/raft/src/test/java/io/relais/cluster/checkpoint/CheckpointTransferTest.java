@@ -32,8 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests transfers of a checkpoint (a snapshot of a node's database). Node n2 downloads the
-/// checkpoint from node n1.
+/// Tests transfers of a checkpoint. Node n2 downloads the checkpoint from node n1.
 class CheckpointTransferTest {
   private record Member(String node) implements Peers.Duties {
     @Override

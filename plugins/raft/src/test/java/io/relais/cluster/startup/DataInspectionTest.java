@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// fault for the expected outcome, followed by a path pattern. The fault is applied to the longest
 /// path that matches the pattern. The letters mean:
 ///
-/// - `i` intact, or `r` the database is rebuilt: the node then opens with all acknowledged data.
+/// - `i` intact, or `r` the tables are rebuilt: the node then opens with all acknowledged data.
 /// - `s` reported as intact, but a later read or checksum scan finds the damage.
 /// - `w` (witness) the node needs another node's data, but may vote with its intact log.
 /// - `d` (damaged log) the node needs another node's data, and must not vote.
@@ -86,8 +86,8 @@ class DataInspectionTest {
       """;
 
   /// The expected outcome of each file fault, one letter per fault, after a power cut has lost the
-  /// `AppliedMark` file. That file records up to which log entry the database is current. Without
-  /// it, the node must start from its last snapshot (checkpoint).
+  /// `AppliedMark` file. That file records up to which log entry the tables are current. Without
+  /// it, the node must start from its last checkpoint.
   private static final String MEMBER_AFTER_POWER_CUT =
       """
       ii---iu state
@@ -103,11 +103,10 @@ class DataInspectionTest {
       """;
 
   /// The expected outcome of each file fault, one letter per fault, for a cluster node whose log is
-  /// on an external server. Such a node always resumes from its last snapshot (checkpoint). The
-  /// startup check does not notice if a checkpoint's files are replaced by older ones, which
-  /// docs/guarantees.md lists as a known limit. The letter `a` means that the node counts as a
-  /// single node, because its `log` folder is gone. Operators can create a cluster in a new log
-  /// from such a node.
+  /// on an external server. Such a node always resumes from its last checkpoint. The startup check
+  /// does not notice if a checkpoint's files are replaced by older ones, which docs/guarantees.md
+  /// lists as a known limit. The letter `a` means that the node counts as a single node, because
+  /// its `log` folder is gone. Operators can create a cluster in a new log from such a node.
   private static final String MEMBER_WITH_EXTERNAL_LOG =
       """
       iiiiiie membership

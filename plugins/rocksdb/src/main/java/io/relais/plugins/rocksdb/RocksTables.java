@@ -45,10 +45,10 @@ import org.rocksdb.WriteOptions;
 /// Keeps the store's key-value data in RocksDB, whose write-ahead log (WAL) makes synced writes
 /// durable.
 ///
-/// Owner: the store's apply thread. [#reclaim] works on its own thread, and any thread may call
-/// [#checkpoint]. Limits: native memory for the block cache and two memtables. A compaction
-/// temporarily needs disk space of up to [#COMPACTION_MEMTABLES] times the memtable size.
-/// [#usableBytes] does not count this space as usable.
+/// Owner: the applier. [#reclaim] works on its own thread, and any thread may call [#checkpoint].
+/// Limits: native memory for the block cache and two memtables. A compaction temporarily needs disk
+/// space of up to [#COMPACTION_MEMTABLES] times the memtable size. [#usableBytes] does not count
+/// this space as usable.
 public final class RocksTables implements Tables {
   private static final long WRITE_BUFFER_MAX = 64L << 20;
   private static final long WRITE_BUFFER_MIN = 2L << 20;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class FailingStartTest {
   /// Corrupts every log entry after those that the node needs to join the cluster. The first
   /// corrupted entry is the one that sets the limits, which is also the first entry that reaches
-  /// the store's apply thread.
+  /// the applier.
   private record Corrupting(ReplicatedLog.Replica replica) implements ReplicatedLog.Replica {
     private static final int ENTRIES_TO_JOIN = 3;
 

@@ -114,8 +114,7 @@ final class Plant implements AutoCloseable {
             .send();
   }
 
-  /// Fills the built-in time series database with the last day of boiler data, at one value every
-  /// four minutes.
+  /// Fills the history with the last day of boiler data, at one value every four minutes.
   static void recordDay(Api api) {
     api.put(
             "/api/v1/rules/plant",

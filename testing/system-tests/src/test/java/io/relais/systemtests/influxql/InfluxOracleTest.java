@@ -242,7 +242,7 @@ class InfluxOracleTest {
         api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}"))
             .is(201)
             .text("key");
-    // Restart, because the time series database then precomputes its aggregates of closely spaced
+    // Restart, because the history then precomputes its aggregates of closely spaced
     // points without the usual delay.
     relais.restart(settings);
     return new Endpoint(Api.at(relais.api(), null), key);
@@ -308,9 +308,8 @@ class InfluxOracleTest {
             .collect(joining("\n"));
   }
 
-  /// Whether the time series database has built summaries (precomputed aggregates) of closely
-  /// spaced points. The API does not show them, so this method reads the DuckDB file of the stopped
-  /// node.
+  /// Whether the history has built summaries (precomputed aggregates) of closely spaced points. The
+  /// API does not show them, so this method reads the DuckDB file of the stopped node.
   private static boolean hasSummaries(Path data) throws SQLException {
     try (var history =
             DriverManager.getConnection("jdbc:duckdb:" + data.resolve("history/history.duckdb"));

@@ -61,7 +61,7 @@ final class SamplePoints {
     /// All series report at the same round times.
     SIMULTANEOUS,
     /// No two points have the same time, as with [#IRREGULAR]. The points are also so frequent that
-    /// the time series database of Relais precomputes aggregates of them.
+    /// the history of Relais precomputes aggregates of them.
     DENSE
   }
 

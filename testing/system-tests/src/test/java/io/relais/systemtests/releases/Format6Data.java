@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /// The part of a release's recorded test data ([Sample]) that needs version 6 of the cluster's data
 /// format: a data rule with `database: true`, which receives points through the InfluxDB API. The
-/// points have so many fields that the time series database puts some in their own columns and the
-/// rest in map columns.
+/// points have so many fields that the history puts some in their own columns and the rest in map
+/// columns.
 final class Format6Data {
   private static final String POINTS =
       "/history/query?aggregate=none&measurement=telegraf&from=2000-01-01T00:00:00Z&to=2100-01-01T00:00:00Z&field=";

@@ -66,7 +66,7 @@ class SampleWriter {
   }
 
   /// Records one set of test data. The nodes are restarted partway through, so that part of the
-  /// data is in RocksDB's SST files or a snapshot of the store, and the rest is only in the log.
+  /// data is in RocksDB's SST files or a checkpoint, and the rest is only in the log.
   ///
   /// @return the OpenAPI document of the release
   private String write(Sample sample) throws IOException {
@@ -149,9 +149,8 @@ class SampleWriter {
             "store", "backup", sample.backup().toString(), "--url", cluster.url("n1")));
   }
 
-  /// Waits until the node has a checkpoint (a snapshot of its store). A node creates one every few
-  /// minutes, but only when it applies a log entry, so this method keeps connecting a client to
-  /// produce entries.
+  /// Waits until the node has a checkpoint. A node creates one every few minutes, but only when it
+  /// applies a log entry, so this method keeps connecting a client to produce entries.
   private void awaitCheckpoint(String node) {
     File checkpoints = cluster.home().resolve(node).resolve("checkpoints").toFile();
     await("a checkpoint of " + node)

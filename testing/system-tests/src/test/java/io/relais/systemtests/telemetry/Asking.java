@@ -25,8 +25,8 @@ public final class Asking {
     await().pollInSameThread().atMost(ProcessCluster.TIMEOUT).untilAsserted(assertion);
   }
 
-  /// Runs an SQL query on the node's time series database, and returns the rows as JSON with single
-  /// quotation marks.
+  /// Runs an SQL query on the node's history, and returns the rows as JSON with single quotation
+  /// marks.
   public static String sql(Api api, String sql) {
     return api.post("/api/v1/history/sql", Json.MAPPER.writeValueAsString(Map.of("sql", sql)))
         .is(200)

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Checks that the REST API, `relais ctl` and the store work together with the built-in time series
-/// database (the history). Long time spans are covered by that database's own tests.
+/// Checks that the REST API, `relais ctl` and the store work together with the history. Long time
+/// spans are covered by that database's own tests.
 class LastingHistoryTest {
   private static final String COUNT = "SELECT count(*) FROM meter";
   private static final String READINGS =

@@ -35,7 +35,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The commands for the history, the built-in time series database to which data rules write.
+/// The commands for the history, to which data rules write.
 @Command(
     name = "history",
     mixinStandardHelpOptions = true,

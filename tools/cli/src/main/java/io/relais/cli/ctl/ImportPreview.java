@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// Describes to the user how a node parses a file that is imported into the built-in time series
-/// database.
+/// Describes to the user how a node parses a file that is imported into the history.
 final class ImportPreview {
   private ImportPreview() {}
 

@@ -21,7 +21,7 @@ final class RetentionWarnings {
   /// Prints the warnings. Never fails, because the change has already been made.
   static void print(ApiOptions options, ApiClient api) {
     try {
-      // Each cluster node reports on its own time series database, so a measurement can be listed
+      // Each cluster node reports on its own history, so a measurement can be listed
       // several times. Keep one warning per measurement.
       Map<String, String> byMeasurement = new LinkedHashMap<>();
       for (JsonNode pending : Lists.all(api, PATH, Map.of())) {

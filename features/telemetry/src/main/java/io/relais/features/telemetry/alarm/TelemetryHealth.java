@@ -12,9 +12,9 @@ public final class TelemetryHealth {
   public static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
   public static final AlarmKind HISTORY_INCOMPLETE = AlarmKind.warning("history-incomplete");
 
-  /// Raised while the time series database holds expired data that it is about to delete. The alarm
-  /// clears only after three good checks, because the database reports no pending deletions after
-  /// it is reopened, until it has counted them again.
+  /// Raised while the history holds expired data that it is about to delete. The alarm clears only
+  /// after three good checks, because the database reports no pending deletions after it is
+  /// reopened, until it has counted them again.
   public static final AlarmKind DELETION_PENDING =
       AlarmKind.warning("history-deletion-pending").after(1, 3);
 

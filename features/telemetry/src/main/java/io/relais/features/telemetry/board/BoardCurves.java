@@ -72,8 +72,8 @@ final class BoardCurves {
   private final Map<Board, Long> lastReadNanos = new ConcurrentHashMap<>();
   private final Semaphore turns = new Semaphore(2, true);
 
-  /// @param flush writes the waiting messages of the given measurements to the time series
-  ///   database, like [HistoryEndpoints#flushForBoard]
+  /// @param flush writes the waiting messages of the given measurements to the history, like
+  ///   [HistoryEndpoints#flushForBoard]
   BoardCurves(
       Function<Query, Curves> history,
       BiConsumer<Set<String>, Boolean> flush,

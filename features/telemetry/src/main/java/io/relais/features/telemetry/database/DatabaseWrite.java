@@ -16,17 +16,17 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /// Validates the lines of one InfluxDB write request, and queues the accepted lines in the store.
-/// They are written to the time series database later.
+/// They are written to the history later.
 ///
-/// The limits on series and fields are checked against the time series database, which does not
-/// have the queued lines yet. So a request that adds a series or a field holds a lock until that
-/// database has caught up, or concurrent requests could exceed the limits together. All other
-/// requests run in parallel.
+/// The limits on series and fields are checked against the history, which does not have the queued
+/// lines yet. So a request that adds a series or a field holds a lock until that database has
+/// caught up, or concurrent requests could exceed the limits together. All other requests run in
+/// parallel.
 ///
 /// Owner: the request thread.
 public final class DatabaseWrite {
-  /// How long to wait for memory or the lock, or for the time series database to catch up. It is
-  /// short because Telegraf and Home Assistant time out after five seconds.
+  /// How long to wait for memory or the lock, or for the history to catch up. It is short because
+  /// Telegraf and Home Assistant time out after five seconds.
   public static final Duration WAIT = Duration.ofSeconds(2);
 
   private final String database;

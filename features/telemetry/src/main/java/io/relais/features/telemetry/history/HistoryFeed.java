@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /// Appends imports, deletions and InfluxDB write requests to a data rule's stream (its replicated
-/// message log). The time series database of every node therefore applies them in the same order
-/// relative to the rule's messages, even if the node is currently down.
+/// message log). The history of every node therefore applies them in the same order relative to the
+/// rule's messages, even if the node is currently down.
 ///
 /// Owner: the thread that created it. Limits: at most about [#AHEAD_BYTES_MAX] appended bytes wait
 /// to be written on this node.
@@ -34,9 +34,8 @@ public final class HistoryFeed implements Import.Destination {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration QUICK_POLL = Duration.ofMillis(2);
 
-  /// InfluxDB write requests must wait while more than this many bytes are queued for the time
-  /// series database. The limit is small because a query first waits until the queued data is
-  /// written.
+  /// InfluxDB write requests must wait while more than this many bytes are queued for the history.
+  /// The limit is small because a query first waits until the queued data is written.
   private static final long WRITE_BACKLOG_BYTES_MAX = 4 << 20;
 
   private static final int WRITE_ENTRY_BYTES_MAX = 512 << 10;
@@ -72,8 +71,8 @@ public final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Queues the lines of one InfluxDB write request for the time series database. First waits until
-  /// the data that is already queued is below its limit.
+  /// Queues the lines of one InfluxDB write request for the history. First waits until the data
+  /// that is already queued is below its limit.
   public void addWrite(Message entry, Duration backlogTimeout)
       throws IOException, InterruptedException {
     awaitBacklog(writeBacklogBytesMax(), backlogTimeout);
@@ -111,9 +110,9 @@ public final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Makes the time series database write all waiting messages of the data rule, and waits until it
-  /// has done so. A timeout is not an error, because the messages are safe in the store, and
-  /// failing writes raise an alarm.
+  /// Makes the history write all waiting messages of the data rule, and waits until it has done so.
+  /// A timeout is not an error, because the messages are safe in the store, and failing writes
+  /// raise an alarm.
   public void catchUp(Duration timeout) throws InterruptedException {
     StreamState stream = store.streams().get(rule);
     if (stream == null) {
@@ -156,7 +155,7 @@ public final class HistoryFeed implements Import.Destination {
   }
 
   /// Waits briefly until the other nodes have written all current messages of the data rule to
-  /// their time series database.
+  /// their history.
   public void awaitOtherHistories() throws IOException, InterruptedException {
     long end = stream().next();
     long deadline = clock.nanos() + OTHER_NODES_TIMEOUT.toNanos();

@@ -36,7 +36,7 @@ public final class HistoryFreshness {
   }
 
   /// Returns a time such that all of the measurement's messages that arrived earlier are in the
-  /// time series database.
+  /// history.
   public Instant upTo(String measurement) {
     long known = follower.upToMillis(measurement);
     if (known != 0) {

@@ -15,10 +15,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks once after startup whether the history (the built-in time series database) lacks messages
-/// that the store has marked as written to it. If so, the history has lost points that the store
-/// can no longer supply, for example because the disk lost synced data. Without this check, the gap
-/// would go unnoticed until the data rule's next message.
+/// Checks once after startup whether the history lacks messages that the store has marked as
+/// written to it. If so, the history has lost points that the store can no longer supply, for
+/// example because the disk lost synced data. Without this check, the gap would go unnoticed until
+/// the data rule's next message.
 ///
 /// Owner: the thread that writes the history. Any thread may call [#troubles].
 public final class HistoryLossCheck {
@@ -31,8 +31,7 @@ public final class HistoryLossCheck {
   private final Set<String> lacking = new ConcurrentSkipListSet<>(); // rule names
   private boolean isDone;
 
-  /// @param follower the name under which the store keeps the read offsets of this node's time
-  ///   series database
+  /// @param follower the name under which the store keeps the read offsets of this node's history
   public HistoryLossCheck(Store store, History history, String follower, Clock clock) {
     this.store = store;
     this.history = history;
@@ -55,7 +54,7 @@ public final class HistoryLossCheck {
 
   private void check(StreamState stream, long offset) throws IOException {
     long historyOffset = history.offset(stream.name(), stream.id());
-    // In a cluster, an empty time series database is not a loss, because a new node starts empty
+    // In a cluster, an empty history is not a loss, because a new node starts empty
     // and copies the data from another node.
     if (historyOffset < offset && (historyOffset > 0 || !store.isShared())) {
       LOG.warn(

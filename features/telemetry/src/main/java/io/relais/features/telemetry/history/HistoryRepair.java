@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replaces this node's history (its time series database) with a copy from another node that has
-/// all of this node's points and more. This is needed if the node is new, has lost its disk, or was
-/// offline for longer than the store keeps waiting messages. The history is compared with that of
-/// every other node after startup, whenever it has missed messages, and every [#SURVEY_INTERVAL].
+/// Replaces this node's history with a copy from another node that has all of this node's points
+/// and more. This is needed if the node is new, has lost its disk, or was offline for longer than
+/// the store keeps waiting messages. The history is compared with that of every other node after
+/// startup, whenever it has missed messages, and every [#SURVEY_INTERVAL].
 ///
 /// The copy does not have to be fully up to date. It only has to reach this node's read offset for
 /// each data rule, because the store still holds all later messages.

@@ -14,8 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Describes damage to the built-in time series database, its missing points and its pending
-/// deletions to operators.
+/// Describes damage to the history, its missing points and its pending deletions to operators.
 public final class HistoryTroubles {
   private HistoryTroubles() {}
 

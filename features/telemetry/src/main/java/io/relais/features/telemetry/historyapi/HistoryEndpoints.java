@@ -188,8 +188,8 @@ public final class HistoryEndpoints {
     }
   }
 
-  /// Writes the waiting messages to the time series database now, instead of at its next commit,
-  /// and warns the caller if points may still be missing.
+  /// Writes the waiting messages to the history now, instead of at its next commit, and warns the
+  /// caller if points may still be missing.
   ///
   /// @param measurement the measurement to flush, or empty for all measurements
   /// @return the warning, or null
@@ -207,7 +207,7 @@ public final class HistoryEndpoints {
     call.warn(telemetry.freshness().warning(isShown, List.of()));
   }
 
-  /// Writes the waiting messages of a board's measurements to the time series database.
+  /// Writes the waiting messages of a board's measurements to the history.
   ///
   /// @param includesUnsynced whether to include messages that the store has not synced to disk yet,
   ///   which forces a sync

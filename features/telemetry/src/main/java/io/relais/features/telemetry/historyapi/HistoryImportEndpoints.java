@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The REST endpoint that imports a file into the built-in time series database.
+/// The REST endpoint that imports a file into the history.
 public final class HistoryImportEndpoints {
   private final Telemetry telemetry;
   private final Store store;

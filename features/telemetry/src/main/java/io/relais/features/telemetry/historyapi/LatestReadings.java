@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /// The latest telemetry values that are available in memory, including those that are still waiting
-/// to be written to the time series database.
+/// to be written to the history.
 ///
 /// Owner: one API request.
 public final class LatestReadings {
-  /// Strings are truncated to this length. The time series database uses the same limit for the
-  /// latest string of a series.
+  /// Strings are truncated to this length. The history uses the same limit for the latest string of
+  /// a series.
   private static final int TEXT_CHARS_MAX = 100;
 
   private final Map<String, Measurement> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

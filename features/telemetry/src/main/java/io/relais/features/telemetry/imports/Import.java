@@ -49,15 +49,14 @@ public final class Import {
     static final Options NONE = new Options(List.of(), List.of(), null, null, null, null, false);
   }
 
-  /// Receives the imported points, and queues them for the time series database of every node.
+  /// Receives the imported points, and queues them for the history of every node.
   public interface Destination {
     void add(Message entry) throws IOException, InterruptedException;
 
-    /// Waits until this node's time series database contains everything that was added.
+    /// Waits until this node's history contains everything that was added.
     void awaitHistory() throws IOException, InterruptedException;
 
-    /// Returns how many of the data rule's points this node's time series database has rejected so
-    /// far.
+    /// Returns how many of the data rule's points this node's history has rejected so far.
     long rejectedPoints() throws IOException;
   }
 
@@ -78,7 +77,7 @@ public final class Import {
     this.replaces = replaces;
   }
 
-  /// Runs the import, and returns when this node's time series database contains the points.
+  /// Runs the import, and returns when this node's history contains the points.
   ///
   /// @param skipsRefused whether to leave out the lines that a database cannot store
   /// @throws QueryException if the file is invalid
@@ -173,7 +172,7 @@ public final class Import {
         read.firstRows());
   }
 
-  /// @return how many points the time series database has rejected
+  /// @return how many points the history has rejected
   private long send(PointSource points) throws IOException, InterruptedException {
     var entry = new ByteWriter(ENTRY_BYTES);
     try {

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Merges consecutive lines of one series that have the same timestamp into one point.
-/// `influx_inspect` writes a separate line for each field, and leaving the merge to the time series
-/// database would take ten times as long.
+/// `influx_inspect` writes a separate line for each field, and leaving the merge to the history
+/// would take ten times as long.
 ///
 /// Owner: one pass over the file. Limits: buffers about [#BYTES_MAX].
 final class SeriesLines {

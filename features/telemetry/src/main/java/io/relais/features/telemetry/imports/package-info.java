@@ -1,4 +1,4 @@
-/// Imports files, such as CSV and Parquet files, into the built-in time series database.
+/// Imports files, such as CSV and Parquet files, into the history.
 @NullMarked
 package io.relais.features.telemetry.imports;
 

@@ -24,8 +24,8 @@ public interface DeviceRuleEditor {
   ///   change must not modify rules that are in the configuration
   void setDestinations(@Nullable Call call, Map<Rule, List<String>> destinations);
 
-  /// Returns the extra tags that sinks receive with each point, by data rule. The built-in time
-  /// series database and the alarms do not receive these tags.
+  /// Returns the extra tags that sinks receive with each point, by data rule. The history and the
+  /// alarms do not receive these tags.
   Map<String, Map<String, String>> sinkTags();
 
   /// Replaces the extra tags that sinks receive with the points of these data rules.

@@ -46,9 +46,9 @@ public final class DeviceRuleStore {
     sinkTags = new DocumentCollection<>(store, SINK_TAGS, SinkTags.class);
   }
 
-  /// Whether the data rule can be kept here. It must write to the built-in time series database,
-  /// use only the given sinks, and not republish, and the cluster's format version must support it.
-  /// Any other rule belongs in the configuration, which validates it.
+  /// Whether the data rule can be kept here. It must write to the history, use only the given
+  /// sinks, and not republish, and the cluster's format version must support it. Any other rule
+  /// belongs in the configuration, which validates it.
   ///
   /// @param sinks the sinks that the data rules of devices can use, from [DeviceSinks#usable]
   boolean accepts(Rule rule, Set<String> sinks) {

@@ -214,8 +214,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
   ///
   /// @param call the API request, or null if Relais makes the change automatically. An automatic
   ///   change must not modify the configuration
-  /// @param sinks the sinks to which a new rule sends its points, in addition to the built-in time
-  ///   series database
+  /// @param sinks the sinks to which a new rule sends its points, in addition to the history
   /// @param sinkTags the tags that sinks receive with the points of a new rule
   public void putForDevice(
       @Nullable Call call,

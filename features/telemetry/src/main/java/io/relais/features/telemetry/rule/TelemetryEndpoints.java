@@ -31,8 +31,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The REST endpoints that show the status of data rules and sinks. In a cluster, the leader
-/// responds, because it writes to all sinks. The exception is the built-in time series database:
-/// each node has its own copy, and reports its status.
+/// responds, because it writes to all sinks. The exception is the history: each node has its own
+/// copy, and reports its status.
 public record TelemetryEndpoints(
     Telemetry telemetry,
     Store store,
@@ -145,8 +145,8 @@ public record TelemetryEndpoints(
         store.node());
   }
 
-  /// Merges the sink statuses from all nodes. The result lists the built-in time series database
-  /// once per node, and every other sink once, preferably as the leader reports it.
+  /// Merges the sink statuses from all nodes. The result lists the history once per node, and every
+  /// other sink once, preferably as the leader reports it.
   private List<TelemetrySink> mergeSinks(List<TelemetrySink> all) {
     ClusterView cluster = store.cluster();
     String leader = cluster == null ? null : cluster.leader();

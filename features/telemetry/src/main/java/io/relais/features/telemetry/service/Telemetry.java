@@ -65,9 +65,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the data rules and sinks of a node. The store records the messages of each rule, and one
-/// [Follower] per sink delivers them. Every node of a cluster writes its own history (the built-in
-/// time series database), and [HistoryRepair] fills gaps in it. Only the leader writes to the other
-/// sinks, republishes messages and evaluates alarms on values. If there are no rules, nothing runs.
+/// [Follower] per sink delivers them. Every node of a cluster writes its own history, and
+/// [HistoryRepair] fills gaps in it. Only the leader writes to the other sinks, republishes
+/// messages and evaluates alarms on values. If there are no rules, nothing runs.
 ///
 /// Owner: its lock guards changes. Query methods may be called from any thread.
 public final class Telemetry implements AutoCloseable {
@@ -82,8 +82,8 @@ public final class Telemetry implements AutoCloseable {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration UNUSED_POLL = Duration.ofSeconds(2);
 
-  /// The time series database normally commits only once in this many disk sync intervals of the
-  /// store. A query makes it commit earlier.
+  /// The history normally commits only once in this many disk sync intervals of the store. A query
+  /// makes it commit earlier.
   private static final int SYNCS_PER_COMMIT = 6;
 
   private record Running(NamedSink settings, Follower follower) {}
@@ -119,7 +119,7 @@ public final class Telemetry implements AutoCloseable {
   /// messages for the data rules of the previous run.
   ///
   /// @param store the store, which must already be started
-  /// @param folder the folder for the time series database, or null to keep that data in memory
+  /// @param folder the folder for the history, or null to keep that data in memory
   /// @param heapBytes how much of the heap the node may use
   public Telemetry(
       Store store, @Nullable Path folder, long heapBytes, TelemetrySettings settings, Clock clock) {
@@ -298,8 +298,7 @@ public final class Telemetry implements AutoCloseable {
     return Math.clamp(clock.millis() - alarmFollower.upToMillis(rule), 0, lagMax);
   }
 
-  /// Brings the time series database up to date for a query, and waits briefly for the write to
-  /// finish.
+  /// Brings the history up to date for a query, and waits briefly for the write to finish.
   ///
   /// @param isChosen selects measurements by name
   /// @return why the result of the query may be incomplete, or null
@@ -318,8 +317,7 @@ public final class Telemetry implements AutoCloseable {
   }
 
   /// Returns the newest values that are still waiting for the store's disk sync or for a commit of
-  /// the time series database, by data rule name. Reading them triggers neither a sync nor a
-  /// commit.
+  /// the history, by data rule name. Reading them triggers neither a sync nor a commit.
   ///
   /// @param isChosen selects rules by name
   public Map<String, List<Point>> unwrittenPoints(Predicate<String> isChosen) throws IOException {
@@ -331,8 +329,8 @@ public final class Telemetry implements AutoCloseable {
                 .toList());
   }
 
-  /// Delivers the waiting messages of the selected data rules to the time series database, the
-  /// sinks and the alarms.
+  /// Delivers the waiting messages of the selected data rules to the history, the sinks and the
+  /// alarms.
   public void flushAll(Predicate<String> isChosen) {
     flush(followers(), isChosen, true);
   }
@@ -408,8 +406,7 @@ public final class Telemetry implements AutoCloseable {
     return all;
   }
 
-  /// Returns the status of the built-in time series database, followed by the other sinks sorted by
-  /// name.
+  /// Returns the status of the history, followed by the other sinks sorted by name.
   public List<SinkStatus> sinks() {
     List<SinkStatus> all = new ArrayList<>();
     all.add(SinkStatus.of(historyFollower, Rule.HISTORY, historyAddress, store.streams()));
@@ -458,7 +455,7 @@ public final class Telemetry implements AutoCloseable {
   }
 
   /// @param replaces whether imported values replace existing values, which requires [#canCorrect]
-  /// @return null if no data rule with this name writes to the built-in time series database
+  /// @return null if no data rule with this name writes to the history
   public @Nullable Import importTo(String rule, boolean replaces) {
     ActiveRule active = rules.get(rule);
     return active == null || !active.rule().to().contains(Rule.HISTORY)
@@ -516,8 +513,7 @@ public final class Telemetry implements AutoCloseable {
     return history.queries();
   }
 
-  /// Lets a backup read the files of the time series database. New points wait until the backup has
-  /// finished.
+  /// Lets a backup read the files of the history. New points wait until the backup has finished.
   public void lendHistory(Backup.Reader to) throws IOException {
     history.lend(to);
   }
@@ -531,7 +527,7 @@ public final class Telemetry implements AutoCloseable {
     return repair;
   }
 
-  /// Deletes series from this node's time series database, and clears their alarms.
+  /// Deletes series from this node's history, and clears their alarms.
   ///
   /// @return the number of deleted series
   public int delete(String measurement, TagFilter tags) throws IOException {
@@ -556,7 +552,7 @@ public final class Telemetry implements AutoCloseable {
   public void delete(String measurement, List<Deletion> deletions)
       throws IOException, InterruptedException {
     String rule = ruleOf(measurement);
-    // Delete directly if the measurement has no data rule, or if the time series database of a
+    // Delete directly if the measurement has no data rule, or if the history of a
     // single node is failing. When the disk is full, a queued deletion would not be processed, but
     // a direct deletion can free space.
     if (rule == null || (!store.isShared() && historyFollower.problem() != null)) {

@@ -9,8 +9,8 @@ import java.util.Map;
 /// A data rule of the current configuration, with its runtime state. `errors` is carried over when
 /// the rule is edited.
 ///
-/// @param sinkTags extra tags that sinks receive with each point. The built-in time series database
-///   and the alarms do not receive them
+/// @param sinkTags extra tags that sinks receive with each point. The history and the alarms do not
+///   receive them
 public record ActiveRule(
     Rule rule,
     RuleErrors errors,

@@ -66,7 +66,7 @@ public final class Follower implements Worker.Task {
   // The pause while there are no rules. It is short because Sink.maintain must run several times
   // per second.
   private static final Duration WITHOUT_RULES = Duration.ofMillis(300);
-  // The pause while the sink is the built-in time series database and is not in use.
+  // The pause while the sink is the history and is not in use.
   private static final Duration UNUSED_HISTORY = Duration.ofSeconds(2);
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 

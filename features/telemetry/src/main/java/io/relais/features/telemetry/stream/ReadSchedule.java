@@ -40,7 +40,7 @@ public final class ReadSchedule {
 
   /// Sets the minimum interval between regular writes to the sink. Even messages that the store has
   /// already synced to disk wait for it. This saves syncs for a sink that syncs each of its own
-  /// writes, such as the built-in time series database.
+  /// writes, such as the history.
   public void setWriteInterval(Supplier<Duration> interval) {
     writeInterval = interval;
   }

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// message ID. A new fleet of devices also creates many series, but it is not reported, because its
 /// messages come from many clients and topics.
 ///
-/// Owner: the thread that writes to the time series database. Limits: remembers at most [#MESSAGES]
-/// series.
+/// Owner: the thread that writes to the history. Limits: remembers at most [#MESSAGES] series.
 final class SeriesGrowth {
   static final int MESSAGES = 100;
 

@@ -62,8 +62,7 @@ public final class StreamKeeper {
     this.startMillis = store.logTimeMillis();
   }
 
-  /// Returns the name under which the store keeps the read offsets of this node's time series
-  /// database.
+  /// Returns the name under which the store keeps the read offsets of this node's history.
   public String ownHistory() {
     return historyOf(self);
   }
@@ -83,8 +82,8 @@ public final class StreamKeeper {
     return members;
   }
 
-  /// Returns the names of all readers of a data rule's stored messages. They include the time
-  /// series database of every node, so that a node that is currently offline misses nothing.
+  /// Returns the names of all readers of a data rule's stored messages. They include the history of
+  /// every node, so that a node that is currently offline misses nothing.
   private List<String> followers(Rule rule) {
     Set<String> names = new TreeSet<>(rule.to());
     if (names.remove(Rule.HISTORY)) {

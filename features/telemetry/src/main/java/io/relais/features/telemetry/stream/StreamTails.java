@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// Reads the newest values of data rules from the store, where messages wait for the next disk sync
-/// before they are written to the time series database. Reading does not trigger a sync, so a power
-/// failure can lose these values: they may be displayed, but must not be stored.
+/// before they are written to the history. Reading does not trigger a sync, so a power failure can
+/// lose these values: they may be displayed, but must not be stored.
 ///
 /// Owner: its lock. The thread that holds the lock waits up to [#TIMEOUT_SECONDS] for the store.
 /// Limits: per rule, a call reads the newest [#MESSAGES_MAX] messages, and at most [#VALUES_MAX]
@@ -65,8 +65,7 @@ public final class StreamTails {
   private final String historyKey;
   private final Map<Long, Tail> tails = new HashMap<>(); // by stream ID
 
-  /// @param historyKey the name under which the store keeps the read offsets of this node's time
-  ///   series database
+  /// @param historyKey the name under which the store keeps the read offsets of this node's history
   public StreamTails(Store store, String historyKey) {
     this.store = store;
     this.historyKey = historyKey;
@@ -74,7 +73,7 @@ public final class StreamTails {
   }
 
   /// Returns the newest value of each series and field that is still waiting to be written to the
-  /// time series database, by data rule name.
+  /// history, by data rule name.
   public synchronized Map<String, List<Point>> read(List<ActiveRule> rules) throws IOException {
     tails.entrySet().removeIf(tail -> historyOffset(tail.getKey()) >= tail.getValue().nextOffset);
     Map<String, List<Point>> points = new HashMap<>();
@@ -117,8 +116,8 @@ public final class StreamTails {
     pages.clear();
   }
 
-  /// @return the offset up to which this node has written the stream's messages to its time series
-  ///   database, or `Long.MAX_VALUE` if the store keeps no such offset
+  /// @return the offset up to which this node has written the stream's messages to its history, or
+  ///   `Long.MAX_VALUE` if the store keeps no such offset
   private long historyOffset(long streamId) {
     StreamState stream = store.streams().withId(streamId);
     StreamState.Position position = stream == null ? null : stream.followers().get(historyKey);
@@ -188,7 +187,7 @@ public final class StreamTails {
       Decoded payload = tail.reader.admit(arrival);
       return payload == null ? List.of() : tail.reader.read(arrival, payload, false).points();
     } catch (Unreadable reportedByTheHistory) {
-      // The thread that writes to the time series database reads the same message later, and counts
+      // The thread that writes to the history reads the same message later, and counts
       // it as a failure of the data rule.
       return List.of();
     }

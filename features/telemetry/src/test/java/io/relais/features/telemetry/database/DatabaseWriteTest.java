@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests InfluxDB write requests against an in-memory store. The test runs no time series database,
-/// so the accepted lines stay queued in the store.
+/// Tests InfluxDB write requests against an in-memory store. The test runs no history, so the
+/// accepted lines stay queued in the store.
 class DatabaseWriteTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 

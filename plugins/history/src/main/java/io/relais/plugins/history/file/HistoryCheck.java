@@ -10,8 +10,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Checks a closed time series database for damage. It reads every value, which makes DuckDB verify
-/// the checksums of all blocks in use.
+/// Checks a closed history for damage. It reads every value, which makes DuckDB verify the
+/// checksums of all blocks in use.
 public final class HistoryCheck {
   private HistoryCheck() {}
 

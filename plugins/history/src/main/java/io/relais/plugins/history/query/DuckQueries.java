@@ -55,8 +55,8 @@ import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs user queries against the built-in time series database. It uses its own platform threads,
-/// because a virtual thread in native code would block other API requests.
+/// Runs user queries against the history. It uses its own platform threads, because a virtual
+/// thread in native code would block other API requests.
 ///
 /// Owner: any thread; calls may block. Limits: at most [#THREADS] queries and one SQL statement run
 /// at a time, and up to [#WAITING_MAX] are queued. Only one export or import runs at a time, and an

@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/// All measurements of the time series database, and the connection that writes them. No table has
-/// a key or an index, because those make DuckDB use a lot of memory during crash recovery.
+/// All measurements of the history, and the connection that writes them. No table has a key or an
+/// index, because those make DuckDB use a lot of memory during crash recovery.
 ///
 /// Owner: the history's writer. Any thread may call [#measurements], [#writers] and [#find].
 /// Limits: the configured number of series, an eighth of the heap for their latest values, and one
