@@ -420,7 +420,6 @@ public final class Queues {
       Queue queue, long sequence, Records.EntryHead head, ByteReader afterHead) {
     Message message =
         head.pooledId() == 0 ? Records.readMessage(afterHead) : pool.read(head.pooledId());
-
     return new QueueEntry(
         sequence,
         message,
@@ -468,11 +467,9 @@ public final class Queues {
     }
     batch.makeChangesVisible(); // Entries that were added in the current batch must be deleted too.
     long queueId = garbage.first();
-
     // Continue after the last deleted entry, so that the cursor need not skip everything that was
     // deleted before.
     long from = queueId == sweptQueue ? sweptBelow : 0;
-
     int swept = 0;
     try (EntryCursor cursor = records.leftovers(queueId, from)) {
       for (; cursor.isValid() && swept < Command.SWEPT_MAX; cursor.next(), swept++) {
