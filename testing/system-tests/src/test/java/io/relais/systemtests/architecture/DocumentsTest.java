@@ -70,6 +70,7 @@ class DocumentsTest {
         "CONTRIBUTING.md",
         "docs/internals/cluster.md",
         "docs/internals/concurrency.md",
+        "docs/internals/paths.md",
         "docs/internals/vocabulary.md"
       })
   void quoted_types_and_members_exist(String document) throws IOException {
