@@ -1,4 +1,4 @@
-# Publishes a tag like v1.0.0. CONTRIBUTING.md says what to set up first.
+# Publishes a tag like v1.0.0. docs/internals/releases.md says what to set up first.
 name: Release
 on:
   push:

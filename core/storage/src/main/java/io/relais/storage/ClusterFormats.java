@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /// The cluster formats that a build of Relais supports. A cluster format is a version number for
 /// everything that nodes exchange: log entries with their commands, checkpoints, requests, frames
-/// and queries. CONTRIBUTING.md says when the number must change.
+/// and queries. docs/internals/releases.md says when the number must change.
 ///
 /// @param written the format that the node sends, which is the format that its cluster has enabled
 /// @param oldest the oldest format that the node can read

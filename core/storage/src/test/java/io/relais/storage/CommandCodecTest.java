@@ -167,7 +167,7 @@ class CommandCodecTest {
     Path actual = Files.write(Path.of("target/commands.txt"), lines);
 
     assertThat(actual)
-        .as("Other bytes need a new format: see 'Rolling upgrades' in CONTRIBUTING.md")
+        .as("Other bytes need a new format: see 'Rolling upgrades' in docs/internals/releases.md")
         .hasSameTextualContentAs(recorded(ClusterFormats.OWN.written()));
   }
 

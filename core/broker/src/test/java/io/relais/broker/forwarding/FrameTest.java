@@ -6,7 +6,7 @@ import io.relais.storage.table.ByteReader;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
-  /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
+  /// Before you change this test, read "Rolling upgrades" in docs/internals/releases.md.
   @Test
   void kinds_keep_their_numbers() {
     assertThat(Frame.values())

@@ -310,7 +310,7 @@ class PeersTest {
     }
   }
 
-  /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
+  /// Before you change this test, read "Rolling upgrades" in docs/internals/releases.md.
   @Test
   void the_greeting_of_format_2_never_changes() throws IOException {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -339,7 +339,7 @@ class PeersTest {
         .contains("RESIGN", "JOIN", "REMOVE", "TRANSFER", "DRAIN", "RESUME");
   }
 
-  /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
+  /// Before you change this test, read "Rolling upgrades" in docs/internals/releases.md.
   @Test
   void the_presence_of_format_1_never_changes_but_may_grow() throws IOException {
     Roster roster =

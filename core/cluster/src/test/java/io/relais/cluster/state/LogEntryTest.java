@@ -16,7 +16,7 @@ class LogEntryTest {
     return LogEntry.begin(format, new Command.BeginBatch("n1", 3, 12), 4, 5, report).copy();
   }
 
-  /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
+  /// Before you change this test, read "Rolling upgrades" in docs/internals/releases.md.
   @Test
   void the_header_of_format_2_never_changes() {
     assertThat(HexFormat.of().formatHex(entry))

@@ -68,9 +68,11 @@ class DocumentsTest {
       strings = {
         "ARCHITECTURE.md",
         "CONTRIBUTING.md",
+        "docs/internals/checklists.md",
         "docs/internals/cluster.md",
         "docs/internals/concurrency.md",
         "docs/internals/paths.md",
+        "docs/internals/releases.md",
         "docs/internals/vocabulary.md"
       })
   void quoted_types_and_members_exist(String document) throws IOException {

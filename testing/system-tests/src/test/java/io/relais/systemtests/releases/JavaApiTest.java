@@ -51,7 +51,7 @@ class JavaApiTest {
             .toList();
 
     assertThat(JavaBreaks.between(release, current))
-        .as("Keep the old members beside the new ones; see Releases in CONTRIBUTING.md")
+        .as("Keep the old members beside the new ones; see docs/internals/releases.md")
         .containsExactlyInAnyOrderElementsOf(withdrawn);
   }
 
@@ -118,7 +118,7 @@ class JavaApiTest {
   @Test
   void published_types_expose_only_published_and_frozen_types() throws IOException {
     assertThat(current.exposedInternalTypes(JavaApi.frozen()))
-        .as("Move the type to a published package; see Releases in CONTRIBUTING.md")
+        .as("Move the type to a published package; see docs/internals/releases.md")
         .isEmpty();
   }
 
