@@ -205,14 +205,15 @@ class DocumentsTest {
     return document.startsWith("docs/decisions") && !document.endsWith("README.md");
   }
 
-  /// Skips code examples, which may contain dates, and the rows of the conformance page, which
-  /// quote the standards.
+  /// Skips code examples, which may contain dates, the changelog's table of releases, and the rows
+  /// of the conformance page, which quote the standards.
   @ParameterizedTest
   @MethodSource("documents")
   void no_page_contains_dates_or_project_history(Path document) throws IOException {
     String prose =
         SPAN.matcher(FENCE.matcher(read(document)).replaceAll(""))
             .replaceAll("")
+            .replaceAll("(?m)^\\| (\\d+\\.\\d+\\.\\d+|Preview \\d) \\| [\\d-]+ \\|", "")
             .replaceAll("(?m)^(    |\\| (v3:)?MQ).*", "");
 
     assertThat(DIARY.matcher(prose).results().map(MatchResult::group)).isEmpty();
