@@ -21,11 +21,13 @@ final class EntryRecords {
 
   /// The entries that the current batch has added to a queue, and that have no record yet.
   static final class PendingRun {
-    private final List<Queues.Taken> entries = new ArrayList<>();
+    private final List<byte[]> entries = new ArrayList<>();
     private int bytes;
+    private long lastSequence;
   }
 
   private final Batch batch;
+  private final ByteWriter runValue = new ByteWriter(RUN_BYTES_MAX);
 
   EntryRecords(Batch batch) {
     this.batch = batch;
@@ -33,33 +35,46 @@ final class EntryRecords {
 
   /// Writes a record with one entry.
   void put(Queue queue, QueueEntry entry, long pooledId) {
-    writePending(queue);
-    putSingle(queue, entry, pooledId);
+    encode(entry, pooledId);
+    putEncoded(queue, entry.sequence());
   }
 
   /// Adds the entry with the sequence [Queue#next] to the queue's pending run, if it is small.
   void append(Queue queue, QueueEntry entry, long pooledId) {
-    int bytes = sizeAtMost(entry, pooledId);
-    if (bytes > RUN_BYTES_MAX / 4) {
-      put(queue, entry, pooledId);
+    encode(entry, pooledId);
+    if (batch.value.length() > RUN_BYTES_MAX / 4) {
+      putEncoded(queue, entry.sequence());
       return;
     }
+    int bytes = Short.BYTES + batch.value.length();
     PendingRun run = queue.pending;
     if (run == null || run.entries.size() == RUN_ENTRIES_MAX || run.bytes + bytes > RUN_BYTES_MAX) {
       writePending(queue);
       run = new PendingRun();
       queue.pending = run;
     }
-    run.entries.add(new Queues.Taken(entry, pooledId));
+    run.entries.add(batch.value.copy());
     run.bytes += bytes;
+    run.lastSequence = entry.sequence();
     batch.reserve(bytes);
   }
 
-  private static int sizeAtMost(QueueEntry entry, long pooledId) {
-    return 24 + 5 * entry.subscriptionIds().length + (pooledId == 0 ? entry.message().bytes() : 0);
+  private void encode(QueueEntry entry, long pooledId) {
+    Message message = entry.message();
+    Records.writeEntry(
+        batch.value.clear(),
+        new Records.EntryHead(
+            entry.qos(), entry.retain(), message.bytes(), pooledId, entry.subscriptionIds()),
+        pooledId == 0 ? message : null);
   }
 
-  /// Writes the queue's pending run to the batch.
+  private void putEncoded(Queue queue, long sequence) {
+    writePending(queue);
+    setKey(queue.id, sequence, 1);
+    batch.put();
+  }
+
+  /// Writes the queue's pending run to the batch, without changing [Batch#value].
   void writePending(Queue queue) {
     PendingRun run = queue.pending;
     if (run == null) {
@@ -67,35 +82,17 @@ final class EntryRecords {
     }
     queue.pending = null;
     batch.reserve(-run.bytes);
-    Queues.Taken last = run.entries.getLast();
-    if (run.entries.size() == 1) {
-      putSingle(queue, last.entry(), last.pooledId());
-      return;
+    int length = run.entries.size();
+    runValue.clear();
+    for (byte[] entry : run.entries) {
+      if (length > 1) {
+        runValue.u2(entry.length);
+      }
+      runValue.bytes(entry);
     }
-    ByteWriter value = batch.value.clear();
-    for (Queues.Taken next : run.entries) {
-      int start = value.u2(0).length();
-      encode(value, next.entry(), next.pooledId());
-      value.u2At(start - Short.BYTES, value.length() - start);
-    }
-    setKey(queue.id, last.entry().sequence(), run.entries.size());
-    batch.put();
-    queue.onRunWritten(last.entry().sequence(), run.entries.size());
-  }
-
-  private void putSingle(Queue queue, QueueEntry entry, long pooledId) {
-    encode(batch.value.clear(), entry, pooledId);
-    setKey(queue.id, entry.sequence(), 1);
-    batch.put();
-  }
-
-  private static void encode(ByteWriter to, QueueEntry entry, long pooledId) {
-    Message message = entry.message();
-    Records.writeEntry(
-        to,
-        new Records.EntryHead(
-            entry.qos(), entry.retain(), message.bytes(), pooledId, entry.subscriptionIds()),
-        pooledId == 0 ? message : null);
+    setKey(queue.id, run.lastSequence, length);
+    batch.put(runValue);
+    queue.onRunWritten(run.lastSequence, length);
   }
 
   /// A run has the key of its last entry, so that a seek to any of its entries finds the run.

@@ -10,6 +10,7 @@ import io.relais.storage.table.HeapTables;
 import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Writes;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ class EntryRecordsTest {
     final TreeMap<Long, Integer> model = new TreeMap<>();
     final Set<ByteBuffer> keys = new HashSet<>();
     int changes; // the puts and deletions in the table of entries
+    String publisher;
     Batch batch;
     MessagePool pool;
     Queues queues;
@@ -64,7 +66,17 @@ class EntryRecordsTest {
     void append(int count, int payloadBytes, boolean isPooled) {
       for (int i = 0; i < count; i++) {
         long sequence = queue.next();
-        Message message = Message.of("t/" + sequence, new byte[payloadBytes], 1, false);
+        String topic = "t/" + sequence;
+        var message =
+            new Message(
+                topic,
+                topic.getBytes(StandardCharsets.UTF_8),
+                new byte[payloadBytes],
+                new byte[0],
+                1,
+                false,
+                0,
+                publisher);
         var entry = new QueueEntry(sequence, message, 1, false, QueueEntry.NO_IDS, false);
         queues.append(queue, entry, isPooled ? pool.add(message) : 0);
         model.put(sequence, payloadBytes);
@@ -266,6 +278,18 @@ class EntryRecordsTest {
     assertThat(store.batch.isLong()).isTrue();
     store.commit();
     assertThat(store.batch.isLong()).isFalse();
+  }
+
+  @Test
+  void the_client_id_of_the_publisher_counts_towards_the_size_of_an_entry() {
+    store.publisher = "x".repeat(65_535);
+
+    store.append(200, 10, false);
+
+    assertThat(store.batch.isLong()).isTrue();
+    store.commit();
+    assertThat(store.keys).hasSize(200);
+    store.checkRead(0, 200);
   }
 
   @Test

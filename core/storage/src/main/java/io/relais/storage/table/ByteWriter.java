@@ -69,12 +69,6 @@ public final class ByteWriter {
     return u1(value >> 8).u1(value);
   }
 
-  /// Overwrites two bytes that were written before.
-  public void u2At(int offset, int value) {
-    array[offset] = (byte) (value >> 8);
-    array[offset + 1] = (byte) value;
-  }
-
   public ByteWriter u8(long value) {
     ensureCapacity(8);
     for (int shift = 56; shift >= 0; shift -= 8) {
