@@ -64,7 +64,8 @@ final class RatisInternals {
       cache = new RatisCache();
       replaceTimers();
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("This version of Ratis is built differently", e);
+      throw new IllegalStateException(
+          "This version of Ratis lacks a member that Relais uses: " + e.getMessage(), e);
     }
     AccessibleObject.setAccessible(
         new AccessibleObject[] {
