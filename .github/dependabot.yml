@@ -5,7 +5,9 @@ updates:
     directories: [/, /examples]
     schedule: { interval: weekly }
     groups:
-      patches: { update-types: [patch] }
+      # Even a patch release can break the workarounds in docs/internals/ratis.md.
+      ratis: { patterns: ["org.apache.ratis:*"] }
+      patches: { update-types: [patch], exclude-patterns: ["org.apache.ratis:*"] }
     ignore:
       - dependency-name: "io.relais:*"
       # The starter is compiled against the oldest Spring Boot versions that it supports.
