@@ -15,15 +15,20 @@ import { FailureActions } from "./failures";
 import { Snippet } from "./snippet";
 import "./connector.css";
 
+/** The types whose sinks write records instead of points. */
+export const BROKERS: Record<string, string> = {
+  kafka: "Kafka",
+  rabbitmq: "RabbitMQ",
+  redis: "Redis",
+};
+
 export const TYPES: Record<string, string> = {
   influxdb: "InfluxDB",
   postgresql: "PostgreSQL",
   mysql: "MySQL",
   http: "HTTP",
   mqtt: "MQTT",
-  kafka: "Kafka",
-  rabbitmq: "RabbitMQ",
-  redis: "Redis",
+  ...BROKERS,
 };
 
 const RELOAD = "relais ctl config reload";

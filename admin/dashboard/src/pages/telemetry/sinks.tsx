@@ -24,7 +24,7 @@ import {
 } from "../../ui";
 import { DeclaredBadge, DeclaredWarning } from "../declared";
 import { useRates } from "../rates";
-import { Figures, LastError, TYPES } from "../connector";
+import { BROKERS, Figures, LastError, TYPES } from "../connector";
 import { useTest } from "../entry/test";
 import { FailureActions } from "../failures";
 import { allSinks, HISTORY, REFRESH_MILLIS } from "./shared";
@@ -94,7 +94,7 @@ function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string;
       act: () =>
         call("PATCH /configuration", { body: { changes: { [`telemetry.sinks.${name}`]: null } } }).then(onChanged),
     });
-  const isBroker = ["kafka", "rabbitmq", "redis"].includes(of.type);
+  const isBroker = of.type in BROKERS;
   const figures = [
     [isBroker ? words.recordRate : words.pointRate, rate],
     [isBroker ? t().system.sent : words.written, num(of.written)],
