@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,10 +55,22 @@ public final class RelaisBuilder {
   private static final long MEMORY_BYTES = 256L << 20;
   private static final long MEMORY_BYTES_MIN = 16L << 20;
   private static final Pattern FEATURE =
-      Pattern.compile(
-          "(?:^|^authentication\\.(?!http)|\\.type is ')(bridges|influxdb|http|postgresql|mysql|sql|kafka|rabbitmq|redis|ldap)[ ']");
+      Pattern.compile("(?:^|^authentication\\.(?!http)|\\.type is ')([a-z0-9-]+)[ ']");
+
+  /// The plugin that provides each section or `type` of the configuration. A plugin that is missing
+  /// from the class path cannot supply this information itself.
   private static final Map<String, String> PLUGIN_OF =
-      Map.of("bridges", "bridge", "influxdb", "http", "postgresql", "sql", "mysql", "sql");
+      Map.ofEntries(
+          Map.entry("bridges", "bridge"),
+          Map.entry("http", "http"),
+          Map.entry("influxdb", "http"),
+          Map.entry("kafka", "kafka"),
+          Map.entry("ldap", "ldap"),
+          Map.entry("mysql", "sql"),
+          Map.entry("postgresql", "sql"),
+          Map.entry("rabbitmq", "rabbitmq"),
+          Map.entry("redis", "redis"),
+          Map.entry("sql", "sql"));
 
   private final Map<String, String> keys = new LinkedHashMap<>();
   private final List<String> listeners = new ArrayList<>();
@@ -490,7 +503,7 @@ public final class RelaisBuilder {
     return FEATURE
         .matcher(problem)
         .results()
-        .map(found -> PLUGIN_OF.getOrDefault(found.group(1), found.group(1)))
+        .flatMap(found -> Stream.ofNullable(PLUGIN_OF.get(found.group(1))))
         .filter(name -> installed.all().stream().noneMatch(plugin -> plugin.name().equals(name)))
         .map(name -> ". Add the dependency io.relais:relais-" + name)
         .findFirst()
