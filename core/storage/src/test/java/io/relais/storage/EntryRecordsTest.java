@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Tests the records in which [Queues] keeps the entries of a session's queue.
@@ -29,7 +31,7 @@ class EntryRecordsTest {
     final TreeMap<Long, Integer> model = new TreeMap<>();
     final Set<ByteBuffer> keys = new HashSet<>();
     int changes; // the puts and deletions in the table of entries
-    String publisher;
+    @Nullable String publisher;
     Batch batch;
     MessagePool pool;
     Queues queues;
@@ -93,7 +95,7 @@ class EntryRecordsTest {
       }
     }
 
-    void assertRemoved(QueueEntry entry, Long sequence) {
+    void assertRemoved(@Nullable QueueEntry entry, @Nullable Long sequence) {
       assertThat(entry == null ? null : describe(entry))
           .isEqualTo(sequence == null ? null : describe(sequence));
       if (sequence != null) {
@@ -309,7 +311,7 @@ class EntryRecordsTest {
     store.append(3, 10, false);
     store.commit();
     byte[] key = store.keys.iterator().next().array();
-    byte[] run = store.tables.get(key);
+    byte[] run = Objects.requireNonNull(store.tables.get(key));
     store.tables.beforeWrite = writes -> {};
 
     for (int size : new int[] {run.length - 1, run.length + 1}) {
