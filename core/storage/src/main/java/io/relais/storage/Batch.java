@@ -51,7 +51,7 @@ final class Batch {
     writes.deleteOnce(key);
   }
 
-  /// Changes the size of the records that will still be added before the batch is written.
+  /// Counts memory that the batch needs besides its records, until the batch is written.
   void reserve(int deltaBytes) {
     reservedBytes += deltaBytes;
   }
@@ -91,5 +91,6 @@ final class Batch {
     value.clearAndShrink(KEPT_VALUE_BYTES_MAX);
     tables.write(writes, sync);
     overlay.clear();
+    reservedBytes = 0;
   }
 }

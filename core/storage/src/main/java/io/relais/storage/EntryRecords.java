@@ -19,6 +19,9 @@ final class EntryRecords {
   static final int RUN_ENTRIES_MAX = 64;
   static final int RUN_BYTES_MAX = 16 << 10;
 
+  /// The heap that a record needs, besides its value, once its batch has made it visible.
+  private static final int VISIBLE_RECORD_BYTES = 128;
+
   /// The entries that the current batch has added to a queue, and that have no record yet.
   static final class PendingRun {
     private final List<byte[]> entries = new ArrayList<>();
@@ -158,6 +161,7 @@ final class EntryRecords {
       batch.value.clear().bytes(cursor.value());
       setKey(queue, cursor.sequence(), 1);
       batch.put();
+      batch.reserve(VISIBLE_RECORD_BYTES + batch.value.length());
       if (cursor.following() == 0) {
         break;
       }

@@ -295,6 +295,20 @@ class EntryRecordsTest {
   }
 
   @Test
+  void the_heap_that_split_runs_need_counts_towards_the_size_of_their_batch() {
+    store.append(64 * 1_000, 10, true);
+    store.commit();
+
+    for (int run = 0; run < 1_000; run++) {
+      store.remove(64L * run + 1);
+    }
+
+    assertThat(store.batch.isLong()).isTrue();
+    store.commit();
+    assertThat(store.batch.isLong()).isFalse();
+  }
+
+  @Test
   void a_cluster_writes_no_runs_until_its_upgrade_is_finalized() {
     store.progress.useFormat(ClusterFormats.SEVENTH);
 
