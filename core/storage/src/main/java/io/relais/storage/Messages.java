@@ -33,7 +33,7 @@ final class Messages {
   private final Runnable memoryRelief;
   private long publishedBytes;
 
-  /// @param memoryRelief runs after each dropped entry, to limit the memory that one command uses
+  /// @param memoryRelief runs after each removed entry, to limit the memory that one command uses
   Messages(
       Progress progress,
       Usage usage,
@@ -367,6 +367,7 @@ final class Messages {
     for (long sequence : c.sequences()) {
       sessions.forgetOrigin(session, sequence);
       queues.remove(session.queue, sequence);
+      memoryRelief.run(); // An acknowledgement out of order splits a run.
     }
     return Outcome.DONE;
   }
