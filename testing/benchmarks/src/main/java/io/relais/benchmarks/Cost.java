@@ -5,9 +5,9 @@ package io.relais.benchmarks;
 /// with the load generator. A test checks that each number appears in the file that it is quoted
 /// from.
 enum Cost {
-  LOG_RATE("49,841", " messages/s", "stored by a cluster", "cluster.txt"),
-  ACK_MICROS("27,132", " us", "until PUBACK at that rate", "cluster.txt"),
-  QUIET_ACK_MICROS("7,176", " us", "until PUBACK at 5,000 a second", "cluster.txt"),
+  LOG_RATE("80,896", " messages/s", "stored by a cluster", "cluster.txt"),
+  ACK_MICROS("16,908", " us", "until PUBACK at that rate", "cluster.txt"),
+  QUIET_ACK_MICROS("5,407", " us", "until PUBACK at 5,000 a second", "cluster.txt"),
   MOVE_MILLIS("11,717", " ms", "for 10,000 clients to return", "cluster.txt"),
   ELECTION_MILLIS("157", "", "ms without a leader, the longest", "cluster.txt"),
   RESUME_RATE("3,308", "", "sessions/s resumed by a single node", "durability.txt"),
