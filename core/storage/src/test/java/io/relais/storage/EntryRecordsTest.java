@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Tests the records in which [Queues] keeps the entries of a session's queue.
+/// Tests [EntryRecords] and [EntryCursor] through the [Queues] that use them.
 class EntryRecordsTest {
   /// One queue, and a model with the payload size of each of its entries.
   private static final class Fixture {
