@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoreCommandTest {
   private static final List<String> LINES =
       List.of(
-          "{\"type\":\"header\",\"format\":9,\"version\":\"V\",\"position\":9,\"logTimeMillis\":1000,\"wallMillis\":2000,\"lastNumber\":9}",
+          "{\"type\":\"header\",\"format\":10,\"version\":\"V\",\"position\":9,\"logTimeMillis\":1000,\"wallMillis\":2000,\"lastNumber\":9}",
           "{\"type\":\"node\",\"node\":\"n\",\"incarnation\":3}",
           "{\"type\":\"user\",\"username\":\"ann\",\"passwordHash\":\"$argon2id$v=19$x\"}",
           "{\"type\":\"message\",\"id\":4,\"topic\":\"t\",\"payload\":\"héllo\",\"encoding\":\"text\",\"messageQos\":2,\"messageRetain\":true,\"expiresAtMillis\":9000,\"publisher\":\"p\"}",
@@ -92,7 +92,7 @@ class StoreCommandTest {
         .contains("history            none")
         .endsWith("OK" + System.lineSeparator());
     assertThat(json.out())
-        .startsWith("{\"sound\":true,\"format\":9,\"position\":9,")
+        .startsWith("{\"sound\":true,\"format\":10,\"position\":9,")
         .contains("\"users\":1", "\"history\":\"none\"")
         .contains("\"damageCount\":0,\"damages\":[]}");
   }

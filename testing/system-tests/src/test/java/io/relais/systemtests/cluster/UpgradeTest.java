@@ -165,7 +165,7 @@ class UpgradeTest {
       Files.writeString(
           membership,
           Files.readString(membership)
-              .replace("\n0 7\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
+              .replace("\n0 8\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
       // Older versions do not write this second copy of the membership file.
       Files.delete(cluster.home().resolve(name + "/membership"));
       Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");
