@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -169,6 +170,24 @@ class FanOutTest {
     assertThat(dropped).isGreaterThan(1_000_000);
     assertThat(largestWrite).isLessThan(17 * MEBIBYTE);
     assertThat(state.sizes().queuedMessages()).isEqualTo(1_101_000 - dropped);
+  }
+
+  @Test
+  void acknowledgements_that_split_many_runs_are_written_in_parts() {
+    limit(200_000, Long.MAX_VALUE);
+    long epoch = subscribe("c", "t");
+    Message message = Message.of("t", new byte[200], 1, false);
+    for (int i = 0; i < 128_000; i++) {
+      state.apply(new Command.Append(message, null, 0, 0, List.of(), 0), NOW);
+    }
+    state.commit(NOW);
+    long[] onePerRun = LongStream.range(0, 2_000).map(run -> 64 * run + 32).toArray();
+
+    state.apply(new Command.Acknowledge("c", epoch, onePerRun), NOW);
+    state.commit(NOW);
+
+    assertThat(largestWrite).isLessThan(17 * MEBIBYTE);
+    assertThat(state.sizes().queuedMessages()).isEqualTo(126_000);
   }
 
   @Test
