@@ -197,7 +197,7 @@ function Nobody() {
       ) : (
         <>
           <p>{words.nobodyText}</p>
-          <Command line={`mosquitto_sub${mosquitto} -i my-first-client -v -t 'plant/#'`} />
+          <Command line={`mosquitto_sub${mosquitto} -i my-first-client -v -t "plant/#"`} />
         </>
       )}
     </Empty>

@@ -195,7 +195,7 @@ function KeyForm({ onMade, onClose }: { onMade(): void; onClose(): void }) {
             <Command line={made.key ?? ""} />
           </div>
           <p class="quiet">{words.madeUse}</p>
-          <Command line={`curl -H 'Authorization: Bearer ${made.key}' ${location.origin}${ROOT}/api/v1/session`} />
+          <Command line={`curl -H "Authorization: Bearer ${made.key}" ${location.origin}${ROOT}/api/v1/session`} />
           <div class="form-actions">
             <Button kind="primary" onClick={onClose}>
               {words.madeDone}

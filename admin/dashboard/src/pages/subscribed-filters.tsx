@@ -64,7 +64,7 @@ export function SubscribedFilters() {
                 {typeof at === "string" && (
                   <>
                     <p>{words.noFiltersText}</p>
-                    <Command line={`mosquitto_sub${at} -v -t 'plant/#'`} />
+                    <Command line={`mosquitto_sub${at} -v -t "plant/#"`} />
                   </>
                 )}
               </Empty>

@@ -153,7 +153,7 @@ function None({ all, clientId }: { all: boolean; clientId: string }) {
       ) : (
         <>
           <p>{words.noSubscriptionsAtAll}</p>
-          <Command line={`mosquitto_sub${mosquitto} -v -t 'plant/#'`} />
+          <Command line={`mosquitto_sub${mosquitto} -v -t "plant/#"`} />
         </>
       )}
     </Empty>

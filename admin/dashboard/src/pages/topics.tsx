@@ -244,7 +244,7 @@ function NothingYet({ state, filter }: { state: Listening["state"]; filter: stri
     <Empty icon={Radio} title={words.emptyTitle}>
       <p>{at === null || topic === null ? words.emptyNoListener : words.emptyText}</p>
       {typeof at === "string" && topic !== null && (
-        <Command line={`mosquitto_pub${at} -t '${topic}' -m '{"temperature": 21.5, "running": true}'`} />
+        <Command line={`mosquitto_pub${at} -t "${topic}" -m 21.5`} />
       )}
     </Empty>
   );
