@@ -101,6 +101,11 @@ class SampleWriter {
     if (Format6Data.isSupported(cluster.api("n1"))) {
       paths.addAll(Format6Data.write(cluster.api("n1")));
     }
+    if (routes.contains(Format8Data.CUSTOM_DEVICES)) {
+      try (Clients clients = clients()) {
+        paths.addAll(Format8Data.write(cluster.api("n1"), clients));
+      }
+    }
     if (sample.kind() == Kind.CLUSTER) {
       Stream.of(sample.names()).forEach(this::awaitCheckpoint);
     }
