@@ -114,7 +114,9 @@ class AdoptionTest {
     user.host("c").belongsTo("paris-1.1234");
 
     assertThat(user.fails(adopt())).contains("name the hosts");
-    assertThat(user.fails(adopt("a", "b"))).contains("root@b has no instance");
+    assertThat(user.fails(adopt("a", "b")))
+        .contains("root@b: this host has no instance")
+        .doesNotContain("host-2");
     assertThat(user.fails(adopt("a", "c"))).contains("different groups", "paris-1.1234");
     assertThat(user.files.exists()).isFalse();
   }

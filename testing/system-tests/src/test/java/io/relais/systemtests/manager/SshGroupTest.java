@@ -113,7 +113,8 @@ class SshGroupTest {
       Home.delete(shell.state);
       assertThat(
               shell.works("adopt", "-i", hosts.key(), "--hosts", "root@%s,root@%s".formatted(a, b)))
-          .contains("warning: lyon-3 (" + c + ":7883) belongs to the cluster");
+          .contains("warning: lyon-3 (" + c + ":7883) belongs to the cluster")
+          .doesNotContain("add a third");
       assertThat(shell.fails("restore", kept, "--yes"))
           .contains("--hosts USER@" + c + " --group lyon`");
       shell.works("adopt", "--host", "root@" + c);

@@ -209,8 +209,9 @@ public final class ManagerCommand implements Callable<Integer> {
         options,
         group -> {
           group.adopt(orAll(hosts), ssh.arguments());
-          show(group, options);
           if (!options.dryRun) {
+            print("");
+            table(List.of(group.status()));
             print("\nThe group's file is " + options.group.files().file());
             print(
                 "If someone else may have the old folder, see \"If the folder is lost\" in docs/manager.md.");

@@ -135,7 +135,7 @@ public final class Adoption {
       for (Instance candidate : candidates) {
         nodes.add(new Installation(files, before, candidate, secrets, steps));
       }
-      steps.each(nodes, node -> read(node, read));
+      steps.each(nodes, this::label, node -> read(node, read));
     } finally {
       for (Installation node : nodes) {
         node.close();
@@ -149,6 +149,13 @@ public final class Adoption {
     }
   }
 
+  /// The name of an instance that the group's file lacks is only a placeholder, so use its host.
+  private String label(Installation node) {
+    return before.instances().contains(node.instance)
+        ? node.name()
+        : requireNonNull(node.instance.host());
+  }
+
   private void read(Installation node, Map<Installation, HostFiles> into) throws IOException {
     boolean isListed = before.instances().contains(node.instance);
     try {
@@ -156,7 +163,7 @@ public final class Adoption {
       if (host != null) {
         into.put(node, host);
       } else if (!isListed) {
-        throw new IOException(node.instance.host() + " has no instance of any group");
+        throw new IOException("this host has no instance of any group");
       }
     } catch (IOException e) {
       if (!isListed) {

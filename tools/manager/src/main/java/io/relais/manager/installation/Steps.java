@@ -22,6 +22,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Runs, displays and logs the steps of a manager command, such as starting a node. A dry run only
@@ -103,6 +105,12 @@ public final class Steps {
 
   /// Runs `work` on all instances in parallel, and reports all failures together.
   public void each(List<Installation> all, Work work) throws IOException {
+    each(all, Installation::name, work);
+  }
+
+  /// @param names what the error message calls each instance
+  public void each(List<Installation> all, Function<Installation, String> names, Work work)
+      throws IOException {
     Map<String, StringJoiner> failures = new LinkedHashMap<>(); // instance names, by error message
 
     try (ExecutorService threads = Executors.newFixedThreadPool(isDry ? 1 : Group.INSTANCES_MAX)) {
@@ -120,7 +128,7 @@ public final class Steps {
         try {
           running.get(i).get();
         } catch (ExecutionException e) {
-          String name = all.get(i).name();
+          String name = names.apply(all.get(i));
           failures.computeIfAbsent(message(name, e), _ -> new StringJoiner(", ")).add(name);
         } catch (InterruptedException _) {
           throw Programs.interrupted();
@@ -140,7 +148,7 @@ public final class Steps {
     if (!(cause instanceof IOException || cause instanceof ApiFailure)) {
       throw new IllegalStateException("The work on " + name + " failed", cause);
     }
-    return String.valueOf(cause.getMessage()).replaceFirst("^" + name + ":? ", "");
+    return String.valueOf(cause.getMessage()).replaceFirst("^" + Pattern.quote(name) + ":? ", "");
   }
 
   /// @return false on timeout
