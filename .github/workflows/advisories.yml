@@ -21,4 +21,4 @@ jobs:
       - run: tar -xzOf target/packages/relais-*-small-linux-amd64.tar.gz relais/sbom.json >relais.cdx.json
       - uses: google/osv-scanner-action/osv-scanner-action@v2.5.1
         with:
-          scan-args: --lockfile=relais.cdx.json
+          scan-args: --config=.github/osv-scanner.toml --lockfile=relais.cdx.json
