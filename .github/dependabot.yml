@@ -1,4 +1,4 @@
-# Patch releases arrive as one pull request per ecosystem and week. Minor and major releases each get their own.
+# Patch releases arrive as one pull request per ecosystem and week. Minor and major releases of libraries each get their own.
 version: 2
 updates:
   - package-ecosystem: maven
@@ -20,6 +20,7 @@ updates:
       - /admin/dashboard
       - /testing/system-tests/src/test/lint
       - /testing/system-tests/src/test/node
+      - /testing/system-tests/src/test/node-influx
       - /testing/system-tests/src/test/node-red
       - /testing/system-tests/src/test/oidc
     schedule: { interval: weekly }
