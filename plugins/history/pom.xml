@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-history</artifactId>
-  <description>The built-in database for points, in DuckDB</description>
+  <description>The built-in history, in DuckDB</description>
   <dependencies>
     <dependency>
       <groupId>io.relais</groupId>

@@ -127,7 +127,7 @@ public final class Store implements AutoCloseable {
   ///
   /// @param tables closed with the store
   /// @param reserveBytes how much disk space must stay free. If less is free, messages are refused
-  /// @param failed called if the thread that applies commands has failed. The node must then stop
+  /// @param failed called if the applier has failed. The node must then stop
   /// @throws StoreException if the tables cannot be read or written
   public static Store ofSingleNode(
       String node, Tables tables, long reserveBytes, Consumer<Throwable> failed) {
@@ -152,7 +152,7 @@ public final class Store implements AutoCloseable {
   ///
   /// @param tables closed with the store
   /// @param log opens the log
-  /// @param failed called if the thread that applies commands has failed. The node must then stop
+  /// @param failed called if the applier has failed. The node must then stop
   public static Store ofCluster(
       String node, Tables tables, ReplicatedLog.Source log, Consumer<Throwable> failed)
       throws InterruptedException {
@@ -187,8 +187,8 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  /// Like [#start], but does not start the thread that applies commands. For callers that apply
-  /// them on their own thread, by calling the `step` method of the [Order].
+  /// Like [#start], but does not start the applier. For callers that apply commands on their own
+  /// thread, by calling the `step` method of the [Order].
   void prepare(StoreLimits limits, Effects effects) {
     local.effects.begin(effects);
     order.begin(control == null ? limits : control.limits().begin(limits));

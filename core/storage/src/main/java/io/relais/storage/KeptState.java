@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Queries on the store's sessions, queues and messages. They run on the thread that applies all
-/// changes to the store, so they must be fast.
+/// Queries on the store's sessions, queues and messages. They run on the applier, so they must be
+/// fast.
 public interface KeptState {
   /// @return null if the client is unknown
   @Nullable KeptSession keptSession(String clientId);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The `telemetry` section.
 public record TelemetryConfiguration(
-    @Key("The built-in database for points.") History.@Nullable Settings history,
+    @Key("The built-in storage for points.") History.@Nullable Settings history,
     @Key(
             value =
                 "Maximum size of the backlog for the history and the sinks, across all rules. Above this"

@@ -15,7 +15,7 @@ public record ThreadsConfiguration(
     violations.throwIfAny();
   }
 
-  /// Returns the default number of loops. One processor is left for the store's thread, the garbage
+  /// Returns the default number of loops. One processor is left for the applier, the garbage
   /// collector and the JIT compiler. On two processors, one loop costs less per message than two
   /// loops that hand messages to each other. The heap size also limits the number, because each
   /// loop has its own buffers and caches, and each pair of loops needs memory for the message

@@ -4,9 +4,9 @@ import io.relais.telemetry.history.HistoryLimits;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
-/// The settings under `telemetry.history`, which configure the node's history. The built-in
-/// database supports all of them. If another implementation lacks a setting, that setting's
-/// accessor throws `UnsupportedOperationException`.
+/// The settings under `telemetry.history`, which configure the node's history. The built-in history
+/// supports all of them. If another implementation lacks a setting, that setting's accessor throws
+/// `UnsupportedOperationException`.
 @NullMarked
 public interface HistoryConfiguration {
   default Duration retention() {

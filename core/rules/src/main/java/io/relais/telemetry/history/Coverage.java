@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Describes which messages a node's history has recorded. The nodes of a cluster compare their
-/// coverages, so that a node with gaps can copy a more complete database.
+/// coverages, so that a node with gaps can copy a more complete history.
 ///
 /// @param parts the coverage of each measurement, by measurement name
 public record Coverage(Map<String, Part> parts) {

@@ -27,7 +27,7 @@ public interface History extends Sink {
   interface Settings extends HistoryConfiguration {
     /// Opens the history.
     ///
-    /// @param folder the folder for the database files, or null to keep everything in memory
+    /// @param folder the folder for the history's files, or null to keep everything in memory
     /// @param spareBytes returns how many more bytes the disk can hold
     /// @param heapBytes how much of the heap the node may use
     History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes);
@@ -58,8 +58,7 @@ public interface History extends Sink {
   void change(Settings settings, List<Rule> rules);
 
   /// Names the data rules that record only one device each. There can be thousands of these rules,
-  /// so the database should use few resources for the data of each rule. Call this before
-  /// [#change].
+  /// so the history should use few resources for the data of each rule. Call this before [#change].
   default void expectSmall(Set<String> rules) {}
 
   /// A batch, and the callback that is notified of its rejected points.
@@ -110,8 +109,7 @@ public interface History extends Sink {
   /// Whether any data rule writes to the history, or has done so before.
   boolean isUsed();
 
-  /// Returns the folders to which damaged database files were moved when a new, empty database was
-  /// started.
+  /// Returns the folders to which damaged files were moved when a new, empty history was started.
   List<Path> damaged() throws IOException;
 
   /// Returns all damage that an operator should know about. Does not block.
@@ -119,7 +117,7 @@ public interface History extends Sink {
     return damaged().stream().map(Damage::ofFilesSetAside).toList();
   }
 
-  /// Records a gap in the data, because this database has lost messages that it confirmed as stored
+  /// Records a gap in the data, because this history has lost messages that it confirmed as stored
   /// before the node restarted. The broker has already deleted its copy of these messages, so they
   /// cannot be written again.
   ///
@@ -127,7 +125,7 @@ public interface History extends Sink {
   ///   delivered
   default void reportLoss(Batch emptyBatch) throws IOException {}
 
-  /// Keeps the database files readable by the previous Relais version as long as the condition is
+  /// Keeps the history's files readable by the previous Relais version as long as the condition is
   /// true. Call this before [#change].
   default void keepOldFormatWhile(BooleanSupplier condition) {}
 
@@ -167,7 +165,7 @@ public interface History extends Sink {
   void lend(Backup.Reader to) throws IOException;
 
   /// Replaces all data with a copy of another node's history. Only the thread that delivers points
-  /// to this database may call this method.
+  /// to this history may call this method.
   void replace(Download download) throws IOException;
 
   /// Whether the disk can hold this many more bytes and still have room for new points.

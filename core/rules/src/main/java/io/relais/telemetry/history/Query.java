@@ -43,8 +43,7 @@ public record Query(
   private static final int POINTS = 600;
 
   /// The lengths of time buckets that [#stepFor] chooses from. Where possible, they are whole
-  /// minutes, quarter hours or hours, because the database precomputes aggregates for these
-  /// periods.
+  /// minutes, quarter hours or hours, because the history precomputes aggregates for these periods.
   private static final int[] STEP_SECONDS = {
     1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 14_400,
     21_600, 43_200

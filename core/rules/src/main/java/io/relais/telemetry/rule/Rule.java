@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// @param filter a topic filter with named levels, like `plant/{site}/{machine}`. Empty if InfluxDB
 ///   clients write the points, see [#isDatabase]
 /// @param to the destinations: names of sinks, or [#HISTORY] for the history
-/// @param retention how long the built-in database keeps the points, or null for its default
+/// @param retention how long the history keeps the points, or null for its default
 /// @param fields the fields to keep. If the list is empty, all fields are kept unchanged
 /// @param otherFields whether fields that are not listed are kept too
 /// @param timeField the field that contains the time of a point, or null to use the arrival time
 /// @param timeUnit the unit of a numeric time, or null to infer it from the magnitude
-/// @param summaryRetention how long the built-in database keeps precomputed aggregates, or null for
-///   as long as the points
+/// @param summaryRetention how long the history keeps precomputed aggregates, or null for as long
+///   as the points
 /// @param schema a JSON Schema that each payload must match
 /// @param condition an expression. The rule skips messages for which it is not true
 /// @param retentionPolicy the name that a database accepts besides [#DEFAULT_RETENTION_POLICY]

@@ -55,7 +55,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
   private Map<String, String> settings() {
     Map<String, String> all = new TreeMap<>();
     all.put("cleanup.policy", "delete");
-    all.put("retention.ms", "-1"); // Relais itself deletes the records that its snapshots cover
+    all.put("retention.ms", "-1"); // Relais itself deletes the records that its checkpoints cover
     all.put("retention.bytes", "-1");
     all.put("max.message.bytes", String.valueOf(BATCH_BYTES_MAX));
     if (isReplicated()) {
