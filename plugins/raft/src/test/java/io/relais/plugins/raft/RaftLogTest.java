@@ -224,7 +224,7 @@ class RaftLogTest {
             log.status());
   }
 
-  private static RaftServer.Division division(RaftLog log) {
+  static RaftServer.Division division(RaftLog log) {
     try {
       var field = RaftLog.class.getDeclaredField("division");
       field.setAccessible(true);
