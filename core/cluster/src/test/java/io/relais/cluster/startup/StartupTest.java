@@ -14,6 +14,7 @@ import io.relais.cluster.membership.Membership.Phase;
 import io.relais.cluster.peer.AddressClaims;
 import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
 import io.relais.cluster.startup.Startup.Step;
 import io.relais.runtime.ManualClock;
 import java.io.IOException;
@@ -24,10 +25,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StartupTest {
   private final ManualClock clock = new ManualClock();
@@ -35,6 +39,10 @@ class StartupTest {
   private final Map<String, Presence> present = new HashMap<>();
   private final List<String> events = new ArrayList<>();
   private final CompletableFuture<Boolean> leaderResponse = new CompletableFuture<>();
+  private Roster roster = localPresence.roster();
+  private Set<String> nonVotersInLog = Set.of();
+  private boolean hasCaughtUp;
+  private boolean hasLogClosed;
 
   private Startup startup(Phase phase) throws IOException {
     return startup(
@@ -55,27 +63,40 @@ class StartupTest {
             Duration.ZERO,
             0,
             null);
-    var membership =
-        new Membership(phase, TestPresence.CLUSTER, "n1", localPresence.roster(), Presence.OWN_LOG);
+    var membership = new Membership(phase, TestPresence.CLUSTER, "n1", roster, Presence.OWN_LOG);
     var claims = new AddressClaims(_ -> localPresence, clock);
     PeerView peers =
         fake(
             PeerView.class,
             method ->
                 switch (method) {
-                  case "present" -> present;
+                  case "present", "presentNow" -> present;
                   case "incompatible" -> Map.of();
                   case "claims" -> claims;
                   default -> throw new AssertionError(method);
                 });
-    ReplicatedLog leaderlessLog = fake(ReplicatedLog.class, _ -> null);
+    ReplicatedLog leaderlessLog =
+        fake(
+            ReplicatedLog.class,
+            method ->
+                switch (method) {
+                  case "status" -> new ReplicatedLog.Status(null, 1, Set.of("n2", "n3"), 0, 0);
+                  case "nonVoters" -> nonVotersInLog;
+                  case "hasClosed" -> hasLogClosed;
+                  default -> null;
+                });
     Startup.Node node =
         fake(
             Startup.Node.class,
             method ->
                 switch (method) {
                   case "presence" -> localPresence;
-                  case "catchUp", "mustReopen" -> false;
+                  case "catchUp" -> hasCaughtUp;
+                  case "mustReopen" -> hasLogClosed;
+                  case "close" -> {
+                    hasLogClosed = false;
+                    yield record(method, null);
+                  }
                   case "requireNoOtherCluster", "findCluster" -> null;
                   case "requestFromLeader" -> record(method, leaderResponse);
                   case "openLog", "openLogAsWitness" -> record(method, leaderlessLog);
@@ -123,6 +144,40 @@ class StartupTest {
     run(startup);
 
     assertThat(events).contains("requestFromLeader");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_joining_node_reopens_a_log_that_has_closed_itself(boolean isCaughtUp) throws Exception {
+    present.put("n2", healthy("n2"));
+    hasCaughtUp = isCaughtUp;
+    Startup startup = startup(Phase.COPYING);
+    run(startup);
+    assertThat(startup.currentStep()).isEqualTo(isCaughtUp ? Step.AWAIT_VOTE : Step.CATCH_UP);
+    events.clear();
+
+    hasLogClosed = true;
+    run(startup);
+
+    assertThat(events).containsExactly("close", "openData", "openLog");
+  }
+
+  @Test
+  void a_joining_non_voter_reopens_its_log_once_the_log_lists_it() throws Exception {
+    roster = roster.with("n1", TestPresence.address("n1"), false);
+    present.put("n2", healthy("n2"));
+    present.put("n3", healthy("n3"));
+    hasCaughtUp = true;
+    leaderResponse.complete(true);
+    Startup startup = startup(Phase.COPYING);
+    run(startup);
+    assertThat(events).contains("openLog").doesNotContain("close", "onReady");
+    events.clear();
+
+    nonVotersInLog = Set.of("n1");
+    run(startup);
+
+    assertThat(events).containsExactly("close", "openData", "openLog", "onReady");
   }
 
   @Test
