@@ -2,7 +2,7 @@
 name: relais-cluster
 
 x-image: &image
-  image: relais:1.4.0-SNAPSHOT
+  image: relais:1.4.0
   pull_policy: never
   read_only: true
   cap_drop: [ALL]

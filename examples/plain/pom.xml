@@ -13,7 +13,7 @@
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-embedded</artifactId>
-      <version>1.4.0-SNAPSHOT</version>
+      <version>1.4.0</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

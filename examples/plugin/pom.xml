@@ -13,7 +13,7 @@
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-spi</artifactId>
-      <version>1.4.0-SNAPSHOT</version>
+      <version>1.4.0</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

@@ -162,7 +162,7 @@ spec:
                     app.kubernetes.io/instance: "relais"
       containers:
         - name: relais
-          image: "registry.example.com/relais:1.4.0-SNAPSHOT"
+          image: "registry.example.com/relais:1.4.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: RELAIS_NODE_ID
