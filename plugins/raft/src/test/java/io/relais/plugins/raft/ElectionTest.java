@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,24 +20,12 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests when a node asks for votes, what it tells candidates, and when it forgets its leader.
 class ElectionTest {
-  private LoneNode node;
-
-  @BeforeEach
-  void create(@TempDir Path folder) {
-    node = new LoneNode(folder);
-  }
-
-  @AfterEach
-  void close() {
-    node.close();
-  }
+  @RegisterExtension final LoneNode node = new LoneNode();
 
   @Test
   void a_node_asks_for_no_pre_vote_until_it_has_applied_its_log() throws IOException {

@@ -8,6 +8,7 @@ import io.relais.cluster.log.Consensus;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.log.ReplicatedLog.Replica;
 import io.relais.cluster.peer.Receipt;
+import io.relais.storage.DataDirectory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -32,15 +33,18 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.assertj.core.util.Files;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// One real Raft log. The test plays the other members, n2 and n3, so it decides the order of all
 /// requests. By default, the election timeout is too long to expire during a test.
 ///
 /// Owner: the test's thread. Limits: [#stallDisk] uses a static hook of Ratis, so two instances
 /// must not be open at the same time.
-final class LoneNode implements AutoCloseable {
+final class LoneNode implements AfterEachCallback {
   static final String NAME = "lone";
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -84,16 +88,13 @@ final class LoneNode implements AutoCloseable {
   Duration election = Duration.ofHours(1);
   boolean isVoter = true;
 
-  private final Path folder;
+  private final Path folder = Files.newTemporaryFolder().toPath();
   private final List<CompletableFuture<Boolean>> gates = new CopyOnWriteArrayList<>();
   private volatile Position checkpoint = Position.NONE;
   private volatile @Nullable RaftLog log;
 
-  LoneNode(Path folder) {
-    this.folder = folder;
-  }
-
-  /// Returns a future that the node's threads can wait for. [#close] completes it at the latest.
+  /// Returns a future that the node's threads can wait for. It completes after the test at the
+  /// latest.
   CompletableFuture<Boolean> gate() {
     var gate = new CompletableFuture<Boolean>();
     gates.add(gate);
@@ -228,12 +229,13 @@ final class LoneNode implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void afterEach(ExtensionContext context) throws IOException {
     gates.forEach(gate -> gate.complete(true));
     CodeInjectionForTesting.remove(WRITER_START);
     RaftLog opened = log;
     if (opened != null) {
       opened.close();
     }
+    DataDirectory.delete(folder);
   }
 }

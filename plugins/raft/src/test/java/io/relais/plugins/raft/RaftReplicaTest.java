@@ -8,27 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.cluster.log.LogException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftReplicaTest {
-  private LoneNode node;
-
-  @BeforeEach
-  void create(@TempDir Path folder) {
-    node = new LoneNode(folder);
-  }
-
-  @AfterEach
-  void close() {
-    node.close();
-  }
+  @RegisterExtension final LoneNode node = new LoneNode();
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -14,28 +14,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RaftRequestHandlerTest {
-  private LoneNode node;
-
-  @BeforeEach
-  void create(@TempDir Path folder) {
-    node = new LoneNode(folder);
-  }
-
-  @AfterEach
-  void close() {
-    node.close();
-  }
+  @RegisterExtension final LoneNode node = new LoneNode();
 
   @Test
   void a_repeated_entry_is_not_confirmed_before_it_is_on_the_disk() throws IOException {

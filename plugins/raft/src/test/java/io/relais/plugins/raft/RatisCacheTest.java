@@ -7,27 +7,14 @@ import static io.relais.plugins.raft.LoneNode.polling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RatisCacheTest {
-  private LoneNode node;
-
-  @BeforeEach
-  void create(@TempDir Path folder) {
-    node = new LoneNode(folder);
-  }
-
-  @AfterEach
-  void close() {
-    node.close();
-  }
+  @RegisterExtension final LoneNode node = new LoneNode();
 
   /// Ratis evicts segments when it begins a new one, and then only those that are on the disk. The
   /// stalled disk makes it miss these chances.
