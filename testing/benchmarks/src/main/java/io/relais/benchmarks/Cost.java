@@ -10,7 +10,7 @@ enum Cost {
   QUIET_ACK_MICROS("5,407", " us", "until PUBACK at 5,000 a second", "cluster.txt"),
   MOVE_MILLIS("11,717", " ms", "for 10,000 clients to return", "cluster.txt"),
   ELECTION_MILLIS("157", "", "ms without a leader, the longest", "cluster.txt"),
-  RESUME_RATE("3,308", "", "sessions/s resumed by a single node", "durability.txt"),
+  RESUME_RATE("11,717", "", "sessions/s resumed by a single node", "durability.txt"),
   ACCEPT_RATE("7,493", "", "connections/s of a warm node", "run.txt"),
   FILTER_BYTES("970", " bytes", "for a filter in the topic tree", "scale.txt"),
   CONNECTION_KIB("5.8", " KiB", "for a connection with a subscription", "performance.md"),
