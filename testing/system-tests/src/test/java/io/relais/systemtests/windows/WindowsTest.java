@@ -12,6 +12,8 @@ import io.relais.systemtests.clients.Tool;
 import io.relais.testkit.RelaisProcess;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +74,7 @@ class WindowsTest {
     assertThat(relais(0, "certs --client a")).contains("server.key");
     assertThat(relais(2, "certs --force --client a --client A")).contains("differ only in case");
     assertThat(relais(0, "config import mosquitto.conf -o relais.yaml")).contains("relais.yaml");
-    assertThat(relais(0, "doctor --port " + ServerProcess.freePort()))
+    assertThat(relais(0, "doctor --port " + portWithoutClosedConnections()))
         .contains("is free", "Firewall");
     for (String line :
         List.of(
@@ -81,6 +84,25 @@ class WindowsTest {
       assertThat(relais(2, line)).contains("only on Linux");
     }
     assertThat(folder.resolve("data")).doesNotExist();
+  }
+
+  /// On Windows, `doctor` binds without SO_REUSEADDR. Linux refuses that while a connection of an
+  /// earlier test is in TIME_WAIT on the port.
+  private static int portWithoutClosedConnections() {
+    return IntStream.generate(ServerProcess::freePort)
+        .limit(600)
+        .filter(WindowsTest::canBindWithoutReuse)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static boolean canBindWithoutReuse(int port) {
+    try (var socket = new Socket()) {
+      socket.bind(new InetSocketAddress(port));
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private String relais(int code, String line) {
