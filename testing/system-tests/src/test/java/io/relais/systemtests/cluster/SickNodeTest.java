@@ -115,7 +115,13 @@ class SickNodeTest {
 
     disk.free(100 << 20);
 
-    cluster.awaitAlarm("n1", "n3 has stepped aside");
+    // Query only n1, because it refuses messages until it knows that n3 has stepped aside.
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.api("n1").get("/api/v1/alarms?node=n1").is(200).body())
+                    .contains("n3 has stepped aside"));
     assertThat(cluster.readiness("n3")).isEqualTo(503);
     publisher.publishRetained("t", "without n3", 1);
     await()
