@@ -227,17 +227,18 @@ class HostileInputTest {
     }
 
     assertThat(memory.mebibytes()).isLessThan(before + 350);
+    Awaitility.await("room for a packet that ends")
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              try (MqttSocket large = new MqttSocket("L", broker.link(), MQTT_3_1_1)) {
+                large.connect("large");
+                large.send(packet).sendPing();
+                large.expect(Packet.Pingresp.class);
+              }
+            });
+    // Open the socket only now, because the wait can outlast the listener's connect timeout.
     try (MqttSocket honest = new MqttSocket("H", broker.link(), MQTT_3_1_1)) {
-      Awaitility.await("room for a packet that ends")
-          .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                try (MqttSocket large = new MqttSocket("L", broker.link(), MQTT_3_1_1)) {
-                  large.connect("large");
-                  large.send(packet).sendPing();
-                  large.expect(Packet.Pingresp.class);
-                }
-              });
       honest.connect("h".repeat(60_000));
     }
   }
