@@ -134,7 +134,7 @@ class ExamplesTest {
 
   @Test
   @Tag("release")
-  void the_junit_example_passes_on_windows(@TempDir Path folder) throws IOException {
+  void the_junit_example_passes_on_windows(@TempDir Path folder) throws Exception {
     Path target = examples.resolve("junit/target");
     Matcher classPath =
         Pattern.compile("\"surefire.test.class.path\" value=\"([^\"]*)")
@@ -148,11 +148,11 @@ class ExamplesTest {
         run(folder, "cp", "-r", entry, lib.toString());
       }
     }
-    for (String entry : System.getProperty("java.class.path").split(":", -1)) {
-      if (entry.contains("junit-platform-launcher")) {
-        run(folder, "cp", entry, lib.toString());
-      }
-    }
+    // Surefire adds the launcher itself, and leaves it out of `java.class.path`.
+    Class<?> launcher = Class.forName("org.junit.platform.launcher.Launcher");
+    Path launcherJar =
+        Path.of(launcher.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Files.copy(launcherJar, lib.resolve("junit-platform-launcher.jar"));
     Files.writeString(
         folder.resolve("Run.java"),
         """
