@@ -2,7 +2,7 @@
 name: relais-cluster
 
 x-image: &image
-  image: relais:1.4.0
+  image: relais:2.0.0-SNAPSHOT
   pull_policy: never
   read_only: true
   cap_drop: [ALL]

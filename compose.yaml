@@ -3,7 +3,7 @@ name: relais
 services:
   relais:
     # Built from this clone, unless you have loaded it.
-    image: relais:1.4.0
+    image: relais:2.0.0-SNAPSHOT
     pull_policy: never
     build: { context: ., dockerfile: dist/packaging/Dockerfile }
     restart: unless-stopped

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.relais</groupId>
   <artifactId>relais</artifactId>
-  <version>1.4.0</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Relais</name>
   <description>An MQTT platform in one program.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.relais</groupId>
     <artifactId>relais</artifactId>
-    <version>1.4.0</version>
+    <version>2.0.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-connectors</artifactId>

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-embedded</artifactId>
-      <version>1.4.0</version>
+      <version>2.0.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

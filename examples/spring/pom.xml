@@ -24,18 +24,18 @@
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-spring-boot-starter</artifactId>
-      <version>1.4.0</version>
+      <version>2.0.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-rocksdb</artifactId>
-      <version>1.4.0</version>
+      <version>2.0.0-SNAPSHOT</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-admin</artifactId>
-      <version>1.4.0</version>
+      <version>2.0.0-SNAPSHOT</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -46,7 +46,7 @@
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-junit</artifactId>
-      <version>1.4.0</version>
+      <version>2.0.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -162,7 +162,7 @@ spec:
                     app.kubernetes.io/instance: "relais"
       containers:
         - name: relais
-          image: "registry.example.com/relais:1.4.0"
+          image: "registry.example.com/relais:2.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           env:
             - name: RELAIS_NODE_ID

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: relais
 description: An MQTT broker that runs as a cluster
-version: 1.4.0
-appVersion: 1.4.0
+version: 2.0.0-SNAPSHOT
+appVersion: 2.0.0-SNAPSHOT
 kubeVersion: ">=1.30.0-0"
