@@ -13,7 +13,7 @@ import java.io.IOException;
 /// @param newest the newest format that the node can read
 public record ClusterFormats(int written, int oldest, int newest) {
   /// The formats of this build, in a cluster that has enabled the newest format.
-  public static final ClusterFormats OWN = new ClusterFormats(8, 1, 8);
+  public static final ClusterFormats OWN = new ClusterFormats(9, 1, 9);
 
   /// The cluster format that introduced `$queue` and `$replay` subscriptions, SCRAM, non-voting
   /// nodes and store format 6.
@@ -42,6 +42,10 @@ public record ClusterFormats(int written, int oldest, int newest) {
 
   /// The cluster format that introduced store format 10, in which queue entries can share a record.
   public static final int EIGHTH = 8;
+
+  /// The cluster format that introduced store format 11, in which a persistent session belongs to a
+  /// user, and limits that count queue entries and the levels of `$exclusive` filters.
+  public static final int NINTH = 9;
 
   public ClusterFormats writing(int format) {
     return new ClusterFormats(format, oldest, newest);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the caller that opened it, which must close it after closing the key-value store.
 public final class DataDirectory implements AutoCloseable {
   /// The version of the data on disk, see docs/store.md.
-  public static final int FORMAT = 10;
+  public static final int FORMAT = 11;
 
   /// The content of the `format` file while migrated tables replace the old tables. Earlier
   /// versions of Relais do not know this content, so they refuse to open the half-replaced

@@ -13,7 +13,7 @@ public final class StoreFormat {
 
   /// All readable formats. Formats 2 to 4 were never released.
   public static final List<Integer> KNOWN =
-      List.of(FIRST, OLDEST, 6, 7, 8, 9, DataDirectory.FORMAT);
+      List.of(FIRST, OLDEST, 6, 7, 8, 9, 10, DataDirectory.FORMAT);
 
   private static final String PREFIX = "relais store format ";
 
@@ -27,7 +27,10 @@ public final class StoreFormat {
     if (clusterFormat < ClusterFormats.SIXTH) {
       return clusterFormat < ClusterFormats.FIFTH ? 7 : 8;
     }
-    return clusterFormat < ClusterFormats.EIGHTH ? 9 : DataDirectory.FORMAT;
+    if (clusterFormat < ClusterFormats.NINTH) {
+      return clusterFormat < ClusterFormats.EIGHTH ? 9 : 10;
+    }
+    return DataDirectory.FORMAT;
   }
 
   /// The line that names a format in a data directory or a backup.

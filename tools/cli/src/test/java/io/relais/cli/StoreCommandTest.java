@@ -125,7 +125,7 @@ class StoreCommandTest {
         "1 | {} | type is missing; it must be a string",
         "1 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"$argon2id$\"} | the header"
             + " must come first",
-        "1 | {\"type\":\"header\",\"format\":4} | the format is 4, but this version of Relais reads [1, 5, 6, 7, 8, 9, 10]",
+        "1 | {\"type\":\"header\",\"format\":4} | the format is 4, but this version of Relais reads [1, 5, 6, 7, 8, 9, 10, 11]",
         "3 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"plain\"} | is not a"
             + " supported password hash",
         "3 | {\"type\":\"user\",\"username\":\"a\",\"hash\":\"x\"} | passwordHash is missing",

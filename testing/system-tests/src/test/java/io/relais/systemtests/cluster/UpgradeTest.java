@@ -105,7 +105,7 @@ class UpgradeTest {
 
     for (String name : ALL) {
       await().atMost(TIMEOUT).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
-      assertThat(storeFormat(name)).hasContent("relais store format 10");
+      assertThat(storeFormat(name)).hasContent("relais store format 11");
     }
     change(cluster.api(first), newKey).is(200);
     restart(first, null);
@@ -165,7 +165,7 @@ class UpgradeTest {
       Files.writeString(
           membership,
           Files.readString(membership)
-              .replace("\n0 8\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
+              .replace("\n0 9\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
       // Older versions do not write this second copy of the membership file.
       Files.delete(cluster.home().resolve(name + "/membership"));
       Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");
@@ -195,7 +195,7 @@ class UpgradeTest {
   }
 
   private static String storeFormatOf(int clusterFormat) {
-    return "relais store format " + List.of(5, 6, 6, 7, 8, 9, 9, 10).get(clusterFormat - 1);
+    return "relais store format " + List.of(5, 6, 6, 7, 8, 9, 9, 10, 11).get(clusterFormat - 1);
   }
 
   private Path storeFormat(String node) {
