@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Validates the files that a node needs at startup, by reading them as the node would. It opens no
@@ -103,6 +104,7 @@ public final class FileCheck {
       read("authentication.password-file", () -> PasswordFile.check(users, warnings::add));
     }
     JwtConfiguration tokens = configuration.authentication().jwt();
+    missingAudience(loaded).ifPresent(problems::add);
     if (tokens != null && tokens.jwksUrl() == null) {
       read("authentication.jwt", () -> SourceOpener.jwt(tokens).close());
     } else if (tokens != null) {
@@ -167,18 +169,32 @@ public final class FileCheck {
     try {
       reading.run();
     } catch (IOException e) {
-      Origin origin =
-          loaded.settings().stream()
-              .filter(setting -> setting.key().equals(key) || setting.key().startsWith(key + "."))
-              .map(Setting::origin)
-              .filter(candidate -> !(candidate instanceof Origin.Standard))
-              .findFirst()
-              .orElseGet(Origin.Standard::new);
+      Origin origin = origin(loaded, key);
       String reason = String.valueOf(e.getMessage());
       problems.add(
           new Problem(
               origin,
               reason.startsWith(key + " cannot ") ? reason : key + " cannot be used: " + reason));
     }
+  }
+
+  /// Returns the problem of a configuration that has `jwks` without `audience`.
+  static Optional<Problem> missingAudience(Loaded loaded) {
+    return Optional.ofNullable(loaded.configuration().authentication().jwt())
+        .filter(JwtConfiguration::lacksAudience)
+        .map(
+            unused ->
+                new Problem(
+                    origin(loaded, "authentication.jwt.jwks"),
+                    "authentication.jwt.audience " + JwtConfiguration.AUDIENCE_MISSING));
+  }
+
+  private static Origin origin(Loaded loaded, String key) {
+    return loaded.settings().stream()
+        .filter(setting -> setting.key().equals(key) || setting.key().startsWith(key + "."))
+        .map(Setting::origin)
+        .filter(candidate -> !(candidate instanceof Origin.Standard))
+        .findFirst()
+        .orElseGet(Origin.Standard::new);
   }
 }

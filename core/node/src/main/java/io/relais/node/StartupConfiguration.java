@@ -9,6 +9,7 @@ import io.relais.node.configuration.LiveConfiguration;
 import io.relais.node.secrets.Keyring;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.Loaded;
+import io.relais.server.config.Problem;
 import io.relais.server.config.RecordedTenants;
 import io.relais.server.config.Stored;
 import java.io.IOException;
@@ -53,6 +54,10 @@ record StartupConfiguration(
           "Ignoring a setting made through the API: {} {}",
           key,
           given.schema().problemWithSharing(key));
+    }
+    Problem noAudience = FileCheck.missingAudience(given).orElse(null);
+    if (noAudience != null && !stored.values().containsKey("authentication.jwt.audience")) {
+      throw new InvalidConfiguration(List.of(noAudience));
     }
     RecordedTenants recorded =
         new IsolatedCopy(given.configuration().usesIsolatedCopy(), store).recordedTenants();

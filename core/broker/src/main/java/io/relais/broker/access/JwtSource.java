@@ -37,12 +37,15 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
   private static final long LEEWAY_MILLIS = 30_000;
   private static final int THREADS = 2;
   private static final long NEVER = Long.MAX_VALUE;
+  private static final String AUDIENCE_REQUIRED =
+      "authentication.jwt.jwks needs authentication.jwt.audience, so all tokens are refused until you set it";
 
   /// The checks that a token must pass, in addition to its signature.
   ///
   /// @param inUsername whether clients send the token as the user name instead of the password
   /// @param issuer the required `iss`, or null to accept any issuer
-  /// @param audience a required value in `aud`, or null to accept any audience
+  /// @param audience a required value in `aud`, or null to accept only tokens without `aud`. With a
+  ///   key set, null accepts no token
   /// @param usernameClaim the claim that contains the user name
   /// @param aclClaim the optional claim that contains the client's access rules
   /// @param groupsClaim the optional claim that contains the client's groups
@@ -107,6 +110,13 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     return "jwt";
   }
 
+  /// The issuer of a key set also signs tokens for other applications, and not all of these tokens
+  /// have `aud`. Only settings that an earlier release has stored can lack the audience.
+  @Override
+  public @Nullable String problem() {
+    return keys instanceof JwkSet && checks.audience == null ? AUDIENCE_REQUIRED : null;
+  }
+
   /// Whether this source would verify the user name as a token.
   public boolean takesUsername(@Nullable String username) {
     return checks.inUsername && username != null && isToken(username);
@@ -121,6 +131,11 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
             : password == null ? null : new String(password, StandardCharsets.ISO_8859_1);
     if (text == null || !isToken(text)) {
       reply.accept(Answer.ABSTAIN);
+      return;
+    }
+    String problem = problem();
+    if (problem != null) {
+      reply.accept(refused(problem));
       return;
     }
     if (text.length() > TOKEN_BYTES_MAX) {
@@ -222,6 +237,9 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     }
     if (checks.issuer != null && !checks.issuer.equals(claims.getIssuer())) {
       return refused("the token's issuer is not " + checks.issuer);
+    }
+    if (checks.audience == null && claims.getClaim("aud") != null) { // RFC 7519, 4.1.3
+      return refused("the token has an audience (aud), but authentication.jwt.audience is not set");
     }
     if (checks.audience != null && !claims.getAudience().contains(checks.audience)) {
       return refused("the token is not for " + checks.audience);

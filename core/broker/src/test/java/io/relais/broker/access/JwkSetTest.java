@@ -2,6 +2,7 @@ package io.relais.broker.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
@@ -18,7 +19,9 @@ import io.relais.runtime.FakeHttpServer.Response;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.PrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
@@ -26,6 +29,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +55,13 @@ class JwkSetTest {
   }
 
   private static JwtSource source(JwkSet keys) {
-    return new JwtSource(keys, Tokens.checks(builder -> builder), InstantSource.fixed(Tokens.NOW));
+    return new JwtSource(
+        keys, Tokens.checks(builder -> builder.meantFor("mqtt")), InstantSource.fixed(Tokens.NOW));
+  }
+
+  private static String token(JWSAlgorithm algorithm, PrivateKey key, @Nullable String kid)
+      throws JOSEException, GeneralSecurityException {
+    return Tokens.signed(algorithm, key, kid, Tokens.claims().audience("mqtt").build());
   }
 
   private static String set(JWK... keys) {
@@ -79,11 +89,11 @@ class JwkSetTest {
             ec(ec, "two"),
             new OctetKeyPair.Builder(Curve.Ed25519, x).keyID("three").build());
     try (JwtSource source = source(HOUR, HOUR)) {
-      String rsaToken = Tokens.signed(JWSAlgorithm.RS256, rsa.getPrivate(), "one");
-      String ecToken = Tokens.signed(JWSAlgorithm.ES256, ec.getPrivate(), "two");
-      String edwardsToken = Tokens.signed(JWSAlgorithm.EdDSA, edwards.getPrivate(), "three");
-      String unnamed = Tokens.signed(JWSAlgorithm.ES256, ec.getPrivate(), null);
-      String misnamed = Tokens.signed(JWSAlgorithm.ES256, ec.getPrivate(), "one");
+      String rsaToken = token(JWSAlgorithm.RS256, rsa.getPrivate(), "one");
+      String ecToken = token(JWSAlgorithm.ES256, ec.getPrivate(), "two");
+      String edwardsToken = token(JWSAlgorithm.EdDSA, edwards.getPrivate(), "three");
+      String unnamed = token(JWSAlgorithm.ES256, ec.getPrivate(), null);
+      String misnamed = token(JWSAlgorithm.ES256, ec.getPrivate(), "one");
 
       for (String token : List.of(rsaToken, ecToken, edwardsToken, unnamed)) {
         assertThat(Tokens.authenticateWith(source, null, token)).isInstanceOf(Answer.Accept.class);
@@ -113,9 +123,9 @@ class JwkSetTest {
             "{\"keys\":[", "{\"keys\":[{\"kty\":\"oct\",\"k\":\"" + "A".repeat(43) + "\"},");
     try (JwtSource source = source(HOUR, HOUR)) {
       String hmac = Tokens.hmac(JWSAlgorithm.HS256, secret, Tokens.claims().build());
-      String encrypts = Tokens.signed(JWSAlgorithm.RS256, rsa.getPrivate(), "encrypts");
-      String other = Tokens.signed(JWSAlgorithm.RS256, rsa.getPrivate(), "ps256");
-      String right = Tokens.signed(JWSAlgorithm.PS256, rsa.getPrivate(), "ps256");
+      String encrypts = token(JWSAlgorithm.RS256, rsa.getPrivate(), "encrypts");
+      String other = token(JWSAlgorithm.RS256, rsa.getPrivate(), "ps256");
+      String right = token(JWSAlgorithm.PS256, rsa.getPrivate(), "ps256");
 
       assertThat(Tokens.authenticateWith(source, null, right)).isInstanceOf(Answer.Accept.class);
       for (String token : List.of(hmac, encrypts, other)) {
@@ -128,8 +138,8 @@ class JwkSetTest {
   void an_unknown_key_triggers_a_rate_limited_refetch() throws Exception {
     KeyPair before = Tokens.ec("secp256r1");
     KeyPair after = Tokens.ec("secp256r1");
-    String old = Tokens.signed(JWSAlgorithm.ES256, before.getPrivate(), "before");
-    String fresh = Tokens.signed(JWSAlgorithm.ES256, after.getPrivate(), "after");
+    String old = token(JWSAlgorithm.ES256, before.getPrivate(), "before");
+    String fresh = token(JWSAlgorithm.ES256, after.getPrivate(), "after");
     published = set(ec(before, "before"));
 
     try (JwtSource eager = source(HOUR, Duration.ZERO)) {
@@ -151,7 +161,7 @@ class JwkSetTest {
   @Test
   void the_set_is_refreshed_periodically() throws Exception {
     KeyPair before = Tokens.ec("secp256r1");
-    String old = Tokens.signed(JWSAlgorithm.ES256, before.getPrivate(), "before");
+    String old = token(JWSAlgorithm.ES256, before.getPrivate(), "before");
     published = set(ec(before, "before"));
 
     try (JwtSource source = source(Duration.ofMillis(50), HOUR)) {
@@ -165,8 +175,8 @@ class JwkSetTest {
   @Test
   void cached_keys_stay_valid_while_the_issuer_fails_or_is_down() throws Exception {
     KeyPair pair = Tokens.ec("secp256r1");
-    String token = Tokens.signed(JWSAlgorithm.ES256, pair.getPrivate(), "k");
-    String unknown = Tokens.signed(JWSAlgorithm.ES256, pair.getPrivate(), "other");
+    String token = token(JWSAlgorithm.ES256, pair.getPrivate(), "k");
+    String unknown = token(JWSAlgorithm.ES256, pair.getPrivate(), "other");
     published = set(ec(pair, "k"));
 
     try (JwtSource source = source(HOUR, Duration.ZERO)) {
@@ -187,7 +197,7 @@ class JwkSetTest {
   @Test
   void tokens_are_refused_as_unavailable_if_the_issuer_was_never_reachable() throws Exception {
     issuer.close();
-    String token = Tokens.signed(JWSAlgorithm.ES256, Tokens.ec("secp256r1").getPrivate(), "k");
+    String token = token(JWSAlgorithm.ES256, Tokens.ec("secp256r1").getPrivate(), "k");
 
     try (JwtSource source = source(HOUR, HOUR)) {
       Answer answer = Tokens.authenticateWith(source, null, token);
@@ -203,7 +213,7 @@ class JwkSetTest {
   @Test
   void an_oversized_or_malformed_set_is_rejected() throws Exception {
     KeyPair pair = Tokens.ec("secp256r1");
-    String token = Tokens.signed(JWSAlgorithm.ES256, pair.getPrivate(), "k");
+    String token = token(JWSAlgorithm.ES256, pair.getPrivate(), "k");
     String right = set(ec(pair, "k"));
 
     try (JwtSource source = source(HOUR, Duration.ZERO)) {
@@ -223,7 +233,7 @@ class JwkSetTest {
   void a_set_can_be_read_from_a_file() throws Exception {
     KeyPair pair = Tokens.ec("secp256r1");
     Path file = Files.writeString(folder.resolve("keys.json"), set());
-    String token = Tokens.signed(JWSAlgorithm.ES256, pair.getPrivate(), "k");
+    String token = token(JWSAlgorithm.ES256, pair.getPrivate(), "k");
 
     try (JwtSource source = source(JwkSet.in(file, HOUR, Duration.ZERO))) {
       String before = Tokens.refusal(source, token);

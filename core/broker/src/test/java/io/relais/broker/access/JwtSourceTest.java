@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.relais.broker.access.Policy.Verdict;
@@ -13,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,6 +196,31 @@ class JwtSourceTest {
     assertThat(Tokens.refusal(source, token(right.audience("web")))).contains("not for mqtt");
     assertThat(Tokens.refusal(source, token(right.audience((String) null))))
         .contains("not for mqtt");
+  }
+
+  @Test
+  void a_token_with_an_audience_is_refused_if_none_is_configured() throws Exception {
+    JwtSource source = secret(builder -> builder);
+
+    for (Object audience : List.of("web", "", List.of("web", "mqtt"))) {
+      assertThat(Tokens.refusal(source, token(Tokens.claims().claim("aud", audience))))
+          .contains("authentication.jwt.audience");
+    }
+    assertThat(Tokens.authenticateWith(source, null, token(Tokens.claims()))).isEqualTo(accepted());
+  }
+
+  @Test
+  void a_key_set_without_an_audience_accepts_no_token() throws Exception {
+    var key = new ECKeyGenerator(Curve.P_256).generate();
+    Path file = Files.writeString(folder.resolve("keys"), new JWKSet(key).toString());
+    JwtSource source =
+        JwtSource.withKeysIn(file, Duration.ofHours(1), Tokens.checks(builder -> builder), CLOCK);
+    open.add(source);
+
+    String token = Tokens.signed(JWSAlgorithm.ES256, key.toPrivateKey(), null);
+
+    assertThat(Tokens.refusal(source, token)).contains("authentication.jwt.audience");
+    assertThat(source.problem()).contains("authentication.jwt.audience");
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.relais.node.tenant.TenantMembers;
 import io.relais.node.tenant.UnprefixedRules;
 import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.Configuration;
+import io.relais.server.config.JwtConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ public record ChangeReview(
       @Nullable List<Rule> changedRules,
       boolean allowsOrphans) {
     Configuration current = running.configuration();
+    requireAudience(current.authentication().jwt(), next.authentication().jwt());
     TenantMembers.Plan plan = members.plan(current, next, changedUsers, allowsOrphans);
     List<TenantSettings> withData =
         access.tenancy().all().stream().filter(Tenant::hasData).map(Tenant::settings).toList();
@@ -71,6 +73,14 @@ public record ChangeReview(
       warnings.add(more + " more warnings are not shown");
     }
     return new TenantMembers.Plan(plan.records(), warnings);
+  }
+
+  /// Unchanged token settings pass, so that those of an earlier release do not block other changes.
+  private static void requireAudience(
+      @Nullable JwtConfiguration current, @Nullable JwtConfiguration next) {
+    if (next != null && next.lacksAudience() && !next.equals(current)) {
+      throw ApiException.invalid("authentication.jwt.audience", JwtConfiguration.AUDIENCE_MISSING);
+    }
   }
 
   /// Returns the warnings about the running configuration.

@@ -46,7 +46,9 @@ public record JwtConfiguration(
             defaultValue = "false")
         boolean insecure,
     @Key("Required value of `iss` in the token. Default: any.") @Nullable String issuer,
-    @Key("Required value in `aud` of the token. Default: any.") @Nullable String audience,
+    @Key(
+            "Required value in `aud` of the token. `jwks` needs this setting. Without it, Relais refuses tokens that have `aud`.")
+        @Nullable String audience,
     @Key(value = "Claim with the user name.", defaultValue = "sub") String usernameClaim,
     @Key(
             value =
@@ -74,6 +76,10 @@ public record JwtConfiguration(
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path ca) {
+
+  /// Completes a sentence that begins with the name of the `audience` setting.
+  public static final String AUDIENCE_MISSING =
+      "is missing; jwks needs it, because the issuer also signs tokens for other applications. Set it to the aud claim of the tokens for Relais";
 
   private static final String[] KEYS = {"hmac-secret-file", "public-key", "jwks"};
 
@@ -186,10 +192,17 @@ public record JwtConfiguration(
     return jwks != null && !isUrl(jwks) ? Path.of(jwks) : null;
   }
 
+  /// Whether `jwks` is set without `audience`, in which case the node accepts no token. The
+  /// constructor allows this, because a node must start with the settings that an earlier release
+  /// has stored, and because the audience for a `jwks` in the file may be stored.
+  public boolean lacksAudience() {
+    return jwks != null && audience == null;
+  }
+
   Optional<String> warning() {
-    return jwks != null && audience == null
+    return lacksAudience()
         ? Optional.of(
-            "authentication.jwt.jwks is set without audience, so the issuer's tokens for other applications let clients in too; set authentication.jwt.audience")
+            "authentication.jwt.jwks is set without audience, so all tokens are refused; set authentication.jwt.audience")
         : Optional.empty();
   }
 }

@@ -182,7 +182,8 @@ class AdministrationTest {
   void a_node_starts_although_an_api_change_conflicts_with_its_configuration(@TempDir Path folder)
       throws IOException {
     Path secret = Files.writeString(folder.resolve("secret"), "0123456789abcdef0123456789abcdef");
-    String jwks = "{'changes': {'authentication.jwt.jwks': 'http://127.0.0.1:1/keys'}}";
+    String jwks =
+        "{'changes': {'authentication.jwt.jwks': 'http://127.0.0.1:1/keys', 'authentication.jwt.audience': 'mqtt'}}";
     firstApi.send("PATCH", "/api/v1/configuration", json(jwks)).is(200);
 
     try (var fourth = start("n4", "authentication.jwt.hmac-secret-file=" + secret)) {

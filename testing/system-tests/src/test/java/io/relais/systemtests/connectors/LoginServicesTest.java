@@ -125,7 +125,7 @@ class LoginServicesTest {
             new JWSHeader(JWSAlgorithm.ES256),
             JWTClaimsSet.parse(
                 Api.json(
-                    "{'sub': 'ann', 'exp': 4000000000, 'realm_access': {'roles': ['night', null]}}")));
+                    "{'sub': 'ann', 'aud': 'mqtt', 'exp': 4000000000, 'realm_access': {'roles': ['night', null]}}")));
     token.sign(new ECDSASigner(key));
     var tls = new ClientTls(null, files.certificate(), files.key()).context();
     String body = Api.json("{'result': '%s', 'keys': [{'kty': 'EC', 'crv': 'new'}, 7, %s]}");
@@ -136,7 +136,7 @@ class LoginServicesTest {
             EmbeddedRelais.start(
                 keys(
                     """
-    authentication.jwt. jwks=%1$s ca=%2$s groups-claim=realm_access.roles
+    authentication.jwt. jwks=%1$s audience=mqtt ca=%2$s groups-claim=realm_access.roles
     authentication.http. url=%1$s ca=%2$s timeout=30s headers.0.name=X-Result headers.0.value=allow
     authorization.rules.0. effect=allow action=all filter=a group=night
     """,

@@ -187,20 +187,4 @@ class IdTokenTest {
     assertThat(api.post(start, "").is(503).text("detail")).contains("Cannot reach the provider");
     Api.ready(relais).get("/api/v1/accounts").is(200);
   }
-
-  @Test
-  void configuring_jwks_without_an_audience_causes_a_warning() {
-    relais.restart("authentication.jwt.jwks=" + issuer + "/keys");
-    Api api = Api.ready(relais);
-    assertThat(api.get("/api/v1/configuration/warnings").body())
-        .contains("set authentication.jwt.audience");
-
-    api.send(
-            "PATCH",
-            "/api/v1/configuration",
-            Api.json("{'changes': {'authentication.jwt.audience': 'mqtt'}}"))
-        .is(200);
-
-    assertThat(api.get("/api/v1/configuration/warnings").get("warnings")).isEmpty();
-  }
 }
