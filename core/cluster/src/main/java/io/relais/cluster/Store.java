@@ -23,6 +23,7 @@ import io.relais.storage.ClusterFormats;
 import io.relais.storage.Documents;
 import io.relais.storage.DurableSubscriptions;
 import io.relais.storage.Effects;
+import io.relais.storage.SessionUser;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.Streams;
@@ -229,6 +230,12 @@ public final class Store implements AutoCloseable {
   /// May be called from any thread.
   public @Nullable String ownerOf(String clientId) {
     return local.state.ownerOf(clientId);
+  }
+
+  /// Returns the user who owns a client's session or is connected to it, or null if there is none.
+  /// May be called from any thread.
+  public @Nullable SessionUser userOf(String clientId) {
+    return local.state.userOf(clientId);
   }
 
   /// Returns the subscriptions of persistent sessions. May be called from any thread.

@@ -71,6 +71,26 @@ public sealed interface Command {
     }
   }
 
+  /// A [Claim] that says who has logged in. A plain [Claim] is anonymous. Both are refused with
+  /// `NOT_AUTHORIZED` if the session's [SessionUser] refuses the login. Otherwise, a persistent
+  /// session belongs to this user from now on.
+  ///
+  /// @param username the user's [SessionUser#storedName], or null if the login has no lasting name
+  /// @param isInFile whether the user is in a password file
+  /// @param isBound whether the configuration binds the client ID to this login, which then gets
+  ///   the session even from another user
+  record ClaimAs(Claim claim, @Nullable String username, boolean isInFile, boolean isBound)
+      implements Command {}
+
+  /// Removes the user who owns a session, so that the next login gets the session. Its queue and
+  /// subscriptions stay, and so does a connected client. The outcome is [Outcome.Released].
+  record ReleaseSession(String clientId) implements Command {}
+
+  /// Like [ReleaseSession], for all sessions of these users.
+  ///
+  /// @param usernames each user's [SessionUser#storedName]
+  record ReleaseSessionsOf(List<String> usernames) implements Command {}
+
   /// The session expiry interval, in seconds, that means that the session never expires.
   long NEVER = 0xFFFF_FFFFL;
 
@@ -308,6 +328,7 @@ public sealed interface Command {
     }
   }
 
+  /// Removes a user, and releases the sessions that the user owns.
   record DropUser(String username) implements Command {}
 
   /// Stores a document, which is an object that the REST API manages, such as an account or an API

@@ -66,6 +66,9 @@ public final class CommandCodec {
   private static final int QUEUE_FOR = 45;
   private static final int TOGETHER = 46;
   private static final int EVICT = 47;
+  private static final int CLAIM_AS = 48;
+  private static final int RELEASE_SESSION = 49;
+  private static final int RELEASE_SESSIONS_OF = 50;
 
   // The flags of an encoded APPEND command. Most messages have a publisher and none of the other
   // optional fields.
@@ -90,6 +93,10 @@ public final class CommandCodec {
       }
       case Command.SetLimits c -> c.limits().write(to.u1(SET_LIMITS));
       case Command.Claim c -> claim(to.u1(c.separateCopies() ? CLAIM_SEPARATE_COPIES : CLAIM), c);
+      case Command.ClaimAs c -> claimAs(to.u1(CLAIM_AS), c);
+      case Command.ReleaseSession c -> to.u1(RELEASE_SESSION).sized(c.clientId());
+      case Command.ReleaseSessionsOf c ->
+          list(to.u1(RELEASE_SESSIONS_OF), c.usernames(), ByteWriter::sized);
       case Command.LeaveSession c ->
           to.u1(LEAVE_SESSION)
               .sized(c.clientId())
@@ -253,6 +260,9 @@ public final class CommandCodec {
           new Command.Disown(from.string(), from.variable(), list(from, ByteReader::string));
       case SET_LIMITS -> new Command.SetLimits(StoreLimits.read(from));
       case CLAIM, CLAIM_SEPARATE_COPIES -> claim(from, kind == CLAIM_SEPARATE_COPIES);
+      case CLAIM_AS -> claimAs(from);
+      case RELEASE_SESSION -> new Command.ReleaseSession(from.string());
+      case RELEASE_SESSIONS_OF -> new Command.ReleaseSessionsOf(list(from, ByteReader::string));
       case LEAVE_SESSION ->
           new Command.LeaveSession(
               from.string(),
@@ -435,6 +445,18 @@ public final class CommandCodec {
         separateCopies);
   }
 
+  private static void claimAs(ByteWriter to, Command.ClaimAs c) {
+    to.u1((c.claim().separateCopies() ? 1 : 0) | (c.isInFile() ? 2 : 0) | (c.isBound() ? 4 : 0));
+    claim(to, c.claim());
+    optional(to, c.username());
+  }
+
+  private static Command.ClaimAs claimAs(ByteReader from) {
+    int flags = from.u1();
+    return new Command.ClaimAs(
+        claim(from, (flags & 1) != 0), optional(from), (flags & 2) != 0, (flags & 4) != 0);
+  }
+
   private static void followed(ByteWriter to, Command.Followed c) {
     to.u8(c.stream()).sized(c.follower()).variable(c.offset());
     to.variable(c.unread()).variable(c.written()).variable(c.rejected());
@@ -497,6 +519,9 @@ public final class CommandCodec {
   /// @param first the first byte of the encoded command
   public static int formatOf(byte first) {
     int kind = Byte.toUnsignedInt(first);
+    if (kind >= CLAIM_AS) {
+      return ClusterFormats.NINTH;
+    }
     return kind < OPEN_QUEUE
         ? 1
         : kind < REPUBLISH ? 2 : kind < RENUMBER ? 3 : kind < EVICT ? 4 : 5;

@@ -132,6 +132,9 @@ public sealed interface Outcome {
   /// @param messages the number of messages that were waiting in the queue
   record QueueDropped(int messages) implements Outcome {}
 
+  /// @param sessions the number of sessions that belonged to a user, and no longer do
+  record Released(int sessions) implements Outcome {}
+
   /// @param next where the `$replay` subscription continues reading recorded messages
   record ReplayAdvanced(ReplayPosition next) implements Outcome {}
 

@@ -51,7 +51,8 @@ final class SessionLifecycle {
 
   // ---- claim
 
-  Outcome claim(Command.Claim c) {
+  /// @param user who has logged in, or null for an anonymous client
+  Outcome claim(Command.Claim c, @Nullable SessionUser user) {
     StoredSession before = sessions.get(c.clientId());
     String full = firstFull(c, before);
     if (full != null) {
@@ -77,6 +78,7 @@ final class SessionLifecycle {
     }
     session.epoch = progress.position();
     session.owner = c.node();
+    sessions.setUser(session, user);
     session.incarnation = c.incarnation();
     session.expirySeconds = c.expirySeconds();
     session.window = c.window();
@@ -179,6 +181,10 @@ final class SessionLifecycle {
     if (ownDelayMillis < graceMillis && session.willTopic != null && progress.dropsLateWills()) {
       session.willDueMillis =
           endedMillis == 0 ? progress.nowMillis() : endedMillis + ownDelayMillis;
+    }
+    SessionUser user = session.user;
+    if (user != null && (!user.isOwner() || expiryMillis == 0)) {
+      sessions.setUser(session, null);
     }
     if (expiryMillis == 0) {
       if (!session.deferred) {

@@ -6,6 +6,7 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// All sessions by client ID, in memory and in the key-value store. [SessionLifecycle] decides when
 /// they begin and end.
 ///
-/// Owner: the applier. Any thread may call [#isKept], [#isPersistent], [#ownerOf] and [#clientIds].
+/// Owner: the applier. Any thread may call [#isKept], [#isPersistent], [#ownerOf], [#userOf] and
+/// [#clientIds].
 final class Sessions {
   private final Batch batch;
   private final Usage usage;
@@ -96,6 +98,21 @@ final class Sessions {
     return session == null ? null : session.owner;
   }
 
+  @Nullable SessionUser userOf(String clientId) {
+    StoredSession session = byClient.get(clientId);
+    return session == null ? null : session.user;
+  }
+
+  /// Changes the user of a session that has been added. The caller writes the session.
+  void setUser(StoredSession session, @Nullable SessionUser user) {
+    usage.onSessionUser(session.user, user);
+    session.user = user;
+  }
+
+  Collection<StoredSession> all() {
+    return byClient.values();
+  }
+
   Set<String> clientIds() {
     return Collections.unmodifiableSet(byClient.keySet());
   }
@@ -154,6 +171,7 @@ final class Sessions {
       tenantSessions.put(session.clientId, session);
     }
     usage.addSession(session);
+    usage.onSessionUser(null, session.user);
   }
 
   /// The sessions of a tenant, sorted by client ID.
@@ -170,6 +188,7 @@ final class Sessions {
       tenantSessions.remove(session.clientId);
     }
     usage.removeSession(session);
+    usage.onSessionUser(session.user, null);
     usage.mounts.onSession(session, false);
     Keys.text(batch.key, Keys.SESSION, session.clientId);
     batch.delete();

@@ -43,6 +43,7 @@ public final class State implements KeptState, AutoCloseable {
   private final SharedQueues sharedQueues;
   private final Subscriptions subscriptions;
   private final SessionLifecycle lifecycle;
+  private final SessionOwners owners;
   private final Users users;
   private final Documents documents;
   private final Births births;
@@ -100,6 +101,7 @@ public final class State implements KeptState, AutoCloseable {
             messages,
             delayed,
             effects);
+    owners = new SessionOwners(sessions, lifecycle, this::relieveMemory);
     users = new Users(batch, usage, effects);
     documents = new Documents(batch, effects);
     births = new Births(documents, streams, progress);
@@ -197,7 +199,10 @@ public final class State implements KeptState, AutoCloseable {
         documents.limit(c.limits().collectionBytes());
         yield Outcome.DONE;
       }
-      case Command.Claim c -> lifecycle.claim(c);
+      case Command.Claim c -> owners.claim(c);
+      case Command.ClaimAs c -> owners.claim(c);
+      case Command.ReleaseSession c -> owners.release(c);
+      case Command.ReleaseSessionsOf c -> owners.release(c);
       case Command.LeaveSession c -> lifecycle.leave(c);
       case Command.EndSession c -> lifecycle.end(c);
       case Command.Subscribe c -> subscriptions.subscribe(c);
@@ -227,7 +232,11 @@ public final class State implements KeptState, AutoCloseable {
       case Command.DropQueue c -> subscriptions.dropQueue(c);
       case Command.PutUser c -> users.put(c);
       case Command.ChangeUser c -> users.change(c);
-      case Command.DropUser c -> users.drop(c);
+      case Command.DropUser c -> {
+        Outcome outcome = users.drop(c);
+        owners.onUsersChanged(List.of(c), outcome);
+        yield outcome;
+      }
       case Command.PutDocument c -> documents.put(c);
       case Command.ReplaceDocument c -> documents.replace(c);
       case Command.DropDocument c -> documents.drop(c);
@@ -248,7 +257,11 @@ public final class State implements KeptState, AutoCloseable {
       case Command.WantReplayStreams c -> replayStreams.want(c.node(), c.streams());
       case Command.TrimReplayStreams c -> replayStreams.trim(c);
       case Command.AdvanceReplay c -> subscriptions.advanceReplay(c);
-      case Command.Together c -> new JointChange(users, documents).apply(c.changes());
+      case Command.Together c -> {
+        Outcome outcome = new JointChange(users, documents).apply(c.changes());
+        owners.onUsersChanged(c.changes(), outcome);
+        yield outcome;
+      }
       case Command.Evict c -> new Eviction(sessions, queues, effects, this::relieveMemory).apply(c);
       case Command.QueueFor c -> messages.queueFor(c);
       case Command.Fire c -> new Outcome.Found(fire(c.due()));
@@ -487,6 +500,11 @@ public final class State implements KeptState, AutoCloseable {
 
   public @Nullable String ownerOf(String clientId) {
     return sessions.ownerOf(clientId);
+  }
+
+  /// May be called from any thread.
+  public @Nullable SessionUser userOf(String clientId) {
+    return sessions.userOf(clientId);
   }
 
   /// The clients with a session or a will, in no particular order. The set is a live view of the

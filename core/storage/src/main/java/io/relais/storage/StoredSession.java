@@ -23,6 +23,10 @@ public final class StoredSession {
   private static final int ENDED = 8;
   private static final int SEPARATE_COPIES = 16;
   private static final int WILL_DUE = 32;
+  private static final int HAS_USER = 64;
+  // the flags of the user
+  private static final int USER_OWNS = 1;
+  private static final int USER_IN_FILE = 2;
 
   /// Identifies a scheduled event of a session, either its expiry or its will, by due time and
   /// unique number. Both are 0 if the event is not scheduled.
@@ -44,7 +48,8 @@ public final class StoredSession {
   public final boolean persistent;
   public final Queue queue;
   public long epoch;
-  public volatile @Nullable String owner;
+  public volatile @Nullable String owner; // the node that the client is connected to
+  public volatile @Nullable SessionUser user;
   public long incarnation;
   public long expirySeconds;
   public int window = 1;
@@ -203,13 +208,15 @@ public final class StoredSession {
   }
 
   public void write(ByteWriter to) {
+    SessionUser known = user;
     to.u1(
         (persistent ? PERSISTENT : 0)
             | (owner != null ? OWNED : 0)
             | (deferred ? DEFERRED : 0)
             | (ended ? ENDED : 0)
             | (separateCopies ? SEPARATE_COPIES : 0)
-            | (willDueMillis != 0 ? WILL_DUE : 0));
+            | (willDueMillis != 0 ? WILL_DUE : 0)
+            | (known != null ? HAS_USER : 0));
     to.u8(queue.id).u8(epoch);
     if (owner != null) {
       to.sized(owner);
@@ -219,6 +226,10 @@ public final class StoredSession {
     to.variable(willBytes).variable(willDelaySeconds);
     if (willDueMillis != 0) {
       to.variable(willDueMillis);
+    }
+    if (known != null) {
+      to.u1((known.isOwner() ? USER_OWNS : 0) | (known.isInFile() ? USER_IN_FILE : 0));
+      to.sized(known.name());
     }
   }
 
@@ -241,6 +252,12 @@ public final class StoredSession {
     session.willDelaySeconds = from.variable();
     session.willDueMillis = (flags & WILL_DUE) != 0 ? from.variable() : 0;
     session.separateCopies = (flags & SEPARATE_COPIES) != 0;
+    if ((flags & HAS_USER) != 0) {
+      int userFlags = from.u1();
+      session.user =
+          new SessionUser(
+              from.string(), (userFlags & USER_OWNS) != 0, (userFlags & USER_IN_FILE) != 0);
+    }
     return session;
   }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the applier.
 final class Usage {
   private static final int SESSION_BYTES = 320;
+  private static final int SESSION_USER_BYTES = 64;
   private static final int SUBSCRIPTION_BYTES = 300;
   // the estimated heap size of one topic level in the subscription tree
   private static final int LEVEL_BYTES = 90;
@@ -117,6 +118,16 @@ final class Usage {
   void removeSession(StoredSession session) {
     heapBytes -= sessionBytes(session.clientId);
     persistentSessions -= session.persistent ? 1 : 0;
+  }
+
+  /// A user never needs room, because a full store must not keep a client from its session. The
+  /// length of the name is bounded.
+  void onSessionUser(@Nullable SessionUser before, @Nullable SessionUser now) {
+    heapBytes += userBytes(now) - userBytes(before);
+  }
+
+  private static long userBytes(@Nullable SessionUser user) {
+    return user == null ? 0 : SESSION_USER_BYTES + textBytes(user.name());
   }
 
   void addSubscription(SubscriptionFilter filter) {

@@ -93,7 +93,13 @@ class CommandCodecTest {
         new Command.Together(
             List.of(new Command.DropUser("u"), new Command.DropDocument("a", "b"))),
         new Command.QueueFor("c", MESSAGE),
-        new Command.Evict("acme/", 300));
+        new Command.Evict("acme/", 300),
+        new Command.ClaimAs(
+            new Command.Claim("c", "n1", 3, false, true, 0, 1, null, true), "u", true, false),
+        new Command.ClaimAs(
+            new Command.Claim("c", "n1", 3, true, false, 0, 1, null), null, false, true),
+        new Command.ReleaseSession("c"),
+        new Command.ReleaseSessionsOf(List.of("u", "v")));
   }
 
   @Test

@@ -100,7 +100,7 @@ final class RandomHistory {
     String client = CLIENTS[random.nextInt(CLIENTS.length)];
     long epoch = currentEpoch(state, client);
     return switch (random.nextInt(18)) {
-      case 0 -> claim(random, client);
+      case 0 -> asUser(claim(random, client));
       case 1 ->
           new Command.LeaveSession(
               client,
@@ -238,7 +238,16 @@ final class RandomHistory {
     return session == null ? -1 : session.epoch;
   }
 
-  private static Command claim(Random random, String client) {
+  /// Lets some claims come from a user, whose name is the client ID, so that [Command.DropUser]
+  /// releases sessions. An anonymous claim is then refused if the user owns the session.
+  private static Command asUser(Command.Claim claim) {
+    return claim.window() == 1 && claim.will() == null
+        ? claim
+        : new Command.ClaimAs(
+            claim, claim.window() == 2 ? null : claim.clientId(), claim.window() == 3, true);
+  }
+
+  private static Command.Claim claim(Random random, String client) {
     Command.StoredWill will =
         random.nextBoolean()
             ? new Command.StoredWill(

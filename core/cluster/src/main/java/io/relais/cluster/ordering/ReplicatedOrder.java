@@ -578,7 +578,8 @@ public final class ReplicatedOrder implements Order {
                 request ->
                     request instanceof Submission submission
                         && submission.bytes() > 0
-                        && !(submission.command instanceof Command.Claim));
+                        && !(submission.command instanceof Command.Claim)
+                        && !(submission.command instanceof Command.ClaimAs));
   }
 
   /// Takes the requests that have arrived. Reads that need not wait for earlier commands

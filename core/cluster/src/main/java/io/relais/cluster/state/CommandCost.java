@@ -50,6 +50,7 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
       case Command.PutBack c -> new CommandCost(bytesOf(c.messages()), OnFullDisk.ACCEPTED, false);
       case Command.KeepBirth c -> ofWill((long) c.certificate().bytes() + c.metrics().length());
       case Command.Claim c -> c.will() == null ? SMALL : ofWill(c.will().message().bytes());
+      case Command.ClaimAs c -> of(c.claim());
       case Command.BeginBatch unused -> SMALL;
       case Command.NodeUp unused -> SMALL;
       case Command.NodeGone unused -> SMALL;
@@ -57,6 +58,8 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
       case Command.SetLimits unused -> SMALL;
       case Command.LeaveSession unused -> SMALL;
       case Command.EndSession unused -> SMALL;
+      case Command.ReleaseSession unused -> SMALL;
+      case Command.ReleaseSessionsOf unused -> SMALL;
       case Command.Subscribe unused -> SMALL;
       case Command.Unsubscribe unused -> SMALL;
       case Command.Withdraw unused -> SMALL;

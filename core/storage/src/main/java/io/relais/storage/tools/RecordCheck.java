@@ -19,6 +19,7 @@ import io.relais.storage.Queue;
 import io.relais.storage.Records;
 import io.relais.storage.ReplayPosition;
 import io.relais.storage.RetainedMessages;
+import io.relais.storage.SessionUser;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.StoredSession;
 import io.relais.storage.StoredSubscription;
@@ -135,6 +136,12 @@ final class RecordCheck {
         session.epoch,
         meta.position());
     require(session.window >= 1, "its window is 0");
+    SessionUser user = session.user;
+    if (user != null && user.isOwner()) {
+      require(session.persistent && !session.ended, "a user owns it, but it is not persistent");
+    } else if (user != null) {
+      require(session.owner != null, "its user neither owns it nor is connected");
+    }
     var willDue = new Due.WillDue(clientId, session.epoch);
     requireScheduled(session.willAt, willDue, "its will");
     requireScheduled(session.endAt, new Due.SessionExpired(clientId, session.epoch), "its expiry");

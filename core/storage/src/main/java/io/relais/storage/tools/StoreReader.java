@@ -221,7 +221,8 @@ public final class StoreReader {
             subscriptions,
             received,
             session.willDueMillis,
-            session.separateCopies));
+            session.separateCopies,
+            session.user));
     if (!gone.contains(queue)) {
       entries.read(queue);
     }

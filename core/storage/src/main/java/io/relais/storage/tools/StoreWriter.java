@@ -186,6 +186,7 @@ public final class StoreWriter {
     session.ended = s.ended();
     session.willDueMillis = s.willDueMillis();
     session.separateCopies = s.separateCopies();
+    session.user = s.user();
     Command.StoredWill will = s.will();
     if (will != null) {
       session.willBytes = will.message().bytes();

@@ -3,6 +3,7 @@ package io.relais.storage.tools;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
+import io.relais.storage.SessionUser;
 import io.relais.storage.StoredSubscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,7 @@ public sealed interface StoredItem {
   ///   PUBREL
   /// @param willDueMillis when the session's retained will was originally due, if it was postponed;
   ///   otherwise 0
+  /// @param user the user who owns the session or is connected to it, or null if there is none
   record Session(
       String clientId,
       boolean persistent,
@@ -108,7 +110,8 @@ public sealed interface StoredItem {
       List<Subscription> subscriptions,
       List<Integer> receivedIds,
       long willDueMillis,
-      boolean separateCopies)
+      boolean separateCopies,
+      @Nullable SessionUser user)
       implements StoredItem {}
 
   /// The time at which a client last published a retained message to a topic that a will also uses.

@@ -8,6 +8,7 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
+import io.relais.storage.SessionUser;
 import io.relais.storage.StoredSubscription;
 import io.relais.storage.tools.InvalidItemException;
 import io.relais.storage.tools.StoredItem;
@@ -173,6 +174,13 @@ public final class ItemLine {
     }
     if (s.separateCopies()) {
       to.put("separateCopies", true);
+    }
+    SessionUser user = s.user();
+    if (user != null) {
+      to.putObject("user")
+          .put("name", user.name())
+          .put("owner", user.isOwner())
+          .put("inFile", user.isInFile());
     }
     scheduled(to, "willAt", s.willAt());
     scheduled(to, "endAt", s.endAt());
@@ -402,7 +410,18 @@ public final class ItemLine {
         subscriptions,
         from.positiveInts("receivedIds", 65_535),
         from.numberOr("willDueMillis", 0),
-        from.is("separateCopies"));
+        from.is("separateCopies"),
+        sessionUser(from.objectOrNull("user")));
+  }
+
+  private static @Nullable SessionUser sessionUser(@Nullable Fields from)
+      throws InvalidItemException {
+    if (from == null) {
+      return null;
+    }
+    var user = new SessionUser(from.text("name"), from.is("owner"), from.is("inFile"));
+    from.end();
+    return user;
   }
 
   private static StoredItem.@Nullable Scheduled scheduled(@Nullable Fields from)
