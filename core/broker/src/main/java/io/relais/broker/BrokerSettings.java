@@ -25,6 +25,11 @@ public record BrokerSettings(
     implements FlatSettings {
   /// The settings in the `limits` section.
   public interface Limits {
+    /// The maximum size of a payload. A listener can have its own limit.
+    default int payloadBytes() {
+      return PACKET_BYTES_MAX;
+    }
+
     /// The maximum number of unacknowledged QoS 1 and 2 messages from a client.
     int receiveMaximum();
 

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
+import io.relais.broker.limit.MessageLimits;
 import io.relais.broker.loop.Inbox;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.ChosenMembers;
@@ -13,7 +14,6 @@ import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.session.Session;
 import io.relais.cluster.Store;
 import io.relais.protocol.DelayedTopic;
-import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.Topics;
 import io.relais.storage.Command;
@@ -62,12 +62,13 @@ public final class Messages {
 
   /// Publishes a message. Access rules do not apply.
   ///
-  /// @return a future that fails with [Administration.Refused] if the store refuses the message
+  /// @return a future that fails with [Administration.Refused] if the message exceeds the
+  ///   [MessageLimits], or the store refuses it
   public CompletableFuture<AckLevel> publish(Message message) {
-    if (settings.get().mqtt().refusesControlCharacters()
-        && !isPortable(message)
-        && !isDeletion(message)) {
-      return refused(ReasonCode.TOPIC_NAME_INVALID, BrokerSettings.CONTROL_CHARACTERS);
+    MessageLimits.Violation violation =
+        MessageLimits.of(settings.get()).checkAllowingDeletion(message);
+    if (violation != null) {
+      return refused(violation.reason(), violation.detail());
     }
     DelayedTopic delayed = DelayedTopic.parse(message.topic());
     if (delayed != null) {
@@ -86,8 +87,9 @@ public final class Messages {
   ///
   /// @return whether it was sent or queued
   public CompletableFuture<Boolean> publishTo(String clientId, Message message) {
-    if (settings.get().mqtt().refusesControlCharacters() && !isPortable(message)) {
-      return refused(ReasonCode.TOPIC_NAME_INVALID, BrokerSettings.CONTROL_CHARACTERS);
+    MessageLimits.Violation violation = MessageLimits.of(settings.get()).check(message);
+    if (violation != null) {
+      return refused(violation.reason(), violation.detail());
     }
     CompletableFuture<Outcome> queued =
         message.qos() > 0 && store.isPersistent(clientId)
@@ -108,17 +110,6 @@ public final class Messages {
     session.loop().updateTime();
     OwnMatch match = OwnMatch.of(session.subscriptions().all(), message);
     return match != null && session.outbound().sendOwn(message, match) != DeliveryOutcome.DROPPED;
-  }
-
-  private static boolean isPortable(Message message) {
-    return Topics.isPortable(message.topic())
-        && Topics.isPortable(PacketDecoder.trustedProperties(message.properties()));
-  }
-
-  /// Whether the message deletes a retained message. Operators must be able to delete a retained
-  /// message even if its topic is no longer allowed.
-  private static boolean isDeletion(Message message) {
-    return message.retain() && message.payload().length == 0;
   }
 
   private static <T> CompletableFuture<T> refused(ReasonCode reason, String description) {
@@ -153,7 +144,7 @@ public final class Messages {
               loop.updateTime();
               Route route = distributor.routes().of(message.topic(), message.topicBytes());
               if (route.copier() != null) {
-                loop.storeCopy(route.copier(), message, true);
+                loop.storeCopy(route.copier(), message, true, null);
               }
               boolean needsStore =
                   message.retain()

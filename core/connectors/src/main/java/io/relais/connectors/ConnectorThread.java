@@ -3,7 +3,7 @@ package io.relais.connectors;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.relais.broker.Broker;
-import io.relais.protocol.Topics;
+import io.relais.broker.limit.MessageLimits;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
@@ -156,16 +156,11 @@ public final class ConnectorThread {
   /// Returns why this node cannot accept a message with this topic and payload size, or null if it
   /// can.
   public @Nullable String problemWith(String topic, int payloadBytes) {
-    int levelsMax = broker.settings().limits().topicLevels();
     if (payloadBytes > payloadBytesMax) {
       return "The payload has more than %d bytes (limits.payload-bytes)".formatted(payloadBytesMax);
     }
-    if (broker.settings().mqtt().refusesControlCharacters() && !Topics.isPortable(topic)) {
-      return "The topic contains control characters (mqtt.control-characters)";
-    }
-    return Topics.levels(topic) > levelsMax
-        ? "The topic has more than %d levels (limits.topic-levels)".formatted(levelsMax)
-        : Topics.problemWithName(topic);
+    MessageLimits.Violation violation = MessageLimits.of(broker.settings()).checkTopic(topic);
+    return violation == null ? null : violation.detail();
   }
 
   public void onConnected() {

@@ -52,7 +52,7 @@ public interface Broker {
   /// and interceptors do not apply.
   ///
   /// @throws IllegalArgumentException If the topic is invalid or reserved for the broker, a
-  ///   property is invalid, or the payload exceeds `limits.payload-bytes`.
+  ///   property is invalid, or the message exceeds a limit such as `limits.payload-bytes`.
   /// @throws IllegalStateException If the broker refuses the message, for example because its
   ///   message storage is full.
   void publish(Message message);

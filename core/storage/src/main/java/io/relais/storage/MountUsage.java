@@ -17,9 +17,10 @@ public final class MountUsage {
   private final Set<String> persistent = ConcurrentHashMap.newKeySet();
   private final Map<String, String> nodeByClient = new ConcurrentHashMap<>();
   private final Map<String, Integer> clientsByNode = new ConcurrentHashMap<>();
+  private final Map<String, Integer> willBytesByClient = new ConcurrentHashMap<>();
 
-  /// Returns the size of the tenant's retained, delayed and queued messages. A queued message
-  /// counts once for each queue that contains it.
+  /// Returns the size of the tenant's wills, and of its retained, delayed and queued messages. A
+  /// queued message counts once for each queue that contains it.
   public long bytes() {
     return bytes.get();
   }
@@ -27,6 +28,11 @@ public final class MountUsage {
   /// The part of [#bytes] that is in the queues of offline sessions.
   public long offlineBytes() {
     return offlineBytes.get();
+  }
+
+  /// The size of a client's stored will, or 0 if the client has none.
+  public int willBytes(String clientId) {
+    return willBytesByClient.getOrDefault(clientId, 0);
   }
 
   public int queues() {
@@ -82,5 +88,14 @@ public final class MountUsage {
       clientsByNode.merge(before, -1, Integer::sum);
     }
     session.queue.countFor(exists && !session.queue.gone ? this : null, node == null);
+    updateWill(session.clientId, exists ? session.willBytes : 0);
+  }
+
+  private void updateWill(String clientId, int willBytes) {
+    Integer before =
+        willBytes == 0
+            ? willBytesByClient.remove(clientId)
+            : willBytesByClient.put(clientId, willBytes);
+    bytes.addAndGet(willBytes - (before == null ? 0 : before));
   }
 }

@@ -43,20 +43,11 @@ public final class PublishedMessages {
 
   /// @param original the message from which `message` was derived, or null. It supplies the
   ///   publisher, and the expiry if `message` has none
-  /// @throws IllegalArgumentException if the message is not valid in MQTT, or its payload is too
-  ///   large
+  /// @throws IllegalArgumentException if the message is not valid in MQTT
   public static Message fromSpi(
-      io.relais.spi.Message message,
-      @Nullable Message original,
-      int payloadBytesMax,
-      long nowMillis) {
+      io.relais.spi.Message message, @Nullable Message original, long nowMillis) {
     requireTopic("topic", message.topic());
     byte[] payload = message.payload();
-    if (payload.length > payloadBytesMax) {
-      throw new IllegalArgumentException(
-          "The payload has %d bytes, the limit is %d (limits.payload-bytes)"
-              .formatted(payload.length, payloadBytesMax));
-    }
     Properties.Builder properties = Properties.builder();
     if (message.isUtf8()
         && !Arrays.equals(payload, message.text().getBytes(UTF_8))

@@ -36,6 +36,28 @@ class MountUsageTest {
   }
 
   @Test
+  void a_will_counts_until_it_is_published_and_after_a_restart() {
+    var tables = new HeapTables();
+    State state = State.open(tables, new RecordedEffects(), _ -> {});
+    String id = "$tenant/t/a";
+    Message will = Message.of("t/status", new byte[500], 1, false);
+    var stored = new Command.StoredWill(will, 30, -1);
+    var claimed =
+        (Outcome.Claimed)
+            state.apply(new Command.Claim(id, "n1", 1, false, true, 60, 10, stored, false), 1);
+    state.apply(new Command.LeaveSession(id, claimed.epoch(), Command.Parting.LOST, -1, 0), 2);
+    state.commit(2);
+
+    State restarted = State.open(tables, new RecordedEffects(), _ -> {});
+    var usage = new MountUsage();
+    restarted.countFor(Map.of("t/", usage));
+
+    assertThat(usage.bytes()).isEqualTo(will.bytes()).isEqualTo(usage.willBytes(id));
+    restarted.apply(new Command.Fire(new Command.Due.WillDue(id, claimed.epoch())), 30_002);
+    assertThat(usage.bytes()).isZero();
+  }
+
+  @Test
   void usage_includes_the_connection_and_the_queue_of_a_session_until_it_ends()
       throws MalformedPacket {
     State state = State.open(new HeapTables(), new RecordedEffects(), _ -> {});

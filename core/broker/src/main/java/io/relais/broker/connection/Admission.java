@@ -56,6 +56,7 @@ public final class Admission {
   private @Nullable Login login;
   private @Nullable Tenant tenant;
   private boolean isCountedByTenant;
+  private int submittedWillBytes; // the tenant counts the will until the store does
   private boolean policyAsked;
 
   Admission(
@@ -219,6 +220,7 @@ public final class Admission {
 
   /// Called before CONNACK is sent.
   void onOpen() {
+    releaseWill();
     limitRates();
     reportToTenancy();
     if (!isExchange()) {
@@ -251,8 +253,25 @@ public final class Admission {
     return full != null;
   }
 
+  /// Counts a will against the storage limit of the client's tenant.
+  ///
+  /// @return the reason if the limit refuses the will, otherwise null
+  @Nullable String submitWill(String clientId, int bytes) {
+    String full = tenant == null ? null : tenant.submitWill(clientId, bytes, loop.lane());
+    submittedWillBytes = full == null ? bytes : 0;
+    return full;
+  }
+
+  private void releaseWill() {
+    if (tenant != null) {
+      tenant.onStored(submittedWillBytes);
+    }
+    submittedWillBytes = 0;
+  }
+
   /// Called when the connection has ended.
   void onEnd() {
+    releaseWill();
     if (isCountedByTenant && tenant != null && client != null) {
       tenant.leave(client.clientId());
     }

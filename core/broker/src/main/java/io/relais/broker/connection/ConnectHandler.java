@@ -11,6 +11,7 @@ import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
 import io.relais.broker.events.ConnectionReports;
 import io.relais.broker.forwarding.RemoteNodes;
+import io.relais.broker.limit.MessageLimits;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
@@ -30,6 +31,7 @@ import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.Topics;
 import io.relais.storage.Command;
+import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.nio.charset.StandardCharsets;
@@ -71,6 +73,7 @@ final class ConnectHandler {
   private final PacketReader reader;
   private final ConnectionTrace trace;
   private Packet.Connect connect;
+  private @Nullable String notice; // the Reason String of a successful CONNACK
 
   ConnectHandler(
       Loop loop,
@@ -129,6 +132,7 @@ final class ConnectHandler {
     }
     Packet.Will will = connect.will();
     String problem = problemWithId(connect.clientId());
+    MessageLimits.Violation violation = will == null ? null : check(will);
     if (connection.isOfBridge()) {
       admission.admit(reports.attached(unverifiedClient(), connect), connect, peer);
     } else if (settings.mqtt().redirectTo() != null) {
@@ -141,11 +145,8 @@ final class ConnectHandler {
           "The limit of " + settings.limits().connections() + " connections is reached");
     } else if (problem != null) {
       life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem); // [MQTT-3.1.3-8]
-    } else if (will != null && !isTopicName(will.topic())) {
-      life.refuse(ReasonCode.TOPIC_NAME_INVALID, "the will's topic is not valid for publishing");
-    } else if (will != null && settings.mqtt().refusesControlCharacters() && !isPortable(will)) {
-      life.refuse(
-          ReasonCode.TOPIC_NAME_INVALID, "in the will, " + BrokerSettings.CONTROL_CHARACTERS);
+    } else if (violation != null) {
+      life.refuse(violation.reason(), "the will is refused: " + violation.detail());
     } else if (will != null && will.qos() > settings.mqtt().maxQos()) { // [MQTT-3.2.2-12]
       life.refuse(
           ReasonCode.QOS_NOT_SUPPORTED,
@@ -190,9 +191,10 @@ final class ConnectHandler {
     return Topics.isPortable(will.topic()) && Topics.isPortable(will.properties());
   }
 
-  private boolean isTopicName(String topic) {
-    return Topics.problemWithName(topic) == null
-        && Topics.levels(topic) <= settings.limits().topicLevels();
+  private MessageLimits.@Nullable Violation check(Packet.Will will) {
+    return MessageLimits.of(settings)
+        .withPayload(connection.payloadBytesMax(), connection.payloadSetting())
+        .check(SessionClaim.stored(will, connect.clientId()).message());
   }
 
   /// Whether the broker must choose the client ID, because CONNECT has an empty one. The decoder
@@ -232,9 +234,9 @@ final class ConnectHandler {
       onWillVerdict(Policy.Verdict.DENY);
       return;
     }
-    Tenant tenant = admission.tenant();
-    if (tenant != null && !tenant.hasReserveLeft()) {
-      leaveWillOut("its tenant has reached twice its storage limit");
+    MessageLimits.Violation violation = will.equals(requestedWill) ? null : check(will);
+    if (violation != null) {
+      life.refuse(violation.reason(), "the will is refused: " + violation.detail());
       return;
     }
     if (!isPortable(will)) {
@@ -270,16 +272,14 @@ final class ConnectHandler {
     return switch (rules.rewrites().now().ofTopic(will.topic(), publisher)) {
       case Rewrites.Outcome.Same() -> will;
       case Rewrites.Outcome.Other(String topic, int unused) ->
-          Topics.levels(topic) > settings.limits().topicLevels()
-              ? null
-              : new Packet.Will(
-                  topic,
-                  will.payload(),
-                  will.qos(),
-                  will.retain(),
-                  mount != null
-                      ? MountedMessages.withResponse(will.properties(), mount::mounted)
-                      : will.properties());
+          new Packet.Will(
+              topic,
+              will.payload(),
+              will.qos(),
+              will.retain(),
+              mount != null
+                  ? MountedMessages.withResponse(will.properties(), mount::mounted)
+                  : will.properties());
       case Rewrites.Outcome.Refused unused -> null;
     };
   }
@@ -371,8 +371,36 @@ final class ConnectHandler {
     if (admission.refuseIfTenantIsFull(client().clientId(), persistent)) {
       return;
     }
+    if (will != null && admission.tenant() != null && !chargeTenant(will)) {
+      return;
+    }
     Session session = connection.newSession(connect, client(), persistent, expiry);
-    connection.claim().take(session, withWill(will), this);
+    boolean keepsWill = connect.will() != null; // false if the tenant had no room for it
+    connection.claim().take(session, withWill(keepsWill ? will : null), this);
+  }
+
+  /// Counts the will against the tenant's storage limit. If a large will does not fit, the client
+  /// is refused. If not even a small will fits, the client connects without it, because only its
+  /// clients can empty a tenant's queues.
+  ///
+  /// @return false if the client was refused
+  private boolean chargeTenant(Packet.Will will) {
+    Message message = SessionClaim.stored(will, client().clientId()).message();
+    String full = admission.submitWill(client().clientId(), message.bytes());
+    if (full == null) {
+      return true;
+    }
+    String reason = "the will is not stored, because " + full;
+    if (!Tenant.isSmallWill(message.bytes())) {
+      life.refuse(ReasonCode.QUOTA_EXCEEDED, reason);
+      return false;
+    }
+    notice = reason;
+    trace.note(reason);
+    loop.counters().increment(Counter.PUBLISH_REFUSED);
+    loop.dropped(DropReason.TENANT_FULL, null, message, message.qos());
+    connect = withWill(null);
+    return true;
   }
 
   /// Returns the session expiry that the client requested, capped at the configured limit.
@@ -469,6 +497,9 @@ final class ConnectHandler {
       String clientPrefix =
           (prefix.endsWith("/") ? prefix : prefix + "/") + session.client().ownId();
       properties.add(Property.RESPONSE_INFORMATION, clientPrefix); // [MQTT-3.1.2-28]
+    }
+    if (notice != null) {
+      properties.add(Property.REASON_STRING, notice);
     }
     admission.addTo(properties);
     return properties.build();

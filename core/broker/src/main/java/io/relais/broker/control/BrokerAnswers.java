@@ -32,6 +32,7 @@ public final class BrokerAnswers {
         String message = String.valueOf(refused.getMessage());
         throw switch (refused.reason()) {
           case TOPIC_NAME_INVALID -> ApiException.invalid("topic", message);
+          case PACKET_TOO_LARGE -> ApiException.tooLarge(message);
           case NOT_AUTHORIZED -> ApiException.forbidden(message);
           default -> ApiException.unavailable(message);
         };

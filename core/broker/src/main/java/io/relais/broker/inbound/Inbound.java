@@ -11,6 +11,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
 import io.relais.broker.inbound.PublishAcks.Owed;
+import io.relais.broker.limit.MessageLimits;
 import io.relais.broker.loop.HugePackets;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.ChosenMembers;
@@ -273,8 +274,8 @@ public final class Inbound {
   }
 
   private String payloadTooLarge(int payloadBytes) {
-    return "The payload has %d bytes, the limit is %d (%s)"
-        .formatted(payloadBytes, connection.payloadBytesMax(), connection.payloadSetting());
+    return MessageLimits.payloadTooLarge(
+        payloadBytes, connection.payloadBytesMax(), connection.payloadSetting());
   }
 
   private MalformedPacket refuseTooLarge(PublishView view, int payloadBytes, String detail) {

@@ -1,6 +1,5 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.MessageCopier;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
@@ -11,11 +10,9 @@ import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.PublishTracing;
 import io.relais.broker.routing.Route;
-import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.broker.trace.TracedPublish;
 import io.relais.protocol.ReasonCode;
-import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +57,7 @@ final class PublishObserver {
   /// refused afterwards, if clients cannot publish to its topic (`Route.refusal`).
   ///
   /// @param mayRetain whether the publisher would have been allowed to retain the message, and so
-  ///   whether a [MessageCopier] may retain its copy
+  ///   whether a `MessageCopier` may retain its copy
   void onAllowed(Delivery message, Route route, int packetId, boolean mayRetain) {
     message.follow(tracing.begin(session, message, route, packetId));
     if (route.refusal() != null) {
@@ -79,20 +76,7 @@ final class PublishObserver {
       traffic.onSkipped(loop.nowMillis());
     }
     if (route.copier() != null) {
-      storeCopy(route.copier(), message.message(), mayRetain);
-    }
-  }
-
-  /// Stores a copy of the message. If the tenant has reached its `stored-bytes` limit, the copy is
-  /// neither stored as a retained message nor queued for subscribers. As an exception, an empty
-  /// message can still delete the retained copy of an earlier message.
-  private void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
-    Tenant tenant = session.tenant();
-    if (tenant != null && tenant.isFull()) {
-      Message unqueued = Message.of(original.topic(), original.payload(), 0, false);
-      loop.storeCopy(copier, unqueued, mayRetain && original.payload().length == 0);
-    } else {
-      loop.storeCopy(copier, original, mayRetain);
+      loop.storeCopy(route.copier(), message.message(), mayRetain, session.tenant());
     }
   }
 

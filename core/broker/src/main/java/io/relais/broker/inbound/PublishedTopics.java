@@ -4,6 +4,7 @@ import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.client.LongNames;
 import io.relais.broker.client.SessionStatus;
+import io.relais.broker.limit.MessageLimits;
 import io.relais.broker.rewrite.LiveRewrites;
 import io.relais.broker.rewrite.Rewriter;
 import io.relais.broker.rewrite.Rewrites;
@@ -12,7 +13,6 @@ import io.relais.broker.routing.RouteCache;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;
-import io.relais.protocol.Topics;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -170,13 +170,9 @@ public final class PublishedTopics {
   }
 
   private void checkLevels(String topic) throws MalformedPacket {
-    int maxLevels = settings.limits().topicLevels();
-    int levels = Topics.levels(topic);
-    if (levels > maxLevels) {
-      throw new MalformedPacket(
-          ReasonCode.TOPIC_NAME_INVALID,
-          "The topic has %d levels, the limit is %d (limits.topic-levels)"
-              .formatted(levels, maxLevels));
+    String problem = MessageLimits.problemWithLevels(topic, settings.limits().topicLevels());
+    if (problem != null) {
+      throw new MalformedPacket(ReasonCode.TOPIC_NAME_INVALID, problem);
     }
   }
 }

@@ -115,7 +115,7 @@ final class StoreSubmitter {
     }
     boolean isDeletion = isDeletion(message, route, tenant);
     if (!isDeletion) {
-      evictFor(message, tenant);
+      tenant.makeRoom(message.bytes(), loop.lane());
     }
     String full = tenant.submit(message.bytes(), isDeletion);
     if (full == null) {
@@ -127,18 +127,6 @@ final class StoreSubmitter {
     var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full);
     answer(refused, message, false, owed);
     return true;
-  }
-
-  private void evictFor(Message message, Tenant tenant) {
-    long bytes = tenant.planEviction(message.bytes());
-    if (bytes > 0) {
-      loop.lane()
-          .submit(
-              new Command.Evict(tenant.settings().mount().prefix(), bytes),
-              outcome ->
-                  tenant.onEvicted(
-                      bytes, outcome instanceof Outcome.QueueDropped(int count) ? count : 0));
-    }
   }
 
   /// Whether the message deletes a retained message, and so is allowed even if the tenant has

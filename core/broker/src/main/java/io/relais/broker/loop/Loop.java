@@ -8,6 +8,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.Drops;
 import io.relais.broker.tenant.Tenancy;
+import io.relais.broker.tenant.Tenant;
 import io.relais.broker.view.ControlCharacterUse;
 import io.relais.cluster.Lane;
 import io.relais.cluster.TimeCounts;
@@ -192,19 +193,45 @@ public final class Loop {
   /// for the result.
   ///
   /// @param mayRetain whether the publisher would have been allowed to retain the original
-  public void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
+  /// @param tenant the publisher's tenant, or null. A copy that exceeds the tenant's `stored-bytes`
+  ///   is neither retained nor queued, unless it is empty and so deletes an earlier copy
+  public void storeCopy(
+      MessageCopier copier, Message original, boolean mayRetain, @Nullable Tenant tenant) {
     Message copy = copier.copy(original, tenancy.get().splitTopic(original.topic()), mayRetain);
     if (copy == null) {
       return;
     }
-    lane()
-        .submitLater(
-            copier.command(original, copy),
-            outcome -> {
-              if (outcome instanceof Outcome.Refused refused) {
-                dropped(refused.cause(), null, copy, copy.qos());
-              }
-            });
+    if (tenant == null || tenant.settings().storedBytes() == 0) {
+      submitCopy(copier, original, copy);
+      return;
+    }
+    if (copy.retain() || copy.qos() > 0) {
+      tenant.makeRoom(copy.bytes(), lane());
+      if (tenant.submit(copy.bytes(), false) == null) {
+        // Not `submitLater`, because the tenant counts the copy twice until the outcome arrives.
+        lane()
+            .submit(
+                copier.command(original, copy),
+                outcome -> {
+                  tenant.onStored(copy.bytes());
+                  onCopied(copy, outcome);
+                });
+        return;
+      }
+      dropped(DropReason.TENANT_FULL, null, copy, copy.qos());
+    }
+    boolean isDeletion = copy.retain() && copy.payload().length == 0;
+    submitCopy(copier, original, Message.of(copy.topic(), copy.payload(), 0, isDeletion));
+  }
+
+  private void submitCopy(MessageCopier copier, Message original, Message copy) {
+    lane().submitLater(copier.command(original, copy), outcome -> onCopied(copy, outcome));
+  }
+
+  private void onCopied(Message copy, Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refused) {
+      dropped(refused.cause(), null, copy, copy.qos());
+    }
   }
 
   /// Counts a message that was not delivered.

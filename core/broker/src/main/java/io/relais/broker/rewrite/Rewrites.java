@@ -76,12 +76,12 @@ public final class Rewrites {
     if (!(outcome instanceof Outcome.Other(String other, int rule))) {
       return outcome;
     }
-    String problem = Topics.problemWithName(other);
+    String prefix = topic.substring(0, topic.length() - inner.length());
+    String problem = Topics.problemWithName(other.isEmpty() ? other : prefix + other);
     if (problem != null) {
       return new Outcome.Refused(
           "%s produces an invalid topic: %s".formatted(cause(rule), problem), rule);
     }
-    String prefix = topic.substring(0, topic.length() - inner.length());
     return new Outcome.Other(prefix + other, rule);
   }
 

@@ -2,7 +2,10 @@ package io.relais.broker.tenant;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.cluster.Lane;
+import io.relais.storage.Command;
 import io.relais.storage.MountUsage;
+import io.relais.storage.Outcome;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +37,10 @@ public final class Tenant {
   /// When messages of offline sessions are evicted to make room, an extra `1 / SPARE_FRACTION` of
   /// the storage limit is freed, so that the next messages fit without another eviction.
   private static final int SPARE_FRACTION = 100;
+
+  /// A will up to this size may exceed the storage limit, so that ordinary devices can connect to a
+  /// full tenant and read their queues.
+  private static final int SMALL_WILL_BYTES = 1_024;
 
   private final String node;
   private final MountUsage stored = new MountUsage();
@@ -157,6 +164,19 @@ public final class Tenant {
     newQueues.remove(filter);
   }
 
+  /// Evicts messages of offline sessions, if that lets a new message fit within the storage limit.
+  ///
+  /// @param lane the lane to which the caller submits the new message next
+  public void makeRoom(int messageBytes, Lane lane) {
+    long bytes = planEviction(messageBytes);
+    if (bytes > 0) {
+      lane.submit(
+          new Command.Evict(settings.mount().prefix(), bytes),
+          outcome ->
+              onEvicted(bytes, outcome instanceof Outcome.QueueDropped(int count) ? count : 0));
+    }
+  }
+
   /// Calculates how much to evict from the queues of offline sessions, so that a new message fits
   /// within the tenant's storage limit. The returned bytes count as already freed until
   /// [#onEvicted] is called.
@@ -183,6 +203,34 @@ public final class Tenant {
     add(Count.EVICTED_MESSAGES, messages);
   }
 
+  /// Counts a will that is submitted to the store, until [#onStored] is called. A large will needs
+  /// room like any other message, whereas small wills may fill the tenant to twice its limit. The
+  /// client's previous will does not count, because the new will replaces it.
+  ///
+  /// @return the reason if the limit refuses the will, otherwise null
+  public @Nullable String submitWill(String clientId, int bytes, Lane lane) {
+    long limit = settings.storedBytes();
+    int replaced = stored.willBytes(clientId);
+    boolean isSmall = isSmallWill(bytes);
+    if (!isSmall && bytes > replaced) {
+      makeRoom(bytes - replaced, lane);
+    }
+    long submitted = submittedBytes.addAndGet(bytes) - replaced;
+    boolean fits =
+        isSmall
+            ? submitted + stored.bytes() - limit <= limit
+            : submitted + unevictableBytes() <= limit;
+    if (limit > 0 && !fits) {
+      onStored(bytes);
+      return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");
+    }
+    return null;
+  }
+
+  public static boolean isSmallWill(int bytes) {
+    return bytes <= SMALL_WILL_BYTES;
+  }
+
   /// Counts a message that is submitted to the store, until [#onStored] is called.
   ///
   /// @return the reason if the limit refuses the message, otherwise null
@@ -204,8 +252,8 @@ public final class Tenant {
   }
 
   /// Whether the tenant uses less than twice its storage limit. Up to that point, a tenant that is
-  /// over its limit may still store wills and the messages that delete retained messages. Clients
-  /// need such deletions to free up space.
+  /// over its limit may still store the messages that delete retained messages. Clients need such
+  /// deletions to free up space.
   public boolean hasReserveLeft() {
     long limit = settings.storedBytes();
     return limit == 0 || stored.bytes() / 2 < limit;

@@ -2,6 +2,7 @@ package io.relais.connectors.message;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.broker.limit.MessageLimits;
 import io.relais.connectors.ConnectorThread;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
@@ -12,11 +13,12 @@ import io.relais.spi.toolkit.Template;
 import io.relais.storage.Message;
 import io.relais.storage.StreamState;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -44,13 +46,14 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
   public BitSet publish(List<SourceRecord> arrivals, ConnectorThread thread)
       throws IOException, InterruptedException {
     var rejected = new BitSet();
-    List<Message> remaining = new ArrayList<>();
+    Map<Integer, Message> remaining = new LinkedHashMap<>(); // by the index of the record
     for (int i = 0; i < arrivals.size(); i++) {
       SourceRecord record = arrivals.get(i);
       String name = topic.fill(key -> Objects.requireNonNullElse(value(record, key), ""));
       String problem = problem(record, name, thread);
       if (problem == null) {
-        remaining.add(
+        remaining.put(
+            i,
             new Message(
                 name,
                 Message.topicBytes(name),
@@ -65,9 +68,7 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
         thread.onRejected(name, record.payload(), problem);
       }
     }
-    for (remaining = attempt(remaining, thread);
-        !remaining.isEmpty();
-        remaining = attempt(remaining, thread)) {
+    while (!attempt(remaining, rejected, thread)) {
       TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       if (!thread.isActive()) {
         throw new IOException("The source has stopped");
@@ -136,24 +137,36 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
     }
   }
 
-  /// Tries once to publish the messages.
+  /// Tries once to publish the messages, and leaves those in `remaining` for which the store has no
+  /// room.
   ///
-  /// @return the messages that the store has refused
-  private static List<Message> attempt(List<Message> messages, ConnectorThread thread)
+  /// @return whether no message remains
+  private static boolean attempt(
+      Map<Integer, Message> remaining, BitSet rejected, ConnectorThread thread)
       throws InterruptedException {
+    List<Integer> indexes = List.copyOf(remaining.keySet());
+    List<Message> messages = List.copyOf(remaining.values());
     var results =
         messages.stream().map(thread.broker().administration().messages()::publish).toList();
-    List<Message> refused = new ArrayList<>();
     for (int i = 0; i < results.size(); i++) {
       try {
         results.get(i).get();
         thread.onReceived();
+        remaining.remove(indexes.get(i));
       } catch (ExecutionException e) {
-        refused.add(messages.get(i));
-        thread.onDelay(
-            "This node has no room for messages: " + requireNonNull(e.getCause()).getMessage());
+        Message message = messages.get(i);
+        MessageLimits.Violation violation =
+            MessageLimits.of(thread.broker().settings()).check(message);
+        if (violation == null) {
+          thread.onDelay(
+              "This node has no room for messages: " + requireNonNull(e.getCause()).getMessage());
+        } else { // a limit was lowered while the message waited
+          remaining.remove(indexes.get(i));
+          rejected.set(indexes.get(i));
+          thread.onRejected(message.topic(), message.payload(), violation.detail());
+        }
       }
     }
-    return refused;
+    return remaining.isEmpty();
   }
 }

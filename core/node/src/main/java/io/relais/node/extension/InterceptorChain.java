@@ -2,6 +2,7 @@ package io.relais.node.extension;
 
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Interception;
+import io.relais.broker.limit.MessageLimits;
 import io.relais.connectors.Remote;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.ReasonCode;
@@ -90,10 +91,14 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
           "The new topic begins with $, or contains control characters");
     }
     String delay = message.topic().substring(0, message.topic().length() - targetTopic.length());
-    return PublishedMessages.fromSpi(
-        result.withTopic(delay + result.topic()).withQos(message.qos()),
-        message,
-        payloadBytesMax,
-        now);
+    Message changed =
+        PublishedMessages.fromSpi(
+            result.withTopic(delay + result.topic()).withQos(message.qos()), message, now);
+    MessageLimits limits = broker.get().limits();
+    if (payloadBytesMax != limits.payloadBytes()) {
+      limits = limits.withPayload(payloadBytesMax, "listeners[].payload-bytes");
+    }
+    NodeBroker.require(limits.check(changed));
+    return changed;
   }
 }

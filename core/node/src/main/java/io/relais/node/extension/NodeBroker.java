@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.broker.Administration;
 import io.relais.broker.Tap;
+import io.relais.broker.limit.MessageLimits;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.Topics;
 import io.relais.spi.Broker;
@@ -48,7 +49,7 @@ public final class NodeBroker implements Broker {
   private static final int PUBLISH_BYTES = 300;
 
   private final Administration broker;
-  private final IntSupplier payloadBytesMax;
+  private final Supplier<MessageLimits> limits;
   private final int bytesMax;
   private final Semaphore inFlightPermits;
   private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
@@ -68,7 +69,10 @@ public final class NodeBroker implements Broker {
   /// Must be created before the first MQTT listener opens, because it registers for client events.
   public NodeBroker(io.relais.broker.Broker of, IntSupplier payloadBytesMax, long memoryBytes) {
     broker = of.administration();
-    this.payloadBytesMax = payloadBytesMax;
+    limits =
+        () ->
+            MessageLimits.of(of.settings())
+                .withPayload(payloadBytesMax.getAsInt(), MessageLimits.PAYLOAD_SETTING);
     bytesMax = (int) Math.min(Integer.MAX_VALUE, memoryBytes / 8);
     inFlightPermits = new Semaphore(bytesMax, true);
     of.observe(events);
@@ -130,7 +134,19 @@ public final class NodeBroker implements Broker {
       throw new IllegalArgumentException(
           "The topic '%s' is invalid: only the broker publishes there".formatted(message.topic()));
     }
-    return PublishedMessages.fromSpi(message, null, payloadBytesMax.getAsInt(), nowMillis());
+    var converted = PublishedMessages.fromSpi(message, null, nowMillis());
+    require(limits().checkAllowingDeletion(converted));
+    return converted;
+  }
+
+  MessageLimits limits() {
+    return limits.get();
+  }
+
+  static void require(MessageLimits.@Nullable Violation violation) {
+    if (violation != null) {
+      throw new IllegalArgumentException(violation.detail());
+    }
   }
 
   long nowMillis() {

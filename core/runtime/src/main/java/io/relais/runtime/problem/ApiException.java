@@ -90,6 +90,10 @@ public class ApiException extends RuntimeException {
         Map.of("Allow", allowed));
   }
 
+  public static ApiException tooLarge(String detail) {
+    return of(413, "Content too large", detail);
+  }
+
   public static ApiException conflict(String detail) {
     return of(409, "Conflict", detail);
   }

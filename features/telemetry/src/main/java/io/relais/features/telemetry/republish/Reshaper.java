@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.limit.MessageLimits;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
 import io.relais.storage.Message;
 import io.relais.telemetry.rule.Arrival;
 import io.relais.telemetry.rule.Decoded;
@@ -56,7 +58,7 @@ public final class Reshaper {
 
   private final Rule rule;
   private final Rule.Republish to;
-  private final int payloadBytesMax;
+  private final MessageLimits limits;
   private final PointReader reader;
   private final PointReader resultReader;
   private final NamedFilter filter;
@@ -65,9 +67,9 @@ public final class Reshaper {
   private final boolean choosesFields;
   private final boolean readsPayload;
 
-  public Reshaper(Rule rule, Libraries libraries, int payloadBytesMax) {
+  public Reshaper(Rule rule, Libraries libraries, MessageLimits limits) {
     this.rule = rule;
-    this.payloadBytesMax = payloadBytesMax;
+    this.limits = limits;
     to = requireNonNull(rule.republish());
     reader = new PointReader(rule, libraries);
     resultReader = new PointReader(Rule.of(rule.name(), "#"));
@@ -305,13 +307,19 @@ public final class Reshaper {
               requireNonNullElse(to.retain(), original.retain()),
               0,
               publisher);
+      MessageLimits.Violation violation = limits.check(message);
+      if (violation != null) {
+        throw new Unreadable(
+            violation.reason() == ReasonCode.PACKET_TOO_LARGE
+                ? Reason.TOO_LARGE
+                : Reason.INVALID_TOPIC,
+            "The result cannot be published: " + violation.detail() + ".");
+      }
       bytes += message.bytes();
-      if (body.length > payloadBytesMax
-          || outputs.size() == MESSAGES_MAX
-          || bytes - original.bytes() > EXTRA_BYTES_MAX) {
+      if (outputs.size() == MESSAGES_MAX || bytes - original.bytes() > EXTRA_BYTES_MAX) {
         throw new Unreadable(
             Reason.TOO_LARGE,
-            "The result has more than 1,000 messages, is 1 MiB larger than the original, or has a payload above limits.payload-bytes.");
+            "The result has more than 1,000 messages, or is 1 MiB larger than the original.");
       }
       outputs.add(new Output(message, content));
     }

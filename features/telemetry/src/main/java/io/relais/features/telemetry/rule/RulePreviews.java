@@ -48,7 +48,7 @@ final class RulePreviews {
     reshaper =
         rule.republish() == null
             ? null
-            : new Reshaper(rule, settings.libraries(), settings.payloadBytesMax());
+            : new Reshaper(rule, settings.libraries(), settings.messageLimits());
   }
 
   /// Converts the sample messages to the input of a data rule. Sparkplug metric names come from a

@@ -198,7 +198,7 @@ public final class Telemetry implements AutoCloseable {
                   rule,
                   before == null ? new RuleErrors() : before.errors(),
                   settings.libraries(),
-                  settings.payloadBytesMax(),
+                  settings.messageLimits(),
                   settings.sinkTags().getOrDefault(rule.name(), Map.of()),
                   seriesKeys));
     }

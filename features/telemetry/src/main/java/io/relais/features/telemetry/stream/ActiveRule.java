@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.broker.limit.MessageLimits;
 import io.relais.features.telemetry.lines.SeriesKeyCache;
 import io.relais.telemetry.RuleErrors;
 import io.relais.telemetry.rule.Libraries;
@@ -15,6 +16,6 @@ public record ActiveRule(
     Rule rule,
     RuleErrors errors,
     Libraries libraries,
-    int payloadBytesMax,
+    MessageLimits messageLimits,
     Map<String, String> sinkTags,
     SeriesKeyCache seriesKeys) {}

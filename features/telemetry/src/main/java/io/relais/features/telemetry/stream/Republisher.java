@@ -53,7 +53,7 @@ public final class Republisher implements Sink {
       this.number = number;
       stream = first.stream();
       offset = first.firstOffset();
-      reshaper = new Reshaper(active.rule(), active.libraries(), active.payloadBytesMax());
+      reshaper = new Reshaper(active.rule(), active.libraries(), active.messageLimits());
     }
   }
 

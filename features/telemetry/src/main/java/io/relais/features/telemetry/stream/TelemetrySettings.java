@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.broker.limit.MessageLimits;
 import io.relais.spi.Sink;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.rule.Libraries;
@@ -26,7 +27,7 @@ public record TelemetrySettings(
     long backlogBytes,
     Duration backlogAge,
     Libraries libraries,
-    int payloadBytesMax,
+    MessageLimits messageLimits,
     Set<String> deviceRules,
     Map<String, Map<String, String>> sinkTags) {
   /// A configured sink.
@@ -51,7 +52,7 @@ public record TelemetrySettings(
         backlogBytes,
         backlogAge,
         libraries,
-        payloadBytesMax,
+        messageLimits,
         added.stream().map(Rule::name).collect(Collectors.toSet()),
         tags);
   }

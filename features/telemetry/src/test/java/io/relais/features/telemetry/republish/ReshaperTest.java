@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.broker.limit.MessageLimits;
 import io.relais.features.telemetry.SampleRules;
 import io.relais.storage.Message;
 import io.relais.storage.StreamBlock;
@@ -38,7 +39,10 @@ class ReshaperTest {
             0,
             publisher);
     var entry = new StreamBlock.Entry(offset++, second * 1_000L, message);
-    return new Reshaper(rule, new NoLibraries(), 100)
+    return new Reshaper(
+            rule,
+            new NoLibraries(),
+            new MessageLimits(100, MessageLimits.PAYLOAD_SETTING, 200, false))
         .reshape(new Arrival(message, 0, _ -> ""), Assertions::fail).stream()
             .filter(output -> throttle.passes(1, requireNonNull(rule.republish()), output, entry))
             .map(output -> output.message().topic() + " " + new String(output.content(), UTF_8))

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.limit.MessageLimits;
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
 import io.relais.features.telemetry.lines.SeriesKeyCache;
@@ -41,7 +42,7 @@ class StreamTailsTest {
           Rule.of("r", "{device}", "history"),
           new RuleErrors(),
           new NoLibraries(),
-          1_000,
+          new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
           Map.of(),
           new SeriesKeyCache(0));
 
