@@ -145,16 +145,17 @@ final class OidcProvider {
   /// Redeems an authorization code, and returns the user to whom it was issued.
   Person signIn(String code, String verifier) throws InterruptedException {
     Map<String, Object> response =
-        redeem(
-            Map.of(
-                "grant_type",
-                "authorization_code",
-                "code",
-                code,
-                "code_verifier",
-                verifier,
-                "redirect_uri",
-                settings.redirectUri()));
+        endpoints.fetchJson(
+            tokenRequest(
+                Map.of(
+                    "grant_type",
+                    "authorization_code",
+                    "code",
+                    code,
+                    "code_verifier",
+                    verifier,
+                    "redirect_uri",
+                    settings.redirectUri())));
     Tokens tokens = Tokens.of(response);
     Map<String, Object> idToken =
         signed.idToken(String.valueOf(response.get("id_token")), nonce(verifier));
@@ -198,7 +199,8 @@ final class OidcProvider {
       return old.giveGroups || hasGroups(claims) ? claims : null;
     }
     Map<String, Object> response =
-        redeem(Map.of("grant_type", "refresh_token", "refresh_token", old.refresh));
+        endpoints.refresh(
+            tokenRequest(Map.of("grant_type", "refresh_token", "refresh_token", old.refresh)));
     Tokens tokens = Tokens.of(response);
     if (tokens.refresh != null) {
       onRotated.accept(new Tokens(null, tokens.refresh, old.giveGroups));
@@ -272,7 +274,7 @@ final class OidcProvider {
     return claims;
   }
 
-  private Map<String, Object> redeem(Map<String, String> grant) throws InterruptedException {
+  private Request tokenRequest(Map<String, String> grant) throws InterruptedException {
     var fields = new HashMap<>(grant);
     String authorization = null;
     String secret = settings.clientSecret();
@@ -287,8 +289,7 @@ final class OidcProvider {
       String both = encode(settings.clientId()) + ":" + encode(secret);
       authorization = "Basic " + Base64.getEncoder().encodeToString(both.getBytes(UTF_8));
     }
-    return endpoints.fetchJson(
-        new Request(endpoints.url("token_endpoint"), authorization, form(fields)));
+    return new Request(endpoints.url("token_endpoint"), authorization, form(fields));
   }
 
   private static String form(Map<String, String> fields) {

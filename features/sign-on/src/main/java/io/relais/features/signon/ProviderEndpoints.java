@@ -112,7 +112,19 @@ final class ProviderEndpoints {
   }
 
   Map<String, Object> fetchJson(Request request) throws InterruptedException {
+    return parse(request, transport.send(request), false);
+  }
+
+  /// Sends a request with a refresh token. Dex refuses a revoked or expired token with
+  /// `invalid_request` instead of `invalid_grant`. Dex reports its own failures with the same code,
+  /// but with status 500, and those must not end a session.
+  Map<String, Object> refresh(Request request) throws InterruptedException {
     Transport.Response response = transport.send(request);
+    return parse(request, response, response.status() == 400);
+  }
+
+  private static Map<String, Object> parse(
+      Request request, Transport.Response response, boolean invalidMeansRevoked) {
     if (List.of(400, 401, 403, 404).contains(response.status())
         && String.valueOf(request.authorization()).startsWith("Bearer ")) {
       throw new RevokedException(
@@ -128,6 +140,9 @@ final class ProviderEndpoints {
     if (fields != null
         && fields.get("error") instanceof String error
         && error.matches("\\w{1,64}")) {
+      if (invalidMeansRevoked && error.equals("invalid_request")) {
+        throw new RevokedException("The provider has refused the refresh token (invalid_request)");
+      }
       throw error.equals("invalid_grant")
           ? new RevokedException(explain(error))
           : ApiException.unauthorized(explain(error));

@@ -62,6 +62,7 @@ class OidcProviderTest {
   private ECKey key;
   private OidcProvider.@Nullable Tokens tokens;
   private int failureStatus = 502;
+  private int errorStatus = 400;
   private String accessToken = "a";
   private String redirect = "";
 
@@ -91,7 +92,8 @@ class OidcProviderTest {
     Map<String, Object> json = responses.get(path);
     return json == null
         ? new Transport.Response(failureStatus, "<html>", redirect)
-        : new Transport.Response(200, JSONObjectUtils.toJSONString(json), "");
+        : new Transport.Response(
+            json.containsKey("error") ? errorStatus : 200, JSONObjectUtils.toJSONString(json), "");
   }
 
   private Transport.Request sent(String path) {
@@ -310,6 +312,22 @@ class OidcProviderTest {
     responses.put("/token", Map.of("error", "invalid_grant"));
     assertThatThrownBy(() -> provider.recheck("17", old, rotated::add))
         .isInstanceOf(ProviderEndpoints.RevokedException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "400, invalid_request, true", // Dex: the token was revoked or has expired
+    "500, invalid_request, false", // Dex: its storage or its connector has failed
+    "400, invalid_client, false"
+  })
+  void only_a_refusal_of_the_refresh_token_ends_a_session(int status, String error, boolean ends) {
+    errorStatus = status;
+    responses.put("/token", Map.of("error", error));
+    var old = new OidcProvider.Tokens(null, "old", false);
+
+    assertThatThrownBy(() -> provider.recheck("17", old, _ -> {}))
+        .hasMessageContaining(error)
+        .matches(failure -> failure instanceof ProviderEndpoints.RevokedException == ends);
   }
 
   @Test
