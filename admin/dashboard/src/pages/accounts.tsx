@@ -154,9 +154,15 @@ function AccountForm({
   const [username, setUsername] = useState(account?.username ?? "");
   const [role, setRole] = useState<Role>(account?.role ?? "viewer");
   const [password, setPassword] = useState("");
+  const [revokeKeys, setRevokeKeys] = useState(false);
+  const demotes = (next: Role) => ROLES.indexOf(next) < ROLES.indexOf(account?.role ?? "viewer");
   const act = useAction(async () => {
     if (account) {
-      await call("PUT /accounts/{username}", { path: { username }, body: { role, password: password || null } });
+      await call("PUT /accounts/{username}", {
+        path: { username },
+        query: revokeKeys ? { revokeKeys } : {},
+        body: { role, password: password || null },
+      });
     } else {
       await call("POST /accounts", { body: { username, role, password } });
     }
@@ -187,12 +193,16 @@ function AccountForm({
         <SelectField
           label={common.role}
           value={role}
-          onChange={setRole}
+          onChange={(next) => {
+            setRole(next);
+            setRevokeKeys(revokeKeys && demotes(next));
+          }}
           disabled={isLast === true}
           hint={isLast ? words.last : words.roles[role]}
           error={failure?.at("role")}
           options={ROLES.map((one) => [one, common.roles[one]] as const)}
         />
+        {demotes(role) && <CreatedKeys by={`account:${username}`} onChange={setRevokeKeys} />}
         <TextField
           label={account ? words.newPassword : common.password}
           type="password"

@@ -76,6 +76,7 @@ public final class AccessEndpoints {
             "/api/v1/accounts/{username}",
             Role.ADMINISTRATOR,
             "Change the role or password of an account")
+        .query(REVOKE, boolean.class, REVOKE_DESCRIPTION)
         .takes(Account.class)
         .requiresUnscopedKey()
         .editsEntries("api-keys") // this endpoint can revoke the account's API keys
@@ -201,11 +202,15 @@ public final class AccessEndpoints {
         "is the last administrator");
     check.throwIfAny();
     Account before = account(username);
+    boolean revokes = call.flag(REVOKE);
     accounts.change(username, stored, role, password);
     if (password != null) {
       tokens.closeOthers(username, call.caller().tokenId());
     }
     audit.note(call, before, account(username));
+    if (revokes || !role.includes(stored.role())) {
+      revokeOrReportKeys(KeyCreators.ACCOUNT + username, revokes, call);
+    }
   }
 
   private void dropAccount(Call call) {
@@ -254,7 +259,7 @@ public final class AccessEndpoints {
     return tokens.creatorsOf(id).stream().findFirst().orElse(null);
   }
 
-  /// Handles the API keys that were created by an account or API key that has been removed. If
+  /// Handles the API keys that were created by an account or API key that has lost access. If
   /// `revokes` is true, revokes those keys. Otherwise, lists their IDs in a response header.
   private void revokeOrReportKeys(String creator, boolean revokes, Call call) {
     Set<String> remaining = tokens.keysOf(creator);

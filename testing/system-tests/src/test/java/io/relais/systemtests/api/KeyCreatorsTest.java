@@ -52,6 +52,21 @@ class KeyCreatorsTest {
   }
 
   @Test
+  void demoting_an_account_names_its_keys_and_can_revoke_them() {
+    String ann = "{'username': 'ann', 'role': 'administrator', 'password': 'long enough for ann'}";
+    api.post("/api/v1/accounts", Api.json(ann)).is(201);
+    String admin = "/api/v1/accounts/admin";
+
+    Api.Answer demoted = api.put(admin, Api.json("{'role': 'operator'}")).is(204);
+
+    assertThat(demoted.headers().firstValue("Relais-Remaining-Keys").orElseThrow())
+        .contains(first.text("id"), third.text("id"));
+    as(first).put(admin + "?revokeKeys=true", Api.json("{'role': 'viewer'}")).is(204);
+    as(first).get("/api/v1/session").is(401);
+    as(third).get("/api/v1/session").is(401);
+  }
+
+  @Test
   void deleting_an_account_can_revoke_its_keys() {
     api.post(
             "/api/v1/accounts",

@@ -617,6 +617,23 @@ class RelaisCtlTest {
   }
 
   @Test
+  void demoting_an_account_lists_the_keys_that_it_created() throws IOException {
+    Api api = Api.ready(relais);
+    String ann = "{'username': 'ann', 'role': 'administrator', 'password': 'long enough for ann'}";
+    api.post("/api/v1/accounts", Api.json(ann)).is(201);
+    String key =
+        api.post("/api/v1/keys", Api.json("{'name': 'script', 'role': 'administrator'}"))
+            .text("key");
+    var script = Map.of("RELAIS_KEY", key);
+
+    assertThat(ctl(script, "accounts", "set", "--role", "operator", "admin").err())
+        .contains("still work", "script");
+    assertThat(ctl(script, "accounts", "set", "--role", "viewer", "--revoke-keys", "admin").err())
+        .contains("also removed: script");
+    relais.closing(api.as(key)).get("/api/v1/session").is(401);
+  }
+
+  @Test
   void removing_a_key_lists_the_keys_that_it_created() throws IOException {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_KEY", String.valueOf(api.token()));

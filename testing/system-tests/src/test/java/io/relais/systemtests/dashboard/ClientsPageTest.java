@@ -115,6 +115,27 @@ class ClientsPageTest {
     }
   }
 
+  @Test
+  void demoting_an_account_offers_to_revoke_its_api_keys() {
+    String ann = json("{'username': 'ann', 'password': 'long enough for ann'}");
+    api.post("/api/v1/accounts", ann.replace("}", json(", 'role': 'administrator'}"))).is(201);
+    Api anns = relais.closing(api.as(api.post("/api/v1/session", ann).text("token")));
+    String key =
+        anns.post("/api/v1/keys", json("{'name': 'gateway', 'role': 'administrator'}")).text("key");
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/accounts").button("Edit ann").click();
+
+      visitor.dialog().locator("select").selectOption("operator");
+      assertThat(visitor.dialog()).containsText("queues and their messages");
+      assertThat(visitor.dialog()).containsText("gateway");
+      visitor.dialog().getByText("Also revoke these API keys").click();
+      visitor.button("Save").click();
+
+      assertThat(visitor.page().getByText("ann has been updated")).isVisible();
+    }
+    relais.closing(api.as(key)).get("/api/v1/session").is(401);
+  }
+
   private MqttSocket connect(String id) {
     MqttSocket client = clients.open(MQTT_3_1_1);
     client.connect(id);

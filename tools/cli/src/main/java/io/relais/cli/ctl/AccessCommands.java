@@ -312,6 +312,7 @@ final class AccessCommands {
         description = "Changes the role or the password of an account.")
     int set(
         @Mixin ApiOptions apiOptions,
+        @Mixin CreatedKeys created,
         @Option(
                 names = "--role",
                 paramLabel = "ROLE",
@@ -332,8 +333,7 @@ final class AccessCommands {
             if (password) {
               body.put("password", ApiOptions.newPassword(username));
             }
-            api.call("PUT", ApiClient.path("/api/v1/accounts/{}", Map.of(), username), body);
-            apiOptions.printText("changed");
+            created.changeAccount(apiOptions, api, username, role, body);
           });
     }
 
