@@ -1,3 +1,5 @@
+import { operatorDestroys } from "./operator";
+
 /** Access control: who may connect, what they may do, and who runs the broker. */
 export const access = {
   copyToStore: {
@@ -250,7 +252,7 @@ export const access = {
     roles: {
       viewer: "View nodes, clients, subscriptions, retained messages, metrics and alarms",
       operator:
-        "All viewer permissions, plus: disconnect and ban clients, publish, subscribe, explain, trace, and view queues, users, access rules and the configuration",
+        `All viewer permissions, plus: disconnect and ban clients, publish, subscribe, explain, trace, and view queues, users, access rules and the configuration. ${operatorDestroys}`,
       administrator: "Full access, including users, accounts, API keys, rules, the configuration and the audit log",
     },
     last: "You cannot change the role of the only administrator.",

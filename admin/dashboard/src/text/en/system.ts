@@ -1,3 +1,5 @@
+import { operatorDestroys } from "./operator";
+
 export const system = {
   // configuration
   configurationAbout:
@@ -302,7 +304,7 @@ export const system = {
   mayDo: "Permissions",
   roleAbout: {
     viewer: "View clients, messages, metrics and alarms",
-    operator: "Also disconnect and ban clients, publish, trace, and view users, rules and the configuration",
+    operator: `Also disconnect and ban clients, publish, trace, and view users, rules and the configuration. ${operatorDestroys}`,
     administrator: "Full access, including accounts, API keys, users, rules and the configuration",
   },
   sessionEnds: "Session expires",

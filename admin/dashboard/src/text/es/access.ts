@@ -1,4 +1,5 @@
 import type { access as English } from "../en/access";
+import { operatorDestroys } from "./operator";
 
 export const access: typeof English = {
   copyToStore: {
@@ -246,7 +247,7 @@ export const access: typeof English = {
     roles: {
       viewer: "Ver nodos, clientes, suscripciones, mensajes retenidos, métricas y alarmas",
       operator:
-        "Los mismos permisos y, además: desconectar y bloquear clientes, publicar, suscribirse, explicar, trazar, y ver colas, usuarios, reglas de acceso y la configuración",
+        `Los mismos permisos y, además: desconectar y bloquear clientes, publicar, suscribirse, explicar, trazar, y ver colas, usuarios, reglas de acceso y la configuración. ${operatorDestroys}`,
       administrator:
         "Acceso completo, incluidos usuarios, cuentas, claves de API, reglas, la configuración y el registro de auditoría",
     },

@@ -1,4 +1,5 @@
 import type { system as English } from "../en/system";
+import { operatorDestroys } from "./operator";
 
 export const system: typeof English = {
   // configuration
@@ -307,7 +308,7 @@ export const system: typeof English = {
   mayDo: "Permisos",
   roleAbout: {
     viewer: "Ver clientes, mensajes, métricas y alarmas",
-    operator: "También desconectar y bloquear clientes, publicar, trazar, y ver usuarios, reglas y la configuración",
+    operator: `También desconectar y bloquear clientes, publicar, trazar, y ver usuarios, reglas y la configuración. ${operatorDestroys}`,
     administrator: "Todo, incluidas las cuentas, las claves de API, los usuarios, las reglas y la configuración",
   },
   sessionEnds: "La sesión caduca",

@@ -1,4 +1,5 @@
 import type { access as English } from "../en/access";
+import { operatorDestroys } from "./operator";
 
 export const access: typeof English = {
   copyToStore: {
@@ -250,7 +251,7 @@ export const access: typeof English = {
     roles: {
       viewer: "Consulter les nœuds, clients, abonnements, messages retenus, métriques et alarmes",
       operator:
-        "Les mêmes droits, plus : déconnecter et exclure des clients, publier, s’abonner, expliquer, tracer, et consulter les files, les utilisateurs, les règles d’accès et la configuration",
+        `Les mêmes droits, plus : déconnecter et exclure des clients, publier, s’abonner, expliquer, tracer, et consulter les files, les utilisateurs, les règles d’accès et la configuration. ${operatorDestroys}`,
       administrator:
         "Accès complet, y compris aux utilisateurs, comptes, clés d’API, règles, à la configuration et au journal d’audit",
     },

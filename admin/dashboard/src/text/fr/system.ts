@@ -1,4 +1,5 @@
 import type { system as English } from "../en/system";
+import { operatorDestroys } from "./operator";
 
 export const system: typeof English = {
   // configuration
@@ -308,7 +309,7 @@ export const system: typeof English = {
   roleAbout: {
     viewer: "Voir les clients, les messages, les métriques et les alarmes",
     operator:
-      "Aussi déconnecter et exclure des clients, publier, tracer, et voir les utilisateurs, les règles et la configuration",
+      `Aussi déconnecter et exclure des clients, publier, tracer, et voir les utilisateurs, les règles et la configuration. ${operatorDestroys}`,
     administrator: "Tout, y compris les comptes, les clés d’API, les utilisateurs, les règles et la configuration",
   },
   sessionEnds: "Expiration de la session",

@@ -10,7 +10,8 @@ public enum Role {
   @JsonProperty("administrator")
   ADMINISTRATOR,
   /// Can operate the broker: disconnect and ban clients, publish, subscribe, record traces of
-  /// client traffic, and ask Relais to explain how it handles a packet.
+  /// client traffic, and ask Relais to explain how it handles a packet. Can also delete data, such
+  /// as sessions, queues and retained messages.
   @JsonProperty("operator")
   OPERATOR,
   /// Has read-only access to nodes, clients, subscriptions, retained messages, metrics, alarms and

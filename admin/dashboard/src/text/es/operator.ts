@@ -1,0 +1,21 @@
+import type { Destroys } from "../en/operator";
+
+const destroys: Destroys = {
+  sessions: "sesiones y sus mensajes en cola",
+  subscriptions: "suscripciones",
+  queues: "colas y sus mensajes",
+  retained: "mensajes retenidos",
+  delayed: "mensajes aplazados",
+  blocking: "mensajes que bloquean un puente, un destino o un webhook",
+  points: "valores de las bases de datos (al sobrescribirlos)",
+  devices: "dispositivos descubiertos o personalizados con sus mosaicos, alarmas y reglas de datos automáticas sin uso",
+  ignored: "la lista de dispositivos ignorados",
+  activity: "la actividad pasada de los dispositivos",
+  boards: "tableros y sus enlaces",
+  bans: "bloqueos",
+  traces: "trazas",
+  topicMetrics: "métricas por topic",
+  slow: "la lista de suscriptores lentos",
+};
+
+export const operatorDestroys = `Puede eliminar o sobrescribir: ${Object.values(destroys).join("; ")}`;

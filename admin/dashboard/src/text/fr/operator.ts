@@ -1,0 +1,22 @@
+import type { Destroys } from "../en/operator";
+
+const destroys: Destroys = {
+  sessions: "sessions et leurs messages en attente",
+  subscriptions: "abonnements",
+  queues: "files et leurs messages",
+  retained: "messages retenus",
+  delayed: "messages différés",
+  blocking: "messages qui bloquent un pont, une destination ou un webhook",
+  points: "valeurs des bases de données (en les écrasant)",
+  devices:
+    "appareils découverts ou personnalisés avec leurs tuiles, alarmes et règles de données automatiques inutilisées",
+  ignored: "liste des appareils ignorés",
+  activity: "activité passée des appareils",
+  boards: "tableaux et leurs liens",
+  bans: "exclusions",
+  traces: "traces",
+  topicMetrics: "mesures par topic",
+  slow: "liste des abonnés lents",
+};
+
+export const operatorDestroys = "Peut supprimer ou écraser : " + Object.values(destroys).join(" ; ");
