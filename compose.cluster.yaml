@@ -38,7 +38,7 @@ services:
       <<: *cluster
       RELAIS_CLUSTER_TLS_CERTIFICATE: /certs/cluster-n1.crt
       RELAIS_CLUSTER_TLS_KEY: /certs/cluster-n1.key
-    ports: ["1891:1883", "18091:18083"]
+    ports: ["1891:1883", "127.0.0.1:18091:18083"]
     volumes: ["n1:/var/lib/relais", "certs:/certs:ro"]
   n2:
     <<: *node
@@ -47,7 +47,7 @@ services:
       <<: *cluster
       RELAIS_CLUSTER_TLS_CERTIFICATE: /certs/cluster-n2.crt
       RELAIS_CLUSTER_TLS_KEY: /certs/cluster-n2.key
-    ports: ["1892:1883", "18092:18083"]
+    ports: ["1892:1883", "127.0.0.1:18092:18083"]
     volumes: ["n2:/var/lib/relais", "certs:/certs:ro"]
   n3:
     <<: *node
@@ -56,7 +56,7 @@ services:
       <<: *cluster
       RELAIS_CLUSTER_TLS_CERTIFICATE: /certs/cluster-n3.crt
       RELAIS_CLUSTER_TLS_KEY: /certs/cluster-n3.key
-    ports: ["1893:1883", "18093:18083"]
+    ports: ["1893:1883", "127.0.0.1:18093:18083"]
     volumes: ["n3:/var/lib/relais", "certs:/certs:ro"]
 
 volumes:

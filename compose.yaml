@@ -10,7 +10,8 @@ services:
     stop_grace_period: 1m
     read_only: true
     cap_drop: [ALL]
-    ports: ["1883:1883", "8083:8083", "18083:18083"]
+    # The dashboard has no TLS, so only this machine can reach it.
+    ports: ["1883:1883", "8083:8083", "127.0.0.1:18083:18083"]
     volumes: ["data:/var/lib/relais"]
     # The name of the node, which would otherwise change with each container.
     hostname: relais

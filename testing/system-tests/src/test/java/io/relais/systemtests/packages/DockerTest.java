@@ -69,6 +69,7 @@ class DockerTest {
     assertThat(ctl("relais", password, "nodes --json"))
         .contains('"' + Packages.versionWithCommit() + '"');
     awaitOutput(host, "docker ps", "(healthy)");
+    assertThat(host.run("docker port relais 18083")).isEqualTo("127.0.0.1:18083");
   }
 
   @Test
@@ -81,6 +82,7 @@ class DockerTest {
   @Test
   void compose_gives_a_broker_whose_data_outlive_its_container() throws IOException {
     String password = lastLine(host.run(documented("install", "Docker Compose")));
+    assertThat(host.run("docker port relais-relais-1 18083")).isEqualTo("127.0.0.1:18083");
     ctl("relais-relais-1", password, "users add sensor");
     device("mosquitto_pub -q 1 -r -m open -p 1883");
 
@@ -93,6 +95,7 @@ class DockerTest {
   @Tag("release")
   void compose_gives_a_cluster_whose_nodes_are_healthy_only_with_a_majority() throws IOException {
     String password = lastLine(host.run(documented("install", "A cluster of three")));
+    assertThat(host.run("docker port relais-cluster-n1-1 18083")).isEqualTo("127.0.0.1:18091");
     ctl("relais-cluster-n1-1", password, "users add sensor");
     device("mosquitto_pub -q 1 -r -m open -p 1891");
     assertThat(device("mosquitto_sub -C 1 -W 60 -p 1893")).isEqualTo("open\n");
