@@ -7,6 +7,7 @@ import io.relais.manager.cloud.Cloud;
 import io.relais.manager.cloud.Preflight;
 import io.relais.manager.deployment.Backups;
 import io.relais.manager.deployment.Deployment;
+import io.relais.manager.deployment.Finalization;
 import io.relais.manager.deployment.Fleet;
 import io.relais.manager.deployment.FormerMembers;
 import io.relais.manager.deployment.Histories;
@@ -148,7 +149,7 @@ public final class ManagedGroup implements AutoCloseable {
         first.dockerVersion() == null || !first.dockerVersion().contains(":"),
         "docker-version %s is from Docker's own repository, but the manager installs the distribution's docker.io. Leave it out, or take one from `apt-cache madison docker.io`"
             .formatted(first.dockerVersion()));
-    Group newGroup = new NewInstances(files, steps).addTo(first, count, hosts);
+    Group newGroup = new NewInstances(files, steps).addTo(first.withDefaultDevices(), count, hosts);
     // Clear the hosts and addresses, because a definition that was copied from another managed
     // broker lists that broker's machines.
     if (newGroup.provider().isCloud()) {
@@ -296,6 +297,25 @@ public final class ManagedGroup implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /// After an upgrade, offers to finalize it. See [Finalization#offer].
+  public void offerToFinalize(boolean mayAsk) throws IOException {
+    if (!options.isDry && group().image() == null) {
+      new Finalization(fleet(chosen(List.of())), steps).offer(mayAsk);
+    }
+  }
+
+  /// Switches an upgraded cluster to the cluster format of its new version, if the user agrees.
+  public void finalizeUpgrade() throws IOException {
+    Group.require(
+        group().image() == null,
+        "this group runs %s, and only an upgrade of Relais can be finalized"
+            .formatted(group().image()));
+    Fleet fleet = surveyed();
+    var _ = fleet.anyUp();
+    fleet.ensureKey();
+    new Finalization(fleet, steps).run();
   }
 
   private record Ready(Fleet fleet, String packageId) {}

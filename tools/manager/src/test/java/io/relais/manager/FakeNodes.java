@@ -45,6 +45,9 @@ final class FakeNodes {
 
   volatile boolean wasRebalanced;
 
+  /// The version whose cluster format the cluster writes.
+  volatile String finalizedVersion = "1.0";
+
   /// The number of log entries by which each member lags behind, by name.
   final Map<String, Integer> lags = new HashMap<>();
 
@@ -233,6 +236,11 @@ final class FakeNodes {
         wasRebalanced = true;
         send(exchange, 200, Map.of());
       }
+      case "PUT /api/v1/cluster/finalize" -> {
+        assertThat(isUpgradePending()).isTrue();
+        finalizedVersion = host.version();
+        send(exchange, 200, Map.of());
+      }
       case "GET /api/v1/store/secrets" ->
           send(exchange, 200, new StoredSecrets(true, false, List.of()));
       case "POST /api/v1/store/backup" ->
@@ -276,8 +284,14 @@ final class FakeNodes {
                 node.putAll(Map.of("state", state(host), "version", host.version() + "+2f0cfae3")));
     if (!role.equals("single") && !"gone".equals(node.get("state"))) {
       node.put("history", nextHistory(name));
+      node.put("upgradePending", isUpgradePending());
     }
     return node;
+  }
+
+  private boolean isUpgradePending() {
+    return serving().size() == members.size()
+        && serving().stream().noneMatch(host -> host.version().equals(finalizedVersion));
   }
 
   void reportHistory(String name, String... states) {

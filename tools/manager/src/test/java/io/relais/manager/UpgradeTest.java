@@ -58,6 +58,45 @@ class UpgradeTest {
   }
 
   @Test
+  void an_upgrade_is_finalized_if_the_user_accepts_the_offer() throws IOException {
+    user.installs("a", "b", "c");
+    assertThat(user.runs(group -> group.offerToFinalize(true))).isEmpty();
+    user.runs(user.upgrade("2.0"));
+
+    String output = user.runs(group -> group.offerToFinalize(true));
+
+    assertThat(output).containsSubsequence("cannot roll back", "finalize the upgrade");
+    assertThat(user.nodes.finalizedVersion).isEqualTo("2.0");
+    assertThat(user.runs(ManagedGroup::finalizeUpgrade)).contains("no upgrade to finalize");
+  }
+
+  @Test
+  void an_upgrade_is_finalized_later_if_the_user_declines_or_cannot_be_asked() throws IOException {
+    user.installs("a", "b", "c");
+    user.runs(user.upgrade("2.0"));
+
+    assertThat(user.runs(group -> group.offerToFinalize(false))).contains("manager finalize");
+    assertThat(user.plans(ManagedGroup::finalizeUpgrade)).contains("finalize the upgrade");
+    user.agrees = false;
+    assertThat(user.runs(group -> group.offerToFinalize(true))).contains("manager finalize");
+    user.fails(ManagedGroup::finalizeUpgrade);
+    assertThat(user.nodes.finalizedVersion).isEqualTo("1.0");
+
+    user.agrees = true;
+    user.runs(ManagedGroup::finalizeUpgrade);
+    assertThat(user.nodes.finalizedVersion).isEqualTo("2.0");
+  }
+
+  @Test
+  void an_unfinished_upgrade_cannot_be_finalized() throws IOException {
+    user.installs("a", "b", "c");
+    user.host("c").fatal.add("2.0-");
+    user.fails(user.upgrade("2.0"));
+
+    assertThat(user.fails(ManagedGroup::finalizeUpgrade)).contains("running the same version");
+  }
+
+  @Test
   void a_broken_version_reaches_only_one_node_which_is_rolled_back() throws IOException {
     user.installs("a", "b", "c");
     Group before = user.files.read();

@@ -59,11 +59,10 @@ class CloudGroupTest {
       assertThat(shell.fails("install", "--package", Packages.archive()))
           .contains(
               "create  terraform_data.host[\"lyon-1\"]",
-              "1883 (MQTT)",
               "8883 (MQTT, TLS)",
-              "warning: without TLS",
-              "confirm this plan with --yes");
-      shell.edit(text -> text.replaceFirst("devices: .*", "devices: tls") + Shell.QUICK);
+              "confirm this plan with --yes")
+          .doesNotContain("1883 (MQTT)", "warning: without TLS");
+      shell.edit(text -> text + Shell.QUICK);
       assertThat(hosts.folder().resolve("host-0")).doesNotExist();
 
       interruptAndContinue();
@@ -184,7 +183,7 @@ class CloudGroupTest {
         "echo 'quota exceeded(s): instances_servers has reached its quota (1/1)'; false");
     assertThat(shell.fails("add", "--yes"))
         .contains("(1/1)", "Raise the quota", "manager apply --group lyon --yes");
-    assertThat(shell.works("remove", "--yes"))
+    assertThat(shell.works("remove", "lyon-2", "--yes"))
         .containsOnlyOnce("Destruction complete")
         .containsPattern("lyon-1 +running");
   }

@@ -60,7 +60,7 @@ class LocalGroupTest {
     assertThat(shell.works("add", "--instances", 1)).doesNotContain(password);
     assertThat(shell.works("add")).contains("lyon-3: join the cluster").doesNotContain("restart");
     assertThat(shell.works("remove", "--dry-run")).contains("removes the last one, lyon-3");
-    assertThat(shell.works("remove", "lyon-1"))
+    assertThat(shell.works("remove", "lyon-1", "--yes"))
         .contains("remove lyon-1 from the configuration of lyon-2, lyon-3");
     shell.works("status", "--check");
 

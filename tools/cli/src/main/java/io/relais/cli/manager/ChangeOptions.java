@@ -1,5 +1,6 @@
 package io.relais.cli.manager;
 
+import io.relais.manager.group.InvalidInputException;
 import java.io.Console;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,13 +24,22 @@ final class ChangeOptions {
       description = "How long a node may take to start and catch up (default: ${DEFAULT-VALUE}).")
   int timeout = TIMEOUT_SECONDS;
 
-  /// Asks the user to confirm by typing a name, if there is a terminal.
+  /// Whether a person can respond to a prompt.
+  boolean mayAsk() {
+    return !group.yes && Terminal.console() != null;
+  }
+
+  /// Asks the user to confirm a deletion by typing a name. Without a terminal, only `--yes`
+  /// confirms it.
   void confirm(String consequence, String name) throws IOException {
+    if (group.yes || dryRun) {
+      return;
+    }
     Console console = Terminal.console();
-    if (console != null
-        && !group.yes
-        && !dryRun
-        && !name.equals(console.readLine("%s%nType '%s' to continue: ", consequence, name))) {
+    if (console == null) {
+      throw new InvalidInputException("without a terminal, confirm with --yes. " + consequence);
+    }
+    if (!name.equals(console.readLine("%s%nType '%s' to continue: ", consequence, name))) {
       throw new IOException("The name does not match, so nothing was changed");
     }
   }

@@ -299,6 +299,7 @@ public final class ManagerCommand implements Callable<Integer> {
             group.upgrade(file);
           }
           summarize(group, options);
+          offerToFinalize(group, options);
         });
   }
 
@@ -315,7 +316,25 @@ public final class ManagerCommand implements Callable<Integer> {
         group -> {
           group.upgrade(file);
           summarize(group, options);
+          offerToFinalize(group, options);
         });
+  }
+
+  /// `--yes` does not accept this offer, because a script that upgrades may still want to roll
+  /// back.
+  private void offerToFinalize(ManagedGroup group, ChangeOptions options) throws IOException {
+    resume = options.mayAsk() ? options.command("finalize") : null;
+    alternative = "";
+    group.offerToFinalize(options.mayAsk());
+  }
+
+  @Command(
+      name = "finalize",
+      mixinStandardHelpOptions = true,
+      description =
+          "Finishes a cluster's upgrade and enables its new features. You cannot undo this.")
+  void finalizeUpgrade(@Mixin ChangeOptions options) throws IOException {
+    change(options, ManagedGroup::finalizeUpgrade);
   }
 
   @Command(mixinStandardHelpOptions = true, description = "Adds instances, and installs them.")
@@ -346,7 +365,8 @@ public final class ManagerCommand implements Callable<Integer> {
       @Parameters(
               arity = "0..1",
               paramLabel = "INSTANCE",
-              description = "Instance to remove. Default: the last instance.")
+              description =
+                  "Instance to remove. If you leave it out in a terminal, the prompt proposes the last instance.")
           @Nullable String instance,
       @Option(
               names = "--force",
@@ -359,6 +379,11 @@ public final class ManagerCommand implements Callable<Integer> {
           boolean discardsHistory)
       throws IOException {
     List<Instance> all = options.group.files().read().instances();
+    if (instance == null && !options.dryRun && !options.mayAsk()) {
+      throw new InvalidInputException(
+          "name the instance to remove; the group has "
+              + all.stream().map(Instance::name).collect(Collectors.joining(", ")));
+    }
     String name = instance == null ? all.getLast().name() : instance;
     if (instance == null) {
       spec.commandLine()
@@ -571,9 +596,6 @@ public final class ManagerCommand implements Callable<Integer> {
       throws IOException {
     if (options.group.name == null) {
       throw new InvalidInputException("name the group to destroy with --group");
-    }
-    if (!options.group.yes && !options.dryRun && Terminal.console() == null) {
-      throw new InvalidInputException("without a terminal, confirm with --yes");
     }
     GroupFiles files = options.group.files();
     options.confirm(

@@ -73,7 +73,7 @@ final class NewGroup {
   @Option(
       names = "--devices",
       paramLabel = "tls|plain|both",
-      description = "How devices connect. Default: both for Relais in a cloud, otherwise plain.")
+      description = "How devices connect. Default: tls for Relais in a cloud, otherwise plain.")
   Group.@Nullable Devices devices;
 
   @Mixin DashboardOptions dashboard = new DashboardOptions();
@@ -95,7 +95,7 @@ final class NewGroup {
             dockerVersion,
             ssh.arguments(),
             listen,
-            devices(),
+            devices,
             null,
             null,
             null,
@@ -145,14 +145,5 @@ final class NewGroup {
         });
     return new Group.Terraform(
         module == null ? null : module.toAbsolutePath().normalize().toString(), values);
-  }
-
-  /// Returns the value of `--devices`, which selects TLS listeners, plain listeners or both. If the
-  /// option is absent and the hosting provider's default is TLS only, returns `BOTH`, because
-  /// scripts written before the option existed expect the plain ports too.
-  private Group.@Nullable Devices devices() {
-    return devices == null && Group.defaultDevices(provider(), image) != null
-        ? Group.Devices.BOTH
-        : devices;
   }
 }

@@ -344,7 +344,10 @@ final class GroupScreen {
     Path file = dialogs.askPath(title(files.name(), Text.UPGRADE), Text.ASK_PACKAGE, false);
     deploy(
         Text.UPGRADE,
-        (group, remedies) -> group.upgrade(remedies.file == null ? file : remedies.file));
+        (group, remedies) -> {
+          group.upgrade(remedies.file == null ? file : remedies.file);
+          group.offerToFinalize(true);
+        });
   }
 
   /// Shows the menu for backup, restore and recovery. No dry run comes first, because restore and

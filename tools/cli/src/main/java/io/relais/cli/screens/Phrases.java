@@ -67,6 +67,10 @@ final class Phrases {
       put the backup in place | mettre la sauvegarde en place | poner la copia en su lugar
       recover its data | récupérer ses données | recuperar sus datos
       replace the cluster's CA | remplacer l'AC du cluster | sustituir la CA del clúster
+      finalize the upgrade | finaliser la mise à niveau | finalizar la actualización
+      All instances run the new version. Finalizing the upgrade enables its remaining features and fixes. | Toutes les instances ont la nouvelle version. Finaliser la mise à niveau active ses dernières fonctions et corrections. | Todas las instancias tienen la versión nueva. Finalizar la actualización activa sus funciones y correcciones restantes.
+      Afterwards, you cannot roll back to the previous version. | Ensuite, vous ne pourrez plus revenir à la version précédente. | Después no podrá volver a la versión anterior.
+      The upgrade is not finalized, so some features and fixes are off. When you no longer need a rollback, run %s. | La mise à niveau n'est pas finalisée, donc des fonctions et corrections sont inactives. Quand un retour en arrière n'est plus utile, lancez %s. | La actualización no está finalizada, así que hay funciones y correcciones inactivas. Cuando ya no necesite volver atrás, ejecute %s.
       roll back to the previous release | revenir à l'état précédent | volver al estado anterior
       stop, uninstall, and delete %s | arrêter, désinstaller et supprimer %s | detener, desinstalar y borrar %s
       delete the group's file, keys and backups | supprimer le fichier, les clés et les sauvegardes du groupe | borrar el archivo, las claves y las copias del grupo

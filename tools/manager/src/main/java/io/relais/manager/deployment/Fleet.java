@@ -361,7 +361,7 @@ public final class Fleet {
 
   /// Sends an API request that changes the cluster. Retries for a while, because a cluster rejects
   /// changes during a leader election.
-  private void change(String method, String path, @Nullable Object body) throws IOException {
+  void change(String method, String path, @Nullable Object body) throws IOException {
     var refusal = new AtomicReference<>("");
     boolean isDone =
         steps.await(

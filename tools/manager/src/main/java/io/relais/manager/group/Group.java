@@ -345,6 +345,24 @@ public record Group(
         List.of());
   }
 
+  /// Returns this definition with [#defaultDevices], unless it says how devices connect.
+  public Group withDefaultDevices() {
+    return new Group(
+        provider,
+        terraform,
+        software,
+        image,
+        packageId,
+        dockerVersion,
+        sshOptions,
+        listen,
+        devices == null ? defaultDevices(provider, image) : devices,
+        dashboard,
+        jvmOptions,
+        settings,
+        instances);
+  }
+
   public Group withPackage(@Nullable String id) {
     return new Group(
         provider,
