@@ -105,7 +105,7 @@ export const frame = {
   signInOver: "Your session has expired. Sign in to continue.",
   signInFirst: "This is a new node. Sign in as admin with the password public, then choose your own password.",
   signInElsewhere:
-    "First sign-in? Open this page on the machine that runs the node, or use the password that the node or the manager printed.",
+    "First sign-in? Use the password in the admin-password file of the data directory (/var/lib/relais for a service), or the one that the manager printed. If you started the node in a terminal, open this page on that machine.",
   newPasswordTitle: "Choose a password",
   newPasswordAbout: "This account still has the default password. Choose your own, with at least 8 characters.",
   newPassword: "New password",

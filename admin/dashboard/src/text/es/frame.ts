@@ -107,7 +107,7 @@ export const frame: typeof English = {
   signInFirst:
     "Este nodo es nuevo. Inicie sesión como admin con la contraseña public y luego elija su propia contraseña.",
   signInElsewhere:
-    "¿Es la primera vez? Abra esta página en el equipo donde se ejecuta el nodo, o use la contraseña que le mostró el nodo o el gestor.",
+    "¿Es la primera vez? Use la contraseña del archivo admin-password del directorio de datos (/var/lib/relais para un servicio), o la que mostró el gestor. Si inició el nodo en un terminal, abra esta página en ese equipo.",
   newPasswordTitle: "Elija una contraseña",
   newPasswordAbout:
     "Esta cuenta todavía tiene la contraseña predeterminada. Elija la suya, con 8 caracteres como mínimo.",

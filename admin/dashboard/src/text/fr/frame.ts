@@ -107,7 +107,7 @@ export const frame: typeof English = {
   signInFirst:
     "Ce nœud est nouveau. Connectez-vous en tant que admin avec le mot de passe public, puis choisissez votre propre mot de passe.",
   signInElsewhere:
-    "Première connexion ? Ouvrez cette page sur la machine du nœud, ou utilisez le mot de passe que le nœud ou le gestionnaire a affiché.",
+    "Première connexion ? Utilisez le mot de passe du fichier admin-password du dossier de données (/var/lib/relais pour un service), ou celui que le gestionnaire a affiché. Si vous avez lancé le nœud dans un terminal, ouvrez cette page sur sa machine.",
   newPasswordTitle: "Choisissez un mot de passe",
   newPasswordAbout: "Ce compte a encore le mot de passe par défaut. Choisissez le vôtre, avec au moins 8 caractères.",
   newPassword: "Nouveau mot de passe",

@@ -139,8 +139,11 @@ public final class AdminServer implements AdminListener {
     if (resets != null) {
       resets.apply();
     }
-    boolean loopback = Loopback.isHost(settings.bind().host());
-    firstSignIn = firstSignIn(settings, data, loopback);
+    boolean knownPassword =
+        settings.password() == null
+            && Loopback.isHost(settings.bind().host())
+            && !node.options().isService();
+    firstSignIn = firstSignIn(settings, data, knownPassword);
 
     var proxies = TrustedProxies.of(settings);
     var dashboard = new Dashboard(Dashboard.class.getClassLoader(), proxies, settings.hsts());
@@ -184,7 +187,6 @@ public final class AdminServer implements AdminListener {
             new Measures(broker, node.clock()),
             List.of(topics, queues, members, watches),
             node.clock());
-    boolean knownPassword = loopback && settings.password() == null;
     serve(routes(watches, topics, proxies, knownPassword), proxies, dashboard);
 
     var unused = timer.scheduleWithFixedDelay(this::sweepTraces, 1, 1, TimeUnit.HOURS);
@@ -311,7 +313,7 @@ public final class AdminServer implements AdminListener {
   /// @return instructions for the first sign-in, or null if none are needed because the password is
   ///   already set
   private @Nullable String firstSignIn(
-      AdminConfiguration settings, @Nullable Path data, boolean loopback) throws IOException {
+      AdminConfiguration settings, @Nullable Path data, boolean knownPassword) throws IOException {
     if (!accounts.isFresh()) {
       return null;
     }
@@ -325,7 +327,7 @@ public final class AdminServer implements AdminListener {
           Accounts.FIRST, Role.ADMINISTRATOR, configuredPassword, node.clock().instant());
       return null;
     }
-    if (loopback) {
+    if (knownPassword) {
       return "Within an hour, sign in as 'admin' with the password 'public', then choose your own"
           + " password";
     }

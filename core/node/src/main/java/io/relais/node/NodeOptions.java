@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// @param log a replicated log that the program supplies to several nodes, or null to use the
 ///   configured one
 /// @param hasAdmin whether to serve the dashboard and the REST API
+/// @param isService whether the node starts without a person who would sign in at once. It then
+///   generates the first password of `admin` even on loopback, where other local users could
+///   otherwise sign in first
 /// @param memoryBytes how much of the heap the node may use
 /// @param usesEpoll whether to load Netty's native library, if there is one for this system
 /// @param onLog receives the logging settings (the `log` section) when the API or a reload has
@@ -31,6 +34,7 @@ public record NodeOptions(
     ReplicatedLog.@Nullable Source log,
     HostExtensions extensions,
     boolean hasAdmin,
+    boolean isService,
     long memoryBytes,
     boolean usesEpoll,
     Consumer<LogConfiguration> onLog,

@@ -106,6 +106,7 @@ class FeaturesTest {
             null,
             HostExtensions.NONE,
             false,
+            false,
             64 << 20,
             false,
             _ -> {},

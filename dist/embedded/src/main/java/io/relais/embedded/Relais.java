@@ -112,6 +112,7 @@ public final class Relais implements Broker, AutoCloseable {
                   null,
                   extensions,
                   hasAdmin,
+                  false,
                   memoryBytes,
                   false,
                   unused -> {},

@@ -106,6 +106,19 @@ public final class Relais implements AutoCloseable {
   public static Relais start(
       Loaded given, Extensions extensions, String version, Consumer<Throwable> failed)
       throws IOException {
+    return start(given, extensions, version, false, failed);
+  }
+
+  /// Like [#start(Loaded, Extensions, String, Consumer)].
+  ///
+  /// @param isService see [NodeOptions]
+  public static Relais start(
+      Loaded given,
+      Extensions extensions,
+      String version,
+      boolean isService,
+      Consumer<Throwable> failed)
+      throws IOException {
     return new Relais(
         Node.start(
             given,
@@ -118,6 +131,7 @@ public final class Relais implements AutoCloseable {
                 extensions.log(),
                 HostExtensions.NONE,
                 true,
+                isService,
                 Runtime.getRuntime().maxMemory(),
                 true,
                 StderrLog::follow,

@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: its own thread, until the process exits.
 final class Heartbeat {
+  /// The environment variable with which the image names the file.
+  static final String VARIABLE = "HEARTBEAT_OF_RELAIS";
+
   private static final int PERIOD_SECONDS = 5;
 
   /// A monotonic clock that a shell script can read.
@@ -30,7 +33,7 @@ final class Heartbeat {
 
   /// Starts the heartbeat. Does nothing outside the Docker image.
   static void start(BooleanSupplier isReady) {
-    String file = System.getenv("HEARTBEAT_OF_RELAIS");
+    String file = System.getenv(VARIABLE);
     if (file != null) {
       Executors.newSingleThreadScheduledExecutor(
               Thread.ofPlatform().name("relais-heartbeat").daemon().factory())

@@ -50,6 +50,7 @@ final class NodeProcess {
             loaded,
             Relais.Extensions.NONE,
             Version.withCommit(),
+            Supervision.isService(System.getenv(), ProcessHandle.current().pid()),
             cause -> {
               // Halt at once if the failure happens during startup, because the startup would
               // otherwise wait forever for the failed store.

@@ -15,8 +15,8 @@ public record AdminConfiguration(
             value =
                 "Initial password of the `admin` account, at least 8 characters. Set it with the"
                     + " environment variable RELAIS_ADMIN_PASSWORD. By default, on loopback you sign in as"
-                    + " `admin` with the password `public` and then choose your own; on other addresses the"
-                    + " node generates a password and writes it to `admin-password` in the data directory.",
+                    + " `admin` with the password `public` and then choose your own; as a service, in the image"
+                    + " or on other addresses, the node generates a password and writes it to `admin-password` in the data directory.",
             secret = true)
         @Nullable String password,
     @Key("Certificates. If you set them, the node serves HTTPS only.")

@@ -28,7 +28,10 @@ class InstallTest {
     try (Hosts hosts = Hosts.start(1)) {
       Host host = hosts.host(0);
       download(host, Packages.deb());
-      host.run(documented("install", "Debian and Ubuntu"));
+      assertThat(host.run(documented("install", "Debian and Ubuntu")))
+          .contains("sudo cat /var/lib/relais/admin-password");
+      assertThatThrownBy(() -> host.run("RELAIS_PASSWORD=public relais ctl nodes"))
+          .hasMessageContaining("Wrong account or password");
       assertThat(host.run("systemctl is-active relais; ps -o user= -C java"))
           .isEqualTo("active\nrelais");
       assertThat(host.run("systemd-analyze verify relais.service")).isEmpty();
@@ -45,7 +48,9 @@ class InstallTest {
       host.run(
           "export RELAIS_PASSWORD=secret-of-the-test RELAIS_NEW_PASSWORD=secret-of-the-test\n"
               + documented("home", "As a service")
-                  .replace("relais ctl password", "RELAIS_PASSWORD=public relais ctl password"));
+                  .replace(
+                      "relais ctl password",
+                      "RELAIS_PASSWORD=$(cat /var/lib/relais/admin-password) relais ctl password"));
       Path ca = Files.writeString(folder.resolve("ca"), host.run("cat /etc/relais/certs/ca.crt"));
       String device =
           " -h " + host + " -p 8883 --cafile " + ca + " -u sensor -P secret-of-the-test -t door";
@@ -99,7 +104,7 @@ class InstallTest {
       host.run(
           """
           export RELAIS_NEW_PASSWORD=secret-of-the-test
-          RELAIS_PASSWORD=public relais ctl password
+          RELAIS_PASSWORD=$(cat /var/lib/relais/admin-password) relais ctl password
           echo 'telemetry: { rules: { plant: { filter: plant } } }' >>/etc/relais/relais.yaml
           systemctl reload relais
           """);

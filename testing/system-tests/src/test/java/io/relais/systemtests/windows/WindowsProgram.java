@@ -93,6 +93,7 @@ final class WindowsProgram {
             null,
             HostExtensions.NONE,
             true,
+            false,
             256 << 20,
             false,
             _ -> {},
