@@ -54,6 +54,18 @@ public final class StoreEndpoints {
             "Show whether backups reveal the stored secrets, and which secrets are missing")
         .gives(StoredSecrets.class)
         .handler(unused -> node.secrets().status());
+    operations
+        .put(
+            "/api/v1/store/secrets/key-copy",
+            Role.ADMINISTRATOR,
+            "Confirm that you have a copy of the encryption key for secrets, which clears the"
+                + " `secret-key-not-copied` alarm")
+        .does(this::confirmKeyCopy);
+  }
+
+  private void confirmKeyCopy(Call call) {
+    node.secrets().confirmCopy();
+    node.api().audit().note(call, null, null);
   }
 
   private static String passphrase(Call call) {

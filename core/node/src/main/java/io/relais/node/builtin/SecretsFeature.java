@@ -44,7 +44,7 @@ public final class SecretsFeature implements Feature {
         new SecretsWatch(
             secrets, () -> context.broker().documentChanges().note(Revisions.COLLECTION));
     worker = Worker.platform("secrets", watch);
-    context.alarms(List.of(SecretsWatch.MISSING), watch::troubles);
+    context.alarms(List.of(SecretsWatch.MISSING, SecretsWatch.NOT_COPIED), watch::troubles);
     context.on(Stage.OPENING, worker::start);
   }
 

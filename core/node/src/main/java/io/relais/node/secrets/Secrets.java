@@ -2,7 +2,7 @@ package io.relais.node.secrets;
 
 import static io.relais.broker.control.SecretFields.isMissing;
 import static io.relais.storage.ClusterFormats.FOURTH;
-import static java.util.Objects.requireNonNullElse;
+import static io.relais.storage.ClusterFormats.NINTH;
 
 import io.relais.api.Json;
 import io.relais.api.StoredSecrets;
@@ -67,6 +67,7 @@ public final class Secrets {
   private final KeyExchange exchange;
   private final Supplier<@Nullable Boolean> keyInBackups;
   private final DocumentCollection<CurrentKey> keys;
+  private final DocumentCollection<KeyMove> moves;
   private final List<Protected<?>> collections = new CopyOnWriteArrayList<>();
   private volatile @Nullable CurrentKey initial;
 
@@ -75,8 +76,7 @@ public final class Secrets {
   private volatile Map<String, List<StoredSecret>> scanned = Map.of();
 
   /// @param keyInBackups supplies the operator's choice of whether backups contain the encryption
-  ///   key. It supplies null if the operator has not chosen, in which case the key stays where it
-  ///   is
+  ///   key. It supplies null if the operator has not chosen, see [#isDueToLeaveStore]
   public Secrets(
       DocumentStore store,
       Keyring keyring,
@@ -87,6 +87,7 @@ public final class Secrets {
     this.exchange = exchange;
     this.keyInBackups = keyInBackups;
     keys = new DocumentCollection<>(store, CurrentKey.COLLECTION, CurrentKey.class);
+    moves = new DocumentCollection<>(store, KeyMove.COLLECTION, KeyMove.class);
   }
 
   /// Records that the key is to be kept outside the store, and therefore out of backups, unless the
@@ -146,17 +147,32 @@ public final class Secrets {
   }
 
   private Place wantedPlace(CurrentKey current) {
+    Boolean chosen = keyInBackups.get();
     boolean isInStore =
         keyring.configured() == null
-            && requireNonNullElse(keyInBackups.get(), current.place() == Place.STORE);
+            && (chosen == null
+                ? current.place() == Place.STORE && !isDueToLeaveStore(current)
+                : chosen);
     if (isInStore) {
       return Place.STORE;
     }
     return current.place() == Place.OUTSIDE ? Place.OUTSIDE : Place.MOVED_OUTSIDE;
   }
 
+  /// Whether a key in the store moves out although the operator has not asked for that. In a
+  /// cluster, the move waits until the upgrade is finalized, because earlier versions raise no
+  /// alarm about it. The move happens only once. Otherwise, if only some nodes set
+  /// `key-in-backups`, each change of the leader would add a key.
+  private boolean isDueToLeaveStore(CurrentKey current) {
+    KeyMove move = moves.get(KeyMove.ID);
+    return store.hasFormat(NINTH) && (move == null || Objects.equals(move.fromId(), current.id()));
+  }
+
   /// Switches to a new encryption key. This also happens when the key is to move out of the store,
   /// because old backups contain the old key, which could otherwise decrypt all later backups.
+  ///
+  /// Both keys are on the disks of a majority before the store gives up the old key, so the secrets
+  /// stay readable wherever the switch is interrupted.
   private EncryptionKey changeKey(CurrentKey current) {
     Place place = wantedPlace(current);
     EncryptionKey key =
@@ -167,6 +183,12 @@ public final class Secrets {
       // unused keys
       share(List.of());
       share(current.key() == null ? List.of(key.text) : List.of(current.key(), key.text));
+    }
+    if (current.place() == Place.STORE
+        && place != Place.STORE
+        && keyring.configured() == null
+        && keyInBackups.get() == null) {
+      var unused = moves.create(KeyMove.ID, new KeyMove(current.id(), null));
     }
     var next = new CurrentKey(place, key.id, place == Place.STORE ? key.text : null);
     String stored = store.texts(CurrentKey.COLLECTION).get(CurrentKey.ID);
@@ -219,9 +241,11 @@ public final class Secrets {
     return Objects.hash(
         collections.stream().map(documents -> store.texts(documents.collection)).toList(),
         store.texts(CurrentKey.COLLECTION),
+        store.texts(KeyMove.COLLECTION),
         keyring.texts(),
         keyInBackups.get(),
         store.hasFormat(FOURTH),
+        store.hasFormat(NINTH),
         store.leads(),
         store.hasQuorum());
   }
@@ -314,6 +338,38 @@ public final class Secrets {
             .filter(Objects::nonNull)
             .sorted()
             .toList());
+  }
+
+  /// Whether Relais has moved the key out of the store on its own, and the operator has not
+  /// confirmed a copy of the key that this node now has in its data directory.
+  boolean awaitsCopy() {
+    KeyMove move = moves.get(KeyMove.ID);
+    CurrentKey current = current();
+    return move != null
+        && current.place() != Place.STORE
+        && keyring.configured() == null
+        && !current.isMissingIn(keyring)
+        && !Objects.equals(move.copiedId(), current.id());
+  }
+
+  /// Records that the operator has a copy of the current encryption key.
+  ///
+  /// @throws ApiException if a copy of this node's key file cannot contain that key
+  public synchronized void confirmCopy() {
+    CurrentKey current = current();
+    if (current.place() == Place.STORE) {
+      throw ApiException.conflict(
+          "The encryption key is in the store, so backups contain it, and there is no key to copy");
+    }
+    if (current.isMissingIn(keyring)) {
+      throw ApiException.conflict(
+          "This node lacks the current encryption key. Copy %s from another node, and confirm the copy there"
+              .formatted(DataDirectory.SECRET_KEY));
+    }
+    KeyMove move = moves.get(KeyMove.ID);
+    if (move != null) {
+      moves.put(KeyMove.ID, new KeyMove(move.fromId(), current.id()));
+    }
   }
 
   /// Whether the store's files may still contain an earlier encryption key or plaintext secrets,

@@ -6,6 +6,7 @@ import io.relais.node.feature.Trouble;
 import io.relais.runtime.Worker;
 import io.relais.runtime.problem.ApiException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: the `relais-secrets` thread. Any thread may call [#troubles].
 public final class SecretsWatch implements Worker.Task {
   public static final AlarmKind MISSING = AlarmKind.critical("secrets-missing");
+  public static final AlarmKind NOT_COPIED = AlarmKind.warning("secret-key-not-copied");
 
   private static final Logger LOG = LoggerFactory.getLogger(SecretsWatch.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
@@ -28,6 +30,7 @@ public final class SecretsWatch implements Worker.Task {
   private int keys;
   private boolean hasWarned;
   private volatile List<String> missing = List.of();
+  private volatile boolean awaitsCopy;
 
   /// @param refresh called when the node has gained an encryption key, to reload the secrets that
   ///   it could not decrypt before
@@ -54,6 +57,7 @@ public final class SecretsWatch implements Worker.Task {
     }
     StoredSecrets status = secrets.status();
     missing = status.missing();
+    awaitsCopy = status.any() && secrets.awaitsCopy();
     if (status.any() && status.keyInBackups() && !hasWarned) {
       hasWarned = true;
       LOG.warn(StoredSecrets.READABLE);
@@ -62,14 +66,25 @@ public final class SecretsWatch implements Worker.Task {
   }
 
   public List<Trouble> troubles() {
+    List<Trouble> troubles = new ArrayList<>();
     List<String> names = missing;
-    return names.isEmpty()
-        ? List.of()
-        : List.of(
-            new Trouble(
-                MISSING,
-                null,
-                "this node lacks the key for these secrets. Restart it with secrets.key-file, or enter them again: "
-                    + String.join(", ", names)));
+    if (!names.isEmpty()) {
+      troubles.add(
+          new Trouble(
+              MISSING,
+              null,
+              "this node lacks the key for these secrets. Restart it with secrets.key-file, or enter them again: "
+                  + String.join(", ", names)));
+    }
+    if (awaitsCopy) {
+      troubles.add(
+          new Trouble(
+              NOT_COPIED,
+              null,
+              "backups no longer contain the key for the stored secrets, so a restore needs that key. Copy secret.key"
+                  + " from the data directory to another machine, or give your backups a passphrase. Then run"
+                  + " `relais ctl secrets confirm-copy`"));
+    }
+    return troubles;
   }
 }

@@ -27,8 +27,8 @@ public record SecretsConfiguration(
         @Nullable Path keyFile,
     @Key(
             "Whether the encryption key is kept in the store, and therefore included in backups and"
-                + " exports. If unset, the previous choice stays in effect. The initial value is `false`, or `true` in some"
-                + " [upgraded installations](backup-and-upgrade.md#remove-the-encryption-key-from-backups).")
+                + " exports. If unset, the key is kept out of the store, and a key that is in the store"
+                + " [moves out once](backup-and-upgrade.md#remove-the-encryption-key-from-backups).")
         @Applies(Effect.NOW)
         @NewKey(4)
         @Nullable Boolean keyInBackups) {

@@ -113,6 +113,7 @@ class RightsTest {
       GET store/backup | administrator | store:read
       POST store/backup | administrator | no scopes
       GET store/secrets | administrator | store:read
+      PUT store/secrets/key-copy | administrator | store:write
       GET acme | viewer | acme:read
       POST acme/renew | administrator | acme:write
       GET bans | operator | bans:read

@@ -37,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// secrets.
 class SecretsTest {
   private static final String PASSPHRASE = "{\"passphrase\": \"four words or more\"}";
+  private static final String KEY_COPY = "/api/v1/store/secrets/key-copy";
+  private static final String NOT_COPIED = "secret-key-not-copied";
 
   @TempDir private Path folder;
   @AutoClose private final StandIns services = new StandIns();
@@ -271,12 +273,69 @@ class SecretsTest {
   }
 
   @Test
-  void backups_of_an_upgraded_installation_contain_the_key_until_the_operator_excludes_it()
+  void an_upgrade_moves_the_key_out_of_backups_and_raises_an_alarm_until_a_copy_is_confirmed()
       throws IOException {
-    Api api;
+    Api api = storeDataOfVersion1();
+    String oldKey;
+    try (var relais = start("data", "secrets.key-in-backups=true")) {
+      Api restartedApi = api.on(relais);
+      restartedApi.delete("/api/v1/channels/old").is(204);
+      var documents = relais.administration().store().documents();
+      soon(() -> assertThat(documents.get("channels", "phone")).doesNotContain("right-token"));
+      oldKey = Json.MAPPER.readTree(documents.get("secrets", "key")).get("key").asString();
+      StoreFiles.restore(backUp(relais, restartedApi, null), folder.resolve("copy"));
+      assertThat(restartedApi.put(KEY_COPY, "").is(409).text("detail")).contains("in the store");
+    }
+
+    try (var relais = start("data");
+        var program =
+            new WarmProgram(folder, Map.of("RELAIS_KEY", requireNonNull(api.token())), null)) {
+      Api restartedApi = api.on(relais);
+      soon(() -> assertThat(alarms(restartedApi)).contains(NOT_COPIED, "secret.key"));
+      assertThat(contents(backUp(relais, restartedApi, null)))
+          .doesNotContain("right-token", "PLANTED", oldKey)
+          .doesNotContain(key("data").lines().toList());
+      assertThat(channelWorks(restartedApi)).isTrue();
+
+      String url = "--url=http://127.0.0.1:" + relais.api().getPort();
+      WarmProgram.Ended confirmed =
+          program.run(List.of("ctl", "secrets", "confirm-copy", url), Duration.ofMinutes(2));
+
+      assertThat(confirmed.code()).as("%s", confirmed).isZero();
+      soon(() -> assertThat(alarms(restartedApi)).doesNotContain(NOT_COPIED));
+      assertThat(restartedApi.get("/api/v1/audit").body()).contains("store/secrets/key-copy");
+    }
+    try (var relais = start("copy")) {
+      assertThat(channelWorks(api.on(relais))).isTrue();
+    }
+  }
+
+  @Test
+  void an_upgrade_leaves_the_key_in_the_store_if_that_was_set_through_the_api() {
+    Api api = storeDataOfVersion1();
     try (var relais = start("data")) {
-      api = Api.ready(relais);
-      // Recreate the stored data that version 1.0.0 leaves behind.
+      soon(() -> assertThat(alarms(api.on(relais))).contains(NOT_COPIED));
+
+      change(api.on(relais), "'secrets.key-in-backups': true");
+
+      soon(() -> assertThat(alarms(api.on(relais))).doesNotContain(NOT_COPIED));
+      relais.administration().submit(new Command.DropDocument("secret-key-move", "move")).join();
+    }
+
+    try (var relais = start("data")) {
+      assertThat(channelWorks(api.on(relais))).isTrue();
+    }
+    try (var relais = start("data")) {
+      assertThat(api.on(relais).get("/api/v1/store/secrets").get("keyInBackups").asBoolean())
+          .isTrue();
+      assertThat(relais.administration().store().documents().all("secret-key-move")).isEmpty();
+    }
+  }
+
+  /// Recreates the stored data that version 1.0.0 leaves behind.
+  private Api storeDataOfVersion1() {
+    try (var relais = start("data")) {
+      Api api = Api.ready(relais);
       Stream.of(
               new Command.DropDocument("installation", "generation"),
               new Command.DropDocument("secrets", "key"),
@@ -287,28 +346,12 @@ class SecretsTest {
                   channel(", 'name': 'phone', 'insecure': false, 'secret': 'right-token'")),
               new Command.PutDocument("channels", "old", false, channel(", 'secret': 'PLANTED'")))
           .forEach(change -> relais.administration().submit(change).join());
+      return api;
     }
-    try (var relais = start("data")) {
-      Api restartedApi = api.on(relais);
-      restartedApi.delete("/api/v1/channels/old").is(204);
-      var documents = relais.administration().store().documents();
-      soon(() -> assertThat(documents.get("channels", "phone")).doesNotContain("right-token"));
-      String oldKey = Json.MAPPER.readTree(documents.get("secrets", "key")).get("key").asString();
-      StoreFiles.restore(backUp(relais, restartedApi, null), folder.resolve("copy"));
+  }
 
-      change(restartedApi, "'secrets.key-in-backups': false");
-
-      soon(
-          () ->
-              assertThat(restartedApi.get("/api/v1/store/secrets").get("keyInBackups").asBoolean())
-                  .isFalse());
-      assertThat(contents(backUp(relais, restartedApi, null)))
-          .doesNotContain("right-token", "PLANTED", oldKey);
-      assertThat(channelWorks(restartedApi)).isTrue();
-    }
-    try (var relais = start("copy")) {
-      assertThat(channelWorks(api.on(relais))).isTrue();
-    }
+  private static String alarms(Api api) {
+    return api.get("/api/v1/alarms").is(200).body();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.relais.server.store.StoreFiles;
 import io.relais.storage.DataDirectory;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.systemtests.home.StandIns;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Transcript;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 /// Checks that nodes of this build can read all the data that each earlier release stored.
 class StoredDataTest {
   private static final String SAMPLES = "io.relais.systemtests.releases.Sample#";
+  private static final String NOT_COPIED = "secret-key-not-copied";
 
   /// Response fields that are not compared, because their values depend on when the request is
   /// made.
@@ -68,6 +70,52 @@ class StoredDataTest {
 
     Contents.assertSame(data, sample);
     assertAllDataIsIntact(sample, false);
+  }
+
+  @Test
+  @Tag("cluster")
+  void a_cluster_from_before_1_1_moves_its_key_out_of_backups_when_it_is_finalized()
+      throws IOException {
+    var sample = new Sample("b4ad7f43", Sample.Kind.CLUSTER);
+    sample.unpack(cluster.home());
+    cluster.embed();
+    sample.start(cluster);
+    String channel = "{'type': 'ntfy', 'url': '%s', 'to': 'a', 'secret': 'token'}";
+    try (var services = new StandIns()) {
+      cluster
+          .api("n1")
+          .put("/api/v1/channels/phone", Api.json(channel.formatted(services.url())))
+          .is(204);
+      assertThat(data.resolve(DataDirectory.SECRET_KEY)).doesNotExist();
+
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> cluster.api("n1").put("/api/v1/cluster/finalize", "").is(204));
+
+      for (String node : sample.names()) {
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(
+                () -> {
+                  JsonNode secrets =
+                      cluster.api(node).get("/api/v1/store/secrets").is(200).content();
+                  assertThat(secrets.get("keyInBackups").asBoolean()).isFalse();
+                  assertThat(secrets.get("missing")).isEmpty();
+                  assertThat(cluster.api(node).get("/api/v1/alarms").body()).contains(NOT_COPIED);
+                  assertThat(cluster.home().resolve(node).resolve(DataDirectory.SECRET_KEY))
+                      .hasSameTextualContentAs(data.resolve(DataDirectory.SECRET_KEY));
+                });
+      }
+      cluster.api("n2").put("/api/v1/store/secrets/key-copy", "").is(204);
+      for (String node : sample.names()) {
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(
+                () ->
+                    assertThat(cluster.api(node).get("/api/v1/alarms").body())
+                        .doesNotContain(NOT_COPIED));
+      }
+    }
   }
 
   @ParameterizedTest

@@ -30,6 +30,7 @@ public final class CtlCommand implements Callable<Integer> {
           ClusterCommands.class,
           NodeCommands.Listeners.class,
           AcmeCommands.class,
+          SecretsCommands.class,
           DeviceCommands.class,
           CustomDeviceCommands.class,
           ClientCommands.Clients.class,
@@ -124,7 +125,15 @@ public final class CtlCommand implements Callable<Integer> {
           new Group(
               "Nodes and configuration",
               List.of(
-                  "nodes", "cluster", "listeners", "acme", "config", "rewrite", "apply", "export")),
+                  "nodes",
+                  "cluster",
+                  "listeners",
+                  "acme",
+                  "secrets",
+                  "config",
+                  "rewrite",
+                  "apply",
+                  "export")),
           new Group("Other", List.of("help")));
 
   @Spec CommandSpec spec = CommandSpec.create();
