@@ -1,12 +1,12 @@
 import type { JSX } from "preact";
-import { Bell, ChartLine, Check } from "lucide";
+import { Bell, ChartLine, Check, KeyRound } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
 import type { Alarm } from "../../api/types";
 import { useAction } from "../../api/use";
 import { t } from "../../text";
 import { dateTime, duration } from "../../text/format";
-import { Badge, Button, cut, Problem, Select } from "../../ui";
+import { Badge, Button, confirm, cut, Problem, Select } from "../../ui";
 import { addressOf } from "../telemetry/view";
 import { reading } from "./readings";
 
@@ -35,6 +35,16 @@ export function hasSeparateSubject(of: Alarm): boolean {
   return !!of.subject && !of.watch && of.name !== "node-gone";
 }
 
+function confirmKeyCopy(): Promise<boolean> {
+  const words = t().system;
+  return confirm({
+    title: words.keyCopyTitle,
+    text: words.keyCopyText,
+    verb: words.keyCopyConfirm,
+    act: () => call("PUT /store/secrets/key-copy"),
+  });
+}
+
 export function AlarmActions({ of, onChange }: { of: Alarm; onChange: () => void }): JSX.Element {
   const words = t().notifications;
   const path = { id: of.id };
@@ -51,6 +61,11 @@ export function AlarmActions({ of, onChange }: { of: Alarm; onChange: () => void
       {of.watch && (
         <Button small icon={ChartLine} href={addressOf({ charts: [of.watch.series] })}>
           {t().boards.kinds.chart}
+        </Button>
+      )}
+      {may("administrator") && of.name === "secret-key-not-copied" && !of.clearedAt && (
+        <Button small icon={KeyRound} onClick={() => void confirmKeyCopy().then(onChange)}>
+          {t().system.keyCopyConfirm}
         </Button>
       )}
       {may("operator") && !of.acknowledgedBy && !of.clearedAt && (

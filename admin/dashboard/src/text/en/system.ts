@@ -250,6 +250,7 @@ export const system = {
     "control-characters": "A client sends control characters",
     "bridge-failing": "A bridge is failing",
     "acme-failing": "A certificate request has failed",
+    "secret-key-not-copied": "Keep a copy of the encryption key for stored secrets",
     "secrets-missing": "The encryption key for stored secrets is missing",
     "channel-failing": "A notification channel is failing",
     "webhook-failing": "A webhook is failing",
@@ -314,6 +315,10 @@ export const system = {
   backupDownload: "Download a backup",
   backupBusy: "The node is writing the backup…",
   backupDone: (size: string) => `Saved ${size}.`,
+  keyCopyConfirm: "Confirm the copy",
+  keyCopyTitle: "Do you have a copy of the encryption key?",
+  keyCopyText:
+    "Backups no longer contain this key. Without a copy of secret.key from the data directory, or a backup with a passphrase, you must enter all stored passwords and tokens again after a restore.",
   backupReveals:
     "Backups contain the encryption key, so anyone with a backup can read the stored passwords and tokens. Set secrets.key-in-backups to false to prevent this.",
   passphrase: "Passphrase",

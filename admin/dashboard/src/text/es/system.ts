@@ -254,6 +254,7 @@ export const system: typeof English = {
     "control-characters": "Un cliente envía caracteres de control",
     "bridge-failing": "Un puente está fallando",
     "acme-failing": "La solicitud de un certificado ha fallado",
+    "secret-key-not-copied": "Guarde una copia de la clave de cifrado de los secretos",
     "secrets-missing": "Falta la clave de cifrado de los secretos",
     "channel-failing": "Un canal de notificación está fallando",
     "webhook-failing": "Un webhook está fallando",
@@ -318,6 +319,10 @@ export const system: typeof English = {
   backupDownload: "Descargar una copia de seguridad",
   backupBusy: "El nodo está escribiendo la copia…",
   backupDone: (size) => `Se han guardado ${size}.`,
+  keyCopyConfirm: "Confirmar la copia",
+  keyCopyTitle: "¿Tiene una copia de la clave de cifrado?",
+  keyCopyText:
+    "Las copias de seguridad ya no contienen esta clave. Sin una copia de secret.key del directorio de datos, o una copia de seguridad con frase de contraseña, tendrá que volver a introducir todas las contraseñas y tokens tras una restauración.",
   backupReveals: "Quien tenga una copia puede leer las contraseñas y los tokens guardados. Para evitarlo, ponga secrets.key-in-backups en false en la configuración.",
   passphrase: "Frase de contraseña",
   passphraseHint: "Con al menos 12 caracteres aquí, la copia incluye la clave de cifrado de sus contraseñas y tokens. Si no, conserve secret.key del directorio de datos, o introdúzcalos de nuevo tras restaurar.",

@@ -254,6 +254,7 @@ export const system: typeof English = {
     "control-characters": "Un client envoie des caractères de contrôle",
     "bridge-failing": "Un pont est en échec",
     "acme-failing": "Une demande de certificat a échoué",
+    "secret-key-not-copied": "Gardez une copie de la clé de chiffrement des secrets",
     "secrets-missing": "La clé de chiffrement des secrets est absente",
     "channel-failing": "Un canal de notification est en échec",
     "webhook-failing": "Un webhook est en échec",
@@ -319,6 +320,10 @@ export const system: typeof English = {
   backupDownload: "Télécharger une sauvegarde",
   backupBusy: "Le nœud écrit la sauvegarde…",
   backupDone: (size) => `${size} enregistrés.`,
+  keyCopyConfirm: "Confirmer la copie",
+  keyCopyTitle: "Avez-vous une copie de la clé de chiffrement ?",
+  keyCopyText:
+    "Les sauvegardes ne contiennent plus cette clé. Sans copie de secret.key du dossier de données, ni sauvegarde avec phrase secrète, vous devrez saisir à nouveau tous les mots de passe et jetons après une restauration.",
   backupReveals: "Quiconque a une sauvegarde peut lire les mots de passe et les jetons enregistrés. Pour l’éviter, mettez secrets.key-in-backups à false dans la configuration.",
   passphrase: "Phrase secrète",
   passphraseHint: "Avec au moins 12 caractères ici, la sauvegarde contient la clé de chiffrement de vos mots de passe et jetons. Sinon, gardez une copie de secret.key du dossier de données, ou saisissez-les à nouveau après une restauration.",
