@@ -172,7 +172,7 @@ export const access = {
     remove: (username: string) => `Remove ${username}`,
     changeTitle: (username: string) => `Edit ${username}`,
     newPassword: "New password",
-    newPasswordHint: "Leave empty to keep the current password.",
+    newPasswordHint: "Leave empty to keep the current password. A new password disconnects the user’s clients.",
     passwordHint: "At least 8 characters",
     groupsHint: "One group per line. Access rules can match groups. Changes take effect immediately.",
     removeTitle: "Remove this user?",

@@ -169,7 +169,7 @@ export const access: typeof English = {
     remove: (username) => `Eliminar ${username}`,
     changeTitle: (username) => `Editar ${username}`,
     newPassword: "Contraseña nueva",
-    newPasswordHint: "Déjelo vacío para conservar la contraseña.",
+    newPasswordHint: "Déjelo vacío para conservar la contraseña. Una contraseña nueva desconecta los clientes de este usuario.",
     passwordHint: "8 caracteres como mínimo",
     groupsHint: "Un grupo por línea. Las reglas se pueden aplicar a grupos. Los cambios se aplican al instante.",
     removeTitle: "¿Eliminar este usuario?",

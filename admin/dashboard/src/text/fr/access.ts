@@ -171,7 +171,7 @@ export const access: typeof English = {
     remove: (username) => `Supprimer ${username}`,
     changeTitle: (username) => `Modifier ${username}`,
     newPassword: "Nouveau mot de passe",
-    newPasswordHint: "Laissez vide pour garder le mot de passe.",
+    newPasswordHint: "Laissez vide pour garder le mot de passe. Un nouveau mot de passe déconnecte les clients de cet utilisateur.",
     passwordHint: "Au moins 8 caractères",
     groupsHint:
       "Un groupe par ligne. Les règles peuvent s’appliquer à des groupes. Les changements prennent effet aussitôt.",

@@ -154,6 +154,12 @@ public final class AccessControl {
     eachConnection(connection -> connection.admission().onUsersChanged(changed));
   }
 
+  /// Disconnects the clients whose user, password, authentication source, certificate or pre-shared
+  /// key is no longer valid.
+  public void recheckCredentials() {
+    eachConnection(connection -> connection.admission().onCredentials());
+  }
+
   /// Whether a client may subscribe to a filter even if it may read only some of the matching
   /// topics. This applies only to filters without a prefix such as `$share`.
   public boolean narrowsFilters() {

@@ -288,6 +288,16 @@ public final class Broker implements AutoCloseable {
     listener.listener().identifyAs(services.store().node());
     listener
         .listener()
+        .onCredentialsChanged(
+            () ->
+                eachConnection(
+                    connection -> {
+                      if (connection.via() == listener) {
+                        connection.admission().onCredentials();
+                      }
+                    }));
+    listener
+        .listener()
         .admitAnyOriginIf(
             () ->
                 ANY_ORIGIN_WITH_PASSWORD.resolve(

@@ -226,7 +226,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     closedAfter.add(rehashing);
     sources.rehashBy(rehashing);
     sources.acceptScram(new DecoySalts(store.documents(), administration::submit));
-    sources.onRemoved(administration.access()::onUsersChanged);
+    sources.onChange(administration.access()::recheckCredentials);
     listeners =
         new Listeners(
             broker, clock, options.extensions().tls(), startup.loaded().schema().plugins());

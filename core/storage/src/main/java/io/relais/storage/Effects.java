@@ -87,7 +87,7 @@ public interface Effects {
   /// A session has ended while its client was disconnected.
   void ended(String clientId);
 
-  /// A user was removed, or the user's groups have changed.
+  /// A user was removed, or the user's password or groups have changed.
   void userChanged(String username);
 
   /// A stored object of this collection, such as an account or an API key, was written or removed.

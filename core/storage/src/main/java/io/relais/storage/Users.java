@@ -26,10 +26,24 @@ public final class Users {
     }
   }
 
+  /// The password of a user.
+  ///
+  /// @param originalHash identifies the password: its hash when it was set, or when the node
+  ///   started. Rehashing does not change this value. It is only compared with the logins of this
+  ///   node's clients, so it is not stored and may differ between nodes
+  public record Password(String hash, String originalHash) {
+    @Override
+    public String toString() {
+      return "Password"; // keeps the hashes out of logs
+    }
+  }
+
+  private record Entry(Kept user, String originalHash) {}
+
   private static final int OVERHEAD_BYTES = 200;
   private static final int GROUP_BYTES = 40;
 
-  private final ConcurrentSkipListMap<String, Kept> byName = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<String, Entry> byName = new ConcurrentSkipListMap<>();
   private final Batch batch;
   private final Usage usage;
   private final Effects effects;
@@ -45,18 +59,32 @@ public final class Users {
     tables.each(
         Keys.USER,
         "users",
-        (key, value) -> keep(Restoration.text(key), Records.user(new ByteReader(value))));
+        (key, value) -> {
+          Kept user = Records.user(new ByteReader(value));
+          keep(Restoration.text(key), new Entry(user, user.passwordHash()));
+        });
+  }
+
+  private @Nullable Kept find(String username) {
+    Entry entry = byName.get(username);
+    return entry == null ? null : entry.user;
+  }
+
+  /// @return null if the user does not exist
+  public @Nullable Password password(String username) {
+    Entry entry = byName.get(username);
+    return entry == null ? null : new Password(entry.user.passwordHash(), entry.originalHash);
   }
 
   /// @return null if the user does not exist
   public @Nullable String passwordHash(String username) {
-    Kept user = byName.get(username);
+    Kept user = find(username);
     return user == null ? null : user.passwordHash();
   }
 
   /// @return the groups in their original order; empty if the user does not exist
   public List<String> groups(String username) {
-    Kept user = byName.get(username);
+    Kept user = find(username);
     return user == null ? List.of() : user.groups();
   }
 
@@ -72,11 +100,11 @@ public final class Users {
   Outcome put(Command.PutUser c) {
     return c.isNew() && byName.containsKey(c.username())
         ? new Outcome.Found(true)
-        : put(c.username(), new Kept(c.passwordHash(), c.groups()));
+        : put(c.username(), new Kept(c.passwordHash(), c.groups()), false);
   }
 
   Outcome change(Command.ChangeUser c) {
-    Kept before = byName.get(c.username());
+    Kept before = find(c.username());
     if (before == null || c.ofHash() != null && !c.ofHash().equals(before.passwordHash())) {
       return new Outcome.Found(false);
     }
@@ -84,26 +112,34 @@ public final class Users {
         c.username(),
         new Kept(
             c.passwordHash() == null ? before.passwordHash() : c.passwordHash(),
-            c.groups() == null ? before.groups() : c.groups()));
+            c.groups() == null ? before.groups() : c.groups()),
+        c.ofHash() != null);
   }
 
-  private Outcome put(String username, Kept user) {
-    Kept before = byName.get(username);
+  private Outcome put(String username, Kept user, boolean isRehash) {
+    Entry before = byName.get(username);
     if (!hasRoomFor(growth(username, user))) {
       return Usage.noMemoryFor("users");
     }
-    keep(username, user);
+    String hash = user.passwordHash();
+    String originalHash =
+        before != null && (isRehash || hash.equals(before.user.passwordHash()))
+            ? before.originalHash
+            : hash;
+    keep(username, new Entry(user, originalHash));
     Keys.text(batch.key, Keys.USER, username);
     Records.user(batch.value.clear(), user);
     batch.put();
-    if (before != null && !before.groups().equals(user.groups())) {
+    if (before != null
+        && (!before.originalHash.equals(originalHash)
+            || !before.user.groups().equals(user.groups()))) {
       effects.userChanged(username);
     }
     return new Outcome.Found(before != null);
   }
 
   long growth(String username, Kept user) {
-    Kept before = byName.get(username);
+    Kept before = find(username);
     return Math.max(0, user.bytes(username) - (before == null ? 0 : before.bytes(username)));
   }
 
@@ -111,17 +147,17 @@ public final class Users {
     return extraBytes == 0 || bytes + extraBytes <= usage.limits().userBytes();
   }
 
-  private void keep(String username, Kept user) {
-    Kept before = byName.put(username, user);
-    bytes += user.bytes(username) - (before == null ? 0 : before.bytes(username));
+  private void keep(String username, Entry entry) {
+    Entry before = byName.put(username, entry);
+    bytes += entry.user.bytes(username) - (before == null ? 0 : before.user.bytes(username));
   }
 
   Outcome drop(Command.DropUser c) {
-    Kept before = byName.remove(c.username());
+    Entry before = byName.remove(c.username());
     if (before == null) {
       return new Outcome.Found(false);
     }
-    bytes -= before.bytes(c.username());
+    bytes -= before.user.bytes(c.username());
     Keys.text(batch.key, Keys.USER, c.username());
     batch.delete();
     effects.userChanged(c.username());

@@ -229,15 +229,31 @@ public final class UserEndpoints {
     User before = user(username);
     boolean scram = Objects.requireNonNullElse(given.scram(), before.scram());
     String hash = password == null ? null : hash(password, scram);
+    String sameAs = currentHashOf(username, password);
     if (groups != null && users.has(username)) {
       TenantMembers.GroupChanges tenants = groupChanges(call);
       new FieldCheck().none("groups", tenants.problem(username, groups)).throwIfAny();
       tenants.recordIfOrphaned(username);
     }
-    if (!BrokerAnswers.found(broker.submit(new Command.ChangeUser(username, null, hash, groups)))) {
+    boolean isRehashed =
+        sameAs != null
+            && BrokerAnswers.found(
+                broker.submit(new Command.ChangeUser(username, sameAs, hash, groups)));
+    if (!isRehashed
+        && !BrokerAnswers.found(
+            broker.submit(new Command.ChangeUser(username, null, hash, groups)))) {
       throw noUser(username);
     }
     audit.note(call, before, user(username));
+  }
+
+  /// Returns the user's stored hash if the user already has this password, and null otherwise. A
+  /// change that names this hash only rehashes the password, so the user's clients stay connected.
+  private @Nullable String currentHashOf(String username, @Nullable String password) {
+    String hash = broker.store().users().passwordHash(username);
+    return password != null && hash != null && users.matches(username, password, hash)
+        ? hash
+        : null;
   }
 
   private TenantMembers.GroupChanges groupChanges(Call call) {
@@ -458,6 +474,7 @@ public final class UserEndpoints {
 
   private CompletableFuture<Outcome> submit(
       String username, ImportedUser user, boolean isNew, boolean scram) {
+    String sameAs = currentHashOf(username, user.password());
     String hash =
         user.password() == null
             ? String.valueOf(user.passwordHash())
@@ -466,7 +483,7 @@ public final class UserEndpoints {
     return broker.submit(
         isNew
             ? new Command.PutUser(username, hash, groups == null ? List.of() : groups, true)
-            : new Command.ChangeUser(username, null, hash, groups));
+            : new Command.ChangeUser(username, sameAs, hash, groups));
   }
 
   /// Returns the reason why a line is refused, or null if the line is valid.

@@ -35,10 +35,21 @@ public final class Authentication {
           ReasonCode.NOT_AUTHORIZED,
           "there are no users yet for this listener, and anonymous clients are not allowed (allow-anonymous: false)");
 
+  private static final String USER_REMOVED = "its user was removed";
+  private static final String PASSWORD_CHANGED = "its password was changed";
+  private static final String SOURCE_REMOVED =
+      "its listener no longer uses its authentication source";
+
   /// A source with its counters.
   private record Link(AuthenticationSource source, LongAdder accepted, LongAdder refused) {
     Link(AuthenticationSource source) {
       this(source, new LongAdder(), new LongAdder());
+    }
+
+    Grant withCredential(Grant grant) {
+      return grant.credential() == null
+          ? grant.dependingOn(new Credential.AcceptedBy(source.name()))
+          : grant;
     }
 
     void count(Answer answer) {
@@ -220,6 +231,8 @@ public final class Authentication {
                   link.count(answer);
                   if (answer instanceof Answer.Abstain) {
                     querySources(sources, index + 1, client, username, password, laterSourcesReply);
+                  } else if (answer instanceof Answer.Accept(String name, Grant grant)) {
+                    reply.accept(new Answer.Accept(name, link.withCredential(grant)));
                   } else {
                     reply.accept(answer);
                   }
@@ -248,6 +261,37 @@ public final class Authentication {
   /// from any thread.
   public boolean hasRemoved(Client client) {
     return links(client.listener()).stream().anyMatch(link -> link.source.hasRemoved(client));
+  }
+
+  /// Returns why the login of a client is no longer valid, or null if it still is. May be called
+  /// from any thread.
+  public @Nullable String revocation(Client client) {
+    List<Link> chain = sources.of(client.listener());
+    if (chain == null) {
+      return null; // the listener has closed, which disconnects its clients
+    }
+    if (hasRemoved(client)) {
+      return USER_REMOVED;
+    }
+    return switch (client.grant().credential()) {
+      case null -> null;
+      case Credential.AcceptedBy(String source) ->
+          chain.stream().anyMatch(link -> link.source.name().equals(source))
+              ? null
+              : SOURCE_REMOVED;
+      case Credential.Password password ->
+          revocation(chain, Objects.requireNonNull(client.username()), password);
+    };
+  }
+
+  private static @Nullable String revocation(
+      List<Link> chain, String username, Credential.Password password) {
+    for (Link link : chain) {
+      if (link.source instanceof BuiltInUsers users) {
+        return users.hasPassword(username, password) ? null : PASSWORD_CHANGED;
+      }
+    }
+    return SOURCE_REMOVED;
   }
 
   /// Starts an exchange of AUTH packets for a new connection. Its data counts toward the same
@@ -283,7 +327,20 @@ public final class Authentication {
     for (Link link : links(client.listener())) {
       AuthenticationSource.Exchange exchange = link.source().begin(method, client);
       if (exchange != null) {
-        return exchange;
+        return (data, next) ->
+            exchange.step(
+                data,
+                step ->
+                    next.accept(
+                        step
+                                instanceof
+                                AuthenticationSource.Step.Accept(
+                                    String name,
+                                    Grant grant,
+                                    byte[] last)
+                            ? new AuthenticationSource.Step.Accept(
+                                name, link.withCredential(grant), last)
+                            : step));
       }
     }
     return null;

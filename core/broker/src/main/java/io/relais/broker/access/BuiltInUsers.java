@@ -91,6 +91,18 @@ public final class BuiltInUsers implements AuthenticationSource {
         };
   }
 
+  /// Whether a login of this user would now be checked against this password.
+  boolean hasPassword(String username, Credential.Password password) {
+    Found user = find(username);
+    return user != null && password.equals(user.grant.credential());
+  }
+
+  /// Checks a password against a hash, without the limits for logins. Blocks for tens of
+  /// milliseconds.
+  public boolean matches(String username, String password, String hash) {
+    return passwords.matches(username, password, hash);
+  }
+
   /// Replaces the password file.
   ///
   /// @param nowFollowed tests whether the listener with a given name queries further authentication
@@ -168,10 +180,14 @@ public final class BuiltInUsers implements AuthenticationSource {
     PasswordFile now = file;
     String inFile = now == null ? null : now.passwordHash(username);
     if (inFile != null) {
-      return new Found(inFile, Grant.FILE_USER);
+      return new Found(inFile, Grant.FILE_USER.dependingOn(new Credential.Password(inFile)));
     }
-    String inStore = storedHash(username);
-    return inStore == null ? null : new Found(inStore, Grant.STORED_USER);
+    Users.Password inStore = stored == null ? null : stored.password(username);
+    return inStore == null
+        ? null
+        : new Found(
+            inStore.hash(),
+            Grant.STORED_USER.dependingOn(new Credential.Password(inStore.originalHash())));
   }
 
   private @Nullable String storedHash(String username) {

@@ -18,8 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// @param rules access rules for this client only, or null if the general rules apply
 /// @param groups the groups of the client
 /// @param origin where the client's user is stored
+/// @param credential what the login depends on, or null if no authentication source accepted it
 public record Grant(
-    long expiresAtMillis, @Nullable Rules rules, Set<String> groups, Origin origin) {
+    long expiresAtMillis,
+    @Nullable Rules rules,
+    Set<String> groups,
+    Origin origin,
+    @Nullable Credential credential) {
 
   /// Where the user is stored.
   public enum Origin {
@@ -50,6 +55,11 @@ public record Grant(
     groups = Set.copyOf(groups);
   }
 
+  /// Creates a grant as an authentication source returns it. [Authentication] adds the credential.
+  public Grant(long expiresAtMillis, @Nullable Rules rules, Set<String> groups, Origin origin) {
+    this(expiresAtMillis, rules, groups, origin, null);
+  }
+
   /// Kept for compatibility with release 5b12257.
   public Grant(
       long expiresAtMillis, @Nullable Rules rules, Set<String> groups, boolean ofStoredUser) {
@@ -66,12 +76,16 @@ public record Grant(
   public Grant withGroups(@Nullable Object groupsJson) {
     return groupsJson == null
         ? this
-        : new Grant(expiresAtMillis, rules, Groups.read(groupsJson), origin);
+        : new Grant(expiresAtMillis, rules, Groups.read(groupsJson), origin, credential);
+  }
+
+  Grant dependingOn(Credential proven) {
+    return new Grant(expiresAtMillis, rules, groups, origin, proven);
   }
 
   /// Returns a copy for a user in the store, with that user's current groups.
   public Grant ofUserIn(Collection<String> now) {
-    return new Grant(expiresAtMillis, rules, Set.copyOf(now), Origin.STORED_USER);
+    return new Grant(expiresAtMillis, rules, Set.copyOf(now), Origin.STORED_USER, credential);
   }
 
   /// Returns when the connection must end, on the store's clock. The remaining duration is computed

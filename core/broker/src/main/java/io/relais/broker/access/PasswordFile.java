@@ -9,7 +9,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -99,36 +98,35 @@ public final class PasswordFile implements AutoCloseable {
 
   /// Starts watching the file for changes.
   ///
-  /// @param removed receives the users that were deleted from the file, on a virtual thread
-  public void watch(Consumer<Set<String>> removed) {
-    watcher = Threads.light().name("relais-password-file").start(() -> run(removed));
+  /// @param onChange runs on a virtual thread after the users or their hashes have changed
+  public void watch(Runnable onChange) {
+    watcher = Threads.light().name("relais-password-file").start(() -> run(onChange));
   }
 
-  private void run(Consumer<Set<String>> removed) {
+  private void run(Runnable onChange) {
     while (true) {
       try {
         Thread.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) { // interrupted by close()
         return;
       }
-      readAgain(removed);
+      readAgain(onChange);
     }
   }
 
-  private void readAgain(Consumer<Set<String>> removed) {
+  private void readAgain(Runnable onChange) {
     try {
       FileTime time = Files.getLastModifiedTime(file);
       if (time.equals(modified) && !failing) {
         return;
       }
-      Set<String> gone = new HashSet<>(users.keySet());
+      Map<String, String> before = users;
       users = read(file, LOG::warn);
       modified = time;
       failing = false;
       LOG.info("{} changed: {} users", file, users.size());
-      gone.removeAll(users.keySet());
-      if (!gone.isEmpty()) {
-        removed.accept(gone);
+      if (!before.equals(users)) {
+        onChange.run();
       }
     } catch (IOException e) {
       if (!failing) {

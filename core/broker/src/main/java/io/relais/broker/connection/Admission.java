@@ -14,6 +14,7 @@ import io.relais.broker.client.ConnectionTrace;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Peer;
+import io.relais.broker.listener.TlsCredential;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.PublishTracing;
@@ -43,7 +44,6 @@ public final class Admission {
   private static final String BANNED = "this client is banned";
   private static final String MAY_NOT_CONNECT = "this client may not connect with this client ID";
   private static final String OTHER_TENANT = "its tenant has changed";
-  private static final String USER_REMOVED = "its user was removed";
 
   private final LiveRules rules;
   private final Authentication authentication;
@@ -105,6 +105,9 @@ public final class Admission {
       return; // refuse early, to avoid querying an authentication source or hashing a password
     }
 
+    if (endIfRevoked(unverified)) {
+      return; // the certificate or pre-shared key was revoked after the handshake
+    }
     if (peer.foreignOrigin() != null && !hasSecret(connect, peer)) {
       loop.counters().increment(Counter.ofRefusedLogin(ReasonCode.NOT_AUTHORIZED));
       life().refuseOrigin(peer.foreignOrigin());
@@ -152,10 +155,8 @@ public final class Admission {
   private void onPlaced(Client known) {
     client = known;
     trace().onRenamed(known);
-    // the user was removed while the password was being checked
-    if (authentication.hasRemoved(known)) {
-      refuseLogin(ReasonCode.BAD_USER_NAME_OR_PASSWORD, USER_REMOVED);
-      return;
+    if (endIfRevoked(known)) {
+      return; // the user was changed or removed while the password was being checked
     }
     loop.updateTime();
     connection
@@ -372,7 +373,7 @@ public final class Admission {
     recheckPolicy();
   }
 
-  /// Called when these users were deleted or their groups have changed.
+  /// Called when these users were deleted, or their passwords or groups have changed.
   public void onUsersChanged(Set<String> usernames) {
     assert loop.inEventLoop();
     Client known = client;
@@ -382,15 +383,36 @@ public final class Admission {
         || life().isOver()) {
       return;
     }
-    if (!authentication.hasRemoved(known)) {
-      if (known.grant().ofStoredUser()) {
-        changeIdentity(withGroups(known));
-      }
-    } else if (life().isOpening()) {
-      refuseLogin(ReasonCode.BAD_USER_NAME_OR_PASSWORD, USER_REMOVED);
-    } else {
-      life().disconnect(ReasonCode.NOT_AUTHORIZED, USER_REMOVED);
+    if (!endIfRevoked(known) && known.grant().ofStoredUser()) {
+      changeIdentity(withGroups(known));
     }
+  }
+
+  /// Called when any client's credentials may have been revoked.
+  public void onCredentials() {
+    assert loop.inEventLoop();
+    if (client != null && !life().isOver()) {
+      var unused = endIfRevoked(client);
+    }
+  }
+
+  /// Ends the connection if its certificate, pre-shared key or login is no longer valid.
+  ///
+  /// @return whether the connection was ended
+  private boolean endIfRevoked(Client identity) {
+    TlsCredential tls = connection.tlsCredential();
+    String ofTls = tls == null ? null : tls.revocation();
+    String detail = ofTls != null ? ofTls : authentication.revocation(identity);
+    if (detail == null) {
+      return false;
+    }
+    if (life().isOpening()) {
+      refuseLogin(
+          ofTls != null ? ReasonCode.NOT_AUTHORIZED : ReasonCode.BAD_USER_NAME_OR_PASSWORD, detail);
+    } else {
+      life().disconnect(ReasonCode.NOT_AUTHORIZED, detail);
+    }
+    return true;
   }
 
   /// @param detail the cause, for the log. The client only learns that re-authentication failed
@@ -402,6 +424,9 @@ public final class Admission {
 
   /// Called when the client has re-authenticated, possibly as another user.
   void onReauthenticated(Client identity) {
+    if (endIfRevoked(identity)) {
+      return;
+    }
     Client known = withGroups(identity);
     trace().onRenamed(known);
     changeIdentity(known);

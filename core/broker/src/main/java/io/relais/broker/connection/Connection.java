@@ -21,6 +21,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.DirectReads;
 import io.relais.broker.listener.Peer;
+import io.relais.broker.listener.TlsCredential;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.session.Services;
@@ -631,6 +632,11 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   Peer peer() {
     return channel.attr(Peer.KEY).get();
+  }
+
+  @Nullable TlsCredential tlsCredential() {
+    // `attr` alone would add the attribute to every channel
+    return channel.hasAttr(TlsCredential.KEY) ? channel.attr(TlsCredential.KEY).get() : null;
   }
 
   @Override

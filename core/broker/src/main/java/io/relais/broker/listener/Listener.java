@@ -68,6 +68,7 @@ public final class Listener implements AutoCloseable {
   private volatile ListenerSettings settings;
   private volatile String node = "";
   private volatile BooleanSupplier admitsAnyOrigin = () -> false;
+  private volatile Runnable onCredentialsChanged = () -> {};
   private final ListenerCounters counters;
   private final RefusalLog refusals;
   private final Function<Channel, ChannelHandler> connectionHandler;
@@ -207,10 +208,10 @@ public final class Listener implements AutoCloseable {
       }
     }
     if (tls != null) {
-      tls.watch();
+      tls.watch(() -> onCredentialsChanged.run());
     }
     if (preSharedKeys != null) {
-      preSharedKeys.watch();
+      preSharedKeys.watch(() -> onCredentialsChanged.run());
     }
     LOG.debug("listener {}: {} on {}", settings.name(), settings.transport(), address);
   }
@@ -424,6 +425,12 @@ public final class Listener implements AutoCloseable {
   /// [WebSocketUpgrade].
   public void identifyAs(String nodeId) {
     node = nodeId;
+  }
+
+  /// Sets the callback that runs, on any thread, when the [TlsCredential] of a connected client may
+  /// have been revoked.
+  public void onCredentialsChanged(Runnable callback) {
+    onCredentialsChanged = callback;
   }
 
   String node() {

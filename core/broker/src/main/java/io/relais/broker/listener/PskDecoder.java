@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the channel's loop. Limits: one incomplete record of [#RECORD_BYTES_MAX].
 final class PskDecoder extends ByteToMessageDecoder {
+  private static final String REVOKED = "its pre-shared key was removed or changed";
   private static final int HEADER_BYTES = 5;
 
   /// The size limit of an encrypted record (RFC 5246, 6.2.3).
@@ -61,6 +62,7 @@ final class PskDecoder extends ByteToMessageDecoder {
     String identity = session.identity();
     if (pending != null && identity != null) {
       handshake = null;
+      ctx.channel().attr(TlsCredential.KEY).set(() -> session.isRevoked() ? REVOKED : null);
       pending.securedByKey(identity);
     }
     if (data.length > 0) {

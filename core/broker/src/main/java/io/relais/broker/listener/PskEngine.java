@@ -20,7 +20,9 @@ public interface PskEngine {
     Session accept();
 
     /// Starts reloading the keys when their file changes.
-    void watch();
+    ///
+    /// @param onChange runs on any thread after the keys have been reloaded
+    void watch(Runnable onChange);
 
     @Override
     void close();
@@ -42,6 +44,10 @@ public interface PskEngine {
 
     /// Returns the identity that the client has proven, or null during the handshake.
     @Nullable String identity();
+
+    /// Whether the key with which the client has proven its identity has since been removed or
+    /// changed.
+    boolean isRevoked();
 
     /// Whether either side has ended the TLS session.
     boolean isClosed();

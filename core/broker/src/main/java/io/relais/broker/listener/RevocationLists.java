@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CRL;
+import java.security.cert.CRLReason;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
 import java.security.cert.CertificateFactory;
@@ -14,6 +15,7 @@ import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509CRL;
+import java.security.cert.X509CRLEntry;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -96,6 +98,34 @@ final class RevocationLists {
 
   private List<X509CRL> validAt(Instant now) {
     return all.stream().map(Listed::list).filter(list -> !hasExpired(list, now)).toList();
+  }
+
+  /// Whether a CRL that is valid at the given time contains the certificate.
+  ///
+  /// @param issuers the certificates among which to look for the CA that signed the CRL
+  boolean revokes(X509Certificate certificate, List<X509Certificate> issuers, Instant now) {
+    for (Listed listed : all) {
+      X509CRLEntry entry = listed.list.getRevokedCertificate(certificate);
+      if (entry != null
+          && entry.getRevocationReason() != CRLReason.REMOVE_FROM_CRL
+          && !hasExpired(listed.list, now)
+          && issuers.stream()
+              .filter(
+                  ca -> ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
+              .anyMatch(ca -> isSignedBy(listed.list, ca))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isSignedBy(X509CRL list, X509Certificate ca) {
+    try {
+      list.verify(ca.getPublicKey()); // the JDK remembers the last key that passed
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false; // the list is damaged, or another CA has the same name
+    }
   }
 
   /// Returns trust managers that trust certificates from these CAs, unless a CRL contains them. A

@@ -33,7 +33,7 @@ public final class ServerTls implements AutoCloseable {
     this.settings = settings;
     this.context =
         new DelegatingContext(new DelegatingSpi(identity), current(identity).getProvider());
-    identity.watch();
+    identity.watch(() -> {}); // a client certificate never replaces the API token
   }
 
   private static SSLContext current(TlsIdentity identity) {

@@ -22,6 +22,14 @@ sealed interface TlsContexts extends AutoCloseable permits TlsIdentity, Provided
   /// @return null if the client has no certificate
   @Nullable X509Certificate trustedClient(SSLSession session) throws CertificateException;
 
+  /// Returns the credential with which to check later whether the client's certificate has been
+  /// revoked. Call this before [#trustedClient], so that no change between the two calls is missed.
+  ///
+  /// @return null if the client has no certificate, or revocations cannot be detected
+  default @Nullable TlsCredential credential(SSLSession session) {
+    return null;
+  }
+
   /// Returns the native TLS implementations (BoringSSL) to try before falling back to the JDK's
   /// [#context()].
   default List<ServerHello.Engine> nativeEngines() {
@@ -35,7 +43,10 @@ sealed interface TlsContexts extends AutoCloseable permits TlsIdentity, Provided
 
   default void addBoringSsl() {}
 
-  default void watch() {}
+  /// Starts reloading the files when they change.
+  ///
+  /// @param onChange runs on the watcher's thread when client certificates may have been revoked
+  default void watch(Runnable onChange) {}
 
   @Override
   default void close() {}

@@ -31,6 +31,10 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
       return;
     }
     SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
+    TlsCredential credential = identity.credential(session);
+    if (credential != null) {
+      ctx.channel().attr(TlsCredential.KEY).set(credential);
+    }
     try {
       handshake.secured(identity.trustedClient(session));
     } catch (CertificateException e) {

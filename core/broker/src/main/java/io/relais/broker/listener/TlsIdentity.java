@@ -98,6 +98,7 @@ final class TlsIdentity implements TlsContexts {
   private final TlsSettings settings;
   private volatile SslContext context;
   private volatile @Nullable X509TrustManager trust; // null if client certificates are not used
+  private volatile ClientTrust clientTrust; // for connected clients; written after `trust`
   private volatile @Nullable BoringSsl boringSsl;
   private FileSnapshot served;
   private volatile Material material;
@@ -118,6 +119,7 @@ final class TlsIdentity implements TlsContexts {
     this.lists = lists(settings, served);
     Instant now = Instant.now();
     this.problems = lists.problems(now);
+    this.clientTrust = new ClientTrust(material.authorities, lists);
     use(material, lists, now);
     warn(problems);
     warnOfDates();
@@ -150,17 +152,33 @@ final class TlsIdentity implements TlsContexts {
     if (now == null) {
       return null;
     }
+    List<X509Certificate> chain = clientChain(session);
+    if (chain.isEmpty()) {
+      return null;
+    }
+    now.checkClientTrusted(
+        chain.toArray(X509Certificate[]::new), chain.getFirst().getPublicKey().getAlgorithm());
+    return chain.getFirst();
+  }
+
+  @Override
+  public @Nullable TlsCredential credential(SSLSession session) {
+    List<X509Certificate> chain = trust == null ? List.of() : clientChain(session);
+    if (chain.isEmpty()) {
+      return null;
+    }
+    // Do not capture the ClientTrust, because connections would keep its old CRLs in memory.
+    List<X509Certificate> authorities = clientTrust.authorities();
+    return () -> clientTrust.revocation(chain, authorities, Instant.now());
+  }
+
+  private static List<X509Certificate> clientChain(SSLSession session) {
     try {
-      X509Certificate[] chain =
-          Stream.of(session.getPeerCertificates())
-              .map(X509Certificate.class::cast)
-              .toArray(X509Certificate[]::new);
-      now.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
-      return chain[0];
+      return Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
     } catch (SSLPeerUnverifiedException e) {
       // The client sent no certificate. The TLS settings must allow that, or the handshake would
       // already have failed.
-      return null;
+      return List.of();
     }
   }
 
@@ -170,11 +188,11 @@ final class TlsIdentity implements TlsContexts {
   }
 
   @Override
-  public void watch() {
-    watcher = Threads.light().name("relais-certificates-" + listener).start(this::run);
+  public void watch(Runnable onChange) {
+    watcher = Threads.light().name("relais-certificates-" + listener).start(() -> run(onChange));
   }
 
-  private void run() {
+  private void run(Runnable onChange) {
     FileSnapshot failed = served;
     boolean logged = true;
     while (true) {
@@ -186,6 +204,12 @@ final class TlsIdentity implements TlsContexts {
       rotateTicketKeys(Instant.now());
       FileSnapshot now = FileSnapshot.at(settings);
       checkRevocationLists(now);
+      // CAs count as removed only once the files have stayed the same for one interval, because a
+      // file that is being written can lack some of them.
+      if (updateClientTrust(
+          now.sameAs(served) ? material.authorities : clientTrust.authorities())) {
+        onChange.run();
+      }
       if (now.sameAs(served)) {
         failed = served;
         logged = true;
@@ -205,6 +229,11 @@ final class TlsIdentity implements TlsContexts {
         }
         use(next, lists, Instant.now());
         material = next;
+        clientTrust =
+            new ClientTrust(
+                Stream.concat(clientTrust.authorities().stream(), next.authorities.stream())
+                    .toList(),
+                lists);
         if (boringSsl != null) {
           addBoringSsl();
         }
@@ -230,6 +259,16 @@ final class TlsIdentity implements TlsContexts {
         LOG.warn("listener {}: the changed TLS files are not used", listener, e);
       }
     }
+  }
+
+  /// @return whether the CAs or the CRLs have changed
+  private boolean updateClientTrust(List<X509Certificate> authorities) {
+    var next = new ClientTrust(authorities, lists);
+    if (next.equals(clientTrust)) {
+      return false;
+    }
+    clientTrust = next;
+    return true;
   }
 
   void rotateTicketKeys(Instant now) {

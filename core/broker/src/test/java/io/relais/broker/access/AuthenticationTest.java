@@ -73,8 +73,7 @@ class AuthenticationTest {
       BuiltInUsers file = users("ann", "secret", passwords);
       var chain = new Authentication(List.of(file));
 
-      assertThat(logIn(chain, true, "ann", "secret"))
-          .isEqualTo(new Answer.Accept("ann", Grant.FILE_USER));
+      assertAccepted(logIn(chain, true, "ann", "secret"), "ann", Grant.Origin.FILE_USER);
       for (String[] wrong :
           new String[][] {{"ann", "Secret"}, {"ann", ""}, {"bob", "secret"}, {"ann", null}}) {
         assertThat(reason(logIn(chain, true, wrong[0], wrong[1])))
@@ -99,7 +98,7 @@ class AuthenticationTest {
       while (!(answer instanceof Answer.Accept) && System.nanoTime() < deadline) {
         answer = logIn(chain, true, "bob", "word");
       }
-      assertThat(answer).isEqualTo(new Answer.Accept("bob", Grant.FILE_USER));
+      assertAccepted(answer, "bob", Grant.Origin.FILE_USER);
       assertThat(reason(logIn(chain, true, "ann", "secret")))
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
@@ -133,7 +132,7 @@ class AuthenticationTest {
       state.apply(new Command.DropUser("ann"), 1);
 
       assertThat(before).isEqualTo(new Answer.Accept(null));
-      assertThat(right).isEqualTo(new Answer.Accept("ann", Grant.STORED_USER));
+      assertAccepted(right, "ann", Grant.Origin.STORED_USER);
       assertThat(reason(wrong)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       assertThat(reason(unknown)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       assertThat(anonymous).isEqualTo(new Answer.Accept(null));
@@ -152,10 +151,8 @@ class AuthenticationTest {
       var users = new BuiltInUsers(file, state.users(), passwords);
       var chain = new Authentication(List.of(users));
 
-      assertThat(logIn(chain, true, "bob", "bobs"))
-          .isEqualTo(new Answer.Accept("bob", Grant.STORED_USER));
-      assertThat(logIn(chain, true, "ann", "filed"))
-          .isEqualTo(new Answer.Accept("ann", Grant.FILE_USER));
+      assertAccepted(logIn(chain, true, "bob", "bobs"), "bob", Grant.Origin.STORED_USER);
+      assertAccepted(logIn(chain, true, "ann", "filed"), "ann", Grant.Origin.FILE_USER);
       assertThat(reason(logIn(chain, true, "ann", "stored")))
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
@@ -238,15 +235,27 @@ class AuthenticationTest {
     try (var passwords = new Passwords("test-", 1)) {
       var users = new BuiltInUsers(new PasswordFile(file), empty.users(), passwords);
 
-      assertThat(logIn(new Authentication(List.of(users)), true, "bob", "bobspass"))
-          .isEqualTo(new Answer.Accept("bob", Grant.FILE_USER));
+      assertAccepted(
+          logIn(new Authentication(List.of(users)), true, "bob", "bobspass"),
+          "bob",
+          Grant.Origin.FILE_USER);
     }
+  }
+
+  private static void assertAccepted(Answer answer, String username, Grant.Origin origin) {
+    assertThat(answer)
+        .isInstanceOfSatisfying(
+            Answer.Accept.class,
+            accept -> {
+              assertThat(accept.username()).isEqualTo(username);
+              assertThat(accept.grant().origin()).isEqualTo(origin);
+            });
   }
 
   private BuiltInUsers users(String user, String password, Passwords passwords) throws IOException {
     State empty = State.open(new HeapTables(), new NoEffects(), restored -> {});
     var file = new PasswordFile(write(user, password));
-    file.watch(removed -> {});
+    file.watch(() -> {});
     return new BuiltInUsers(file, empty.users(), passwords);
   }
 

@@ -207,7 +207,9 @@ class LoginFloodTest {
     assertThat(reason(unknown)).isEqualTo(reason(known));
     assertThat(knownUserChecks).isEqualTo(1);
     assertThat(unknownUserChecks).isEqualTo(1);
-    assertThat(elsewhere).isEqualTo(new Answer.Accept("tom"));
+    assertThat(elsewhere)
+        .isEqualTo(
+            new Answer.Accept("tom", Grant.NONE.dependingOn(new Credential.AcceptedBy("next"))));
     // still 2, because tom's successful login computed no hash
     assertThat(passwords.checks()).isEqualTo(2);
   }

@@ -17,15 +17,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +101,7 @@ public final class AuthenticationSources implements AutoCloseable {
   private final Passwords passwords;
   private final List<Thread> retiring = new ArrayList<>();
   private Opened opened;
-  private volatile Consumer<Collection<String>> removed = names -> {};
+  private volatile Runnable onChange = () -> {};
   private @Nullable BuiltInUsers users;
   private final Authentication authentication = new Authentication(List.of());
   private @Nullable DecoySalts salts;
@@ -179,7 +176,7 @@ public final class AuthenticationSources implements AutoCloseable {
           byListener.put(listener, listenerSources);
         });
     authentication.change(all, byListener);
-    now.files.values().forEach(file -> file.watch(names -> removed.accept(names)));
+    now.files.values().forEach(file -> file.watch(() -> onChange.run()));
   }
 
   private BuiltInUsers usersOfListener(String listener, PasswordFile file) {
@@ -192,10 +189,10 @@ public final class AuthenticationSources implements AutoCloseable {
     return listenerUsers;
   }
 
-  /// @param callback receives the names of users that were deleted from a password file, so that it
-  ///   can disconnect their clients. May be called from any thread
-  public void onRemoved(Consumer<Collection<String>> callback) {
-    removed = callback;
+  /// @param callback runs on any thread after a password file or the sources have changed, so that
+  ///   it can disconnect the clients whose login is no longer valid
+  public void onChange(Runnable callback) {
+    onChange = callback;
   }
 
   public BuiltInUsers users() {
@@ -222,12 +219,10 @@ public final class AuthenticationSources implements AutoCloseable {
       if (next == null) {
         return;
       }
-      Set<String> before = new HashSet<>();
-      opened.files.values().forEach(file -> before.addAll(file.names()));
       List<AutoCloseable> replaced = opened.closeables;
       opened = next;
       AuthenticationSources.this.use();
-      removed.accept(before);
+      onChange.run();
       retire(replaced);
     }
 

@@ -27,8 +27,8 @@ public record BouncyCastlePsk() implements PskEngine {
     }
 
     @Override
-    public void watch() {
-      keys.watch();
+    public void watch(Runnable onChange) {
+      keys.watch(onChange);
     }
 
     @Override

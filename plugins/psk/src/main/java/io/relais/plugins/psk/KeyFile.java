@@ -34,6 +34,7 @@ final class KeyFile {
   private final Consumer<String> warnings;
   private final Worker watcher = Worker.platform("pre-shared-keys", this::poll);
   private volatile KeyLines lines;
+  private Runnable onChange = () -> {};
   private Version loaded;
   private Version polled;
   private boolean isFailing;
@@ -76,7 +77,9 @@ final class KeyFile {
     return lines.key(identity);
   }
 
-  void watch() {
+  /// @param callback runs on the watcher's thread after the keys have been reloaded
+  void watch(Runnable callback) {
+    onChange = callback;
     watcher.start();
   }
 
@@ -96,6 +99,7 @@ final class KeyFile {
           loaded = polled;
           isFailing = false;
           LOG.info("{} changed: {} pre-shared keys", file, next.size());
+          onChange.run();
           warnOfSkippedLines();
         }
       }

@@ -2,6 +2,7 @@ package io.relais.plugins.psk;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.bouncycastle.tls.CipherSuite;
@@ -20,16 +21,31 @@ final class Negotiation extends PSKTlsServer {
   private static final int HANDSHAKE_MESSAGE_BYTES_MAX = 8_192;
   private static final int DECOY_KEY_BYTES = 32;
 
+  private final Identities identities;
   private @Nullable String identity;
 
   /// @param keys returns the key of an identity, or null if the identity is unknown
   Negotiation(TlsCrypto crypto, @Nullable String hint, Function<String, byte @Nullable []> keys) {
-    super(crypto, new Identities(crypto, hint, keys));
+    this(crypto, new Identities(crypto, hint, keys));
   }
 
-  private record Identities(
-      TlsCrypto crypto, @Nullable String hint, Function<String, byte @Nullable []> keys)
-      implements TlsPSKIdentityManager {
+  private Negotiation(TlsCrypto crypto, Identities identities) {
+    super(crypto, identities);
+    this.identities = identities;
+  }
+
+  private static final class Identities implements TlsPSKIdentityManager {
+    private final TlsCrypto crypto;
+    private final @Nullable String hint;
+    private final Function<String, byte @Nullable []> keys;
+    private byte @Nullable [] usedKey;
+
+    Identities(TlsCrypto crypto, @Nullable String hint, Function<String, byte @Nullable []> keys) {
+      this.crypto = crypto;
+      this.hint = hint;
+      this.keys = keys;
+    }
+
     @Override
     public byte @Nullable [] getHint() {
       return hint == null ? null : hint.getBytes(StandardCharsets.UTF_8);
@@ -42,6 +58,7 @@ final class Negotiation extends PSKTlsServer {
       byte[] decoy = new byte[DECOY_KEY_BYTES];
       crypto.getSecureRandom().nextBytes(decoy);
       byte[] key = keys.apply(new String(identity, StandardCharsets.UTF_8));
+      usedKey = key;
       return key == null ? decoy : key.clone(); // Bouncy Castle erases the array
     }
   }
@@ -49,6 +66,10 @@ final class Negotiation extends PSKTlsServer {
   /// Returns the identity that the client has proven, or null during the handshake.
   @Nullable String identity() {
     return identity;
+  }
+
+  boolean isRevoked() {
+    return identity != null && !Arrays.equals(identities.usedKey, identities.keys.apply(identity));
   }
 
   @Override

@@ -93,6 +93,11 @@ final class PskSession implements PskEngine.Session {
   }
 
   @Override
+  public boolean isRevoked() {
+    return negotiation.isRevoked();
+  }
+
+  @Override
   public boolean isClosed() {
     return protocol.isClosed();
   }

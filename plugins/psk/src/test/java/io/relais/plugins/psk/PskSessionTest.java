@@ -7,6 +7,7 @@ import io.relais.broker.listener.PskEngine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.Map;
 import org.bouncycastle.tls.BasicTlsPSKIdentity;
 import org.bouncycastle.tls.CipherSuite;
@@ -23,7 +24,7 @@ class PskSessionTest {
   private static final TlsCrypto CRYPTO = new BcTlsCrypto(new SecureRandom());
   private static final int GCM = CipherSuite.TLS_PSK_WITH_AES_128_GCM_SHA256;
 
-  private final Map<String, byte[]> keys = Map.of("pump", new byte[] {1, 2, 3});
+  private final Map<String, byte[]> keys = new HashMap<>(Map.of("pump", new byte[] {1, 2, 3}));
 
   /// A client and a session that exchange their records in memory.
   private final class Pair {
@@ -68,6 +69,19 @@ class PskSessionTest {
     PskEngine.Failure failure() {
       return catchThrowableOfType(PskEngine.Failure.class, this::exchange);
     }
+  }
+
+  @Test
+  void a_session_is_revoked_when_its_key_is_changed_or_removed() throws IOException {
+    var pair = new Pair("pump", 3, GCM);
+    pair.exchange();
+
+    keys.put("pump", new byte[] {1, 2, 3});
+    assertThat(pair.server.isRevoked()).isFalse();
+    keys.put("pump", new byte[] {1, 2, 4});
+    assertThat(pair.server.isRevoked()).isTrue();
+    keys.remove("pump");
+    assertThat(pair.server.isRevoked()).isTrue();
   }
 
   @Test

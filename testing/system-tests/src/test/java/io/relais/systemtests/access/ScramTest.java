@@ -251,15 +251,17 @@ class ScramTest {
   @Test
   void authenticating_again_needs_the_same_user_and_its_current_password() throws Exception {
     List.of("ann", "bob").forEach(name -> add(relais, name));
-    MqttSocket stale = login(relais, "ann", PASSWORD).accepted();
-    MqttSocket current = login(relais, "ann", PASSWORD).accepted();
-    MqttSocket switching = login(relais, "ann", PASSWORD).accepted();
+    MqttSocket earlier = login(relais, "ann", PASSWORD).accepted();
 
     relais
         .administration()
         .submit(new Command.ChangeUser("ann", null, Passwords.hash("new", true), null))
         .join();
 
+    earlier.expectRefused(NOT_AUTHORIZED);
+    MqttSocket stale = login(relais, "ann", "new").accepted();
+    MqttSocket current = login(relais, "ann", "new").accepted();
+    MqttSocket switching = login(relais, "ann", "new").accepted();
     assertThat(Login.of(stale, "ann", PASSWORD).again().prove().expectRefused(NOT_AUTHORIZED))
         .isNotNull();
     assertThat(Login.of(switching, "bob", PASSWORD).again().socket.expectRefused(NOT_AUTHORIZED))

@@ -118,15 +118,13 @@ class UsersApiTest {
   }
 
   @Test
-  void removing_a_user_disconnects_its_clients_but_changing_its_password_does_not() {
+  void removing_a_user_disconnects_its_clients() {
     createAnn("");
     api.post(USERS, json("{'username': 'bob', 'password': 'bobs password'}")).is(201);
     MqttSocket ann = connected(MQTT_5, "ann", "anns password");
     MqttSocket older = connected(MQTT_3_1_1, "ann", "anns password");
     MqttSocket bob = connected(MQTT_5, "bob", "bobs password");
 
-    api.put(USERS + "/ann", json("{'password': 'another password'}")).is(204);
-    ann.expectSilence();
     api.delete(USERS + "/ann").is(204);
 
     assertThat(ann.expect(Packet.Disconnect.class).reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);

@@ -147,6 +147,29 @@ class PreSharedKeysTest {
   }
 
   @Test
+  void removing_a_key_disconnects_its_client() throws IOException {
+    Path keys = folder.resolve("keys");
+    String others = Files.readString(keys);
+    Files.writeString(keys, "stolen:0badc0de\n", APPEND);
+    await()
+        .until(
+            () ->
+                mosquitto("pub -r -q 1 -t devices/stolen/x -m x", NAMED, "stolen", "0badc0de")
+                        .exitCode()
+                    == 0);
+    Files.writeString(folder.resolve("others"), others);
+
+    // The retained message shows that the client is connected, and triggers the removal.
+    Tool.Outcome outcome =
+        sh(
+            ("stdbuf -oL mosquitto_sub -d -V 5 -W 30 -t devices/stolen/x -h 127.0.0.1 -p %d --psk-identity stolen --psk 0badc0de"
+                    + " | while read -r line; do echo \"$line\"; if [ \"$line\" = x ]; then mv others keys; fi; done")
+                .formatted(NAMED));
+
+    assertThat(outcome.output()).contains("Received DISCONNECT (135)");
+  }
+
+  @Test
   void a_new_key_works_without_a_restart() throws IOException {
     assertThat(mosquitto("pub -t t -m x", NAMED, "valve", "00c0ffee").exitCode()).isNotZero();
     await().until(() -> relais.output().contains("its identity or its pre-shared key is wrong"));

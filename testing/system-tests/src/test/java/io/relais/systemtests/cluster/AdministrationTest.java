@@ -145,6 +145,18 @@ class AdministrationTest {
   }
 
   @Test
+  void clients_of_a_changed_password_are_disconnected_wherever_they_are() {
+    firstApi.post("/api/v1/users", json("{'username': 'eve', 'password': 'a password'}")).is(201);
+    MqttSocket client = lastNodeClients.open(MQTT_5);
+    client.connect(lastNodeClients.id(), options -> options.username("eve").password("a password"));
+
+    firstApi.put("/api/v1/users/eve", json("{'password': 'another password'}")).is(204);
+
+    client.expectRefused(ReasonCode.NOT_AUTHORIZED);
+    firstApi.delete("/api/v1/users/eve").is(204);
+  }
+
+  @Test
   void access_rules_rewrite_rules_and_topic_metrics_are_the_same_on_all_nodes() {
     String rules = "[{'effect': 'allow', 'action': 'all', 'filter': '#'}]";
     String rewrite =
