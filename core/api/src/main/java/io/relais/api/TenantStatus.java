@@ -10,8 +10,8 @@ package io.relais.api;
 /// @param connectionsMax The maximum number of connected clients, or 0 for no limit.
 /// @param sessions The number of persistent sessions.
 /// @param sessionsMax The maximum number of persistent sessions, or 0 for no limit.
-/// @param storedBytes The total size of the tenant's queued, retained and delayed messages, in
-///   bytes.
+/// @param storedBytes The total size of the tenant's wills and queued, retained and delayed
+///   messages, in bytes.
 /// @param storedBytesMax The limit for `storedBytes`, in bytes, or 0 for no limit.
 /// @param queues The number of the tenant's named queues, which clients consume by subscribing to
 ///   `$queue/NAME/FILTER`.

@@ -65,8 +65,7 @@ public final class Messages {
   /// @return a future that fails with [Administration.Refused] if the message exceeds the
   ///   [MessageLimits], or the store refuses it
   public CompletableFuture<AckLevel> publish(Message message) {
-    MessageLimits.Violation violation =
-        MessageLimits.of(settings.get()).checkAllowingDeletion(message);
+    MessageLimits.Violation violation = limits().checkAllowingDeletion(message);
     if (violation != null) {
       return refused(violation.reason(), violation.detail());
     }
@@ -83,11 +82,16 @@ public final class Messages {
     return send(message);
   }
 
+  /// The limits that [#publish] applies at present.
+  public MessageLimits limits() {
+    return MessageLimits.of(settings.get());
+  }
+
   /// Sends a message to one session.
   ///
   /// @return whether it was sent or queued
   public CompletableFuture<Boolean> publishTo(String clientId, Message message) {
-    MessageLimits.Violation violation = MessageLimits.of(settings.get()).check(message);
+    MessageLimits.Violation violation = limits().check(message);
     if (violation != null) {
       return refused(violation.reason(), violation.detail());
     }

@@ -101,7 +101,12 @@ final class NotificationSender {
       var unused =
           BrokerAnswers.await(taps.publish(Message.of(topic, text.getBytes(UTF_8), 1, false)));
     } catch (ApiException e) {
-      throw new IOException(e.problem().detail(), e);
+      int status = e.problem().status();
+      String reason = String.valueOf(e.problem().detail());
+      if (status == 400 || status == 413) { // a limit on messages, which a retry cannot pass
+        throw NotificationException.ofHttp(status, Duration.ZERO, reason);
+      }
+      throw new IOException(reason, e);
     }
   }
 }

@@ -7,14 +7,16 @@ import io.relais.cluster.Store;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The devices that operators have defined, by key. They are stored for the whole cluster.
 ///
-/// Owner: any thread; calls may block. Limits: [#DEVICES_MAX].
+/// Owner: any thread; calls may block. Limits: [#DEVICES_MAX], and [Inventory#ENTITIES_MAX] values.
 final class CustomDevices {
   static final String COLLECTION = "discovery-custom";
 
@@ -48,6 +50,7 @@ final class CustomDevices {
     if (!keys().contains(key) && keys().size() >= DEVICES_MAX) {
       throw ApiException.conflict("There are already 1,000 custom devices, which is the limit");
     }
+    requireRoom(Map.of(key, device), Set.of());
     if (!isNew) {
       definitions.put(key, device);
     } else if (!definitions.create(key, device)) {
@@ -64,6 +67,25 @@ final class CustomDevices {
       throw ApiException.conflict("Custom devices cannot be added: " + Store.NOT_FINALIZED);
     }
     CustomDeviceCheck.require(key, device);
+  }
+
+  /// Refuses a change that adds values beyond the limit for all devices. Custom devices come first
+  /// in the [Inventory], which therefore never leaves them out.
+  void requireRoom(Map<String, CustomDevice> changed, Set<String> removed) {
+    Map<String, CustomDevice> devices = new HashMap<>(all());
+    int before = values(devices);
+    devices.keySet().removeAll(removed);
+    devices.putAll(changed);
+    int after = values(devices);
+    if (after > Inventory.ENTITIES_MAX && after > before) {
+      throw ApiException.conflict(
+          "The custom devices would have %d values and controls, but the limit is %d"
+              .formatted(after, Inventory.ENTITIES_MAX));
+    }
+  }
+
+  private static int values(Map<String, CustomDevice> devices) {
+    return devices.values().stream().mapToInt(device -> device.entities().size()).sum();
   }
 
   Map<String, CustomDevice> all() {

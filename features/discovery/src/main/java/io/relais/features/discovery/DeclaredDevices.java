@@ -4,6 +4,7 @@ import io.relais.api.CustomDevice;
 import io.relais.node.declared.ChangeSet;
 import io.relais.node.declared.Declarable;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,15 +34,18 @@ record DeclaredDevices(CustomDevices devices, DeviceOwnership ownership) impleme
             changed.add(key);
           }
         };
+    Map<String, CustomDevice> desired = new HashMap<>();
     changes.each(
         declared,
         CustomDevice.class,
         (key, device) -> {
           devices.check(key, device);
+          desired.put(key, device);
           planning.accept(key, device);
         });
     removed.forEach(key -> planning.accept(key, null));
     Declarable.requireAtMost(CustomDevices.DEVICES_MAX, devices.keys(), declared.keySet(), removed);
+    devices.requireRoom(desired, removed);
     if (!changed.isEmpty()) {
       changes.around(storing -> ownership.redefine(changed, storing));
     }

@@ -32,7 +32,7 @@ record Inventory(
   static final Inventory EMPTY =
       new Inventory(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), false);
   static final int DEVICES_MAX = 5_000;
-  private static final int ENTITIES_MAX = 60_000;
+  static final int ENTITIES_MAX = 60_000;
 
   static Inventory of(DiscoveryTopics discoveryTopics, SortedMap<String, String> payloads) {
     return of(discoveryTopics, payloads, List.copyOf(payloads.keySet()), Selection.NONE, List.of());

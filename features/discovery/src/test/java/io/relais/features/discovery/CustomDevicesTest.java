@@ -13,11 +13,15 @@ import io.relais.api.DiscoveredDevice;
 import io.relais.api.DiscoveredDevice.Availability;
 import io.relais.api.Json;
 import io.relais.api.ValueStatus;
+import io.relais.broker.control.DocumentCollection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +41,45 @@ class CustomDevicesTest {
     String json =
         "{'name': 'Shed', 'entities': [%s]%s}".formatted(entities, more).replace('\'', '"');
     home.ownership.define("shed", Json.MAPPER.readValue(json, CustomDevice.class), false);
+  }
+
+  private static CustomDevice withValues(int count) {
+    String entities =
+        IntStream.range(0, count)
+            .mapToObj("{'id': 'v%d', 'kind': 'value', 'name': 'V', 'topic': 't'}"::formatted)
+            .collect(Collectors.joining(","));
+    String json = "{'name': 'D', 'entities': [%s]}".formatted(entities).replace('\'', '"');
+    return Json.MAPPER.readValue(json, CustomDevice.class);
+  }
+
+  /// Stores devices with 200 values each, without the checks of the API.
+  private void storeFullDevices(int count) {
+    CustomDevice full = withValues(200);
+    var stored = new DocumentCollection<>(home.store, CustomDevices.COLLECTION, CustomDevice.class);
+    IntStream.range(0, count).forEach(i -> stored.put("d" + i, full));
+  }
+
+  @Test
+  void custom_devices_cannot_exceed_the_limit_on_all_values() {
+    CustomDevices custom = home.discovery.custom;
+    storeFullDevices(299);
+    custom.put("last", withValues(200), true);
+
+    assertThatThrownBy(() -> custom.put("more", withValues(1), true))
+        .hasMessageContaining("60001 values", "the limit is 60000");
+    custom.requireRoom(Map.of("more", withValues(200)), Set.of("last"));
+  }
+
+  @Test
+  void devices_that_already_exceed_the_limit_on_all_values_can_be_changed_but_not_grow() {
+    CustomDevices custom = home.discovery.custom;
+    storeFullDevices(302);
+
+    custom.put("d0", withValues(100), false);
+
+    assertThat(custom.announcements()).hasSize(302);
+    assertThatThrownBy(() -> custom.put("d0", withValues(101), false))
+        .hasMessageContaining("the limit is 60000");
   }
 
   private void send(String entity, Action action, @Nullable String value, boolean confirms) {

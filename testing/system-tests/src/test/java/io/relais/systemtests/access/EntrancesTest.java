@@ -2,10 +2,13 @@ package io.relais.systemtests.access;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
+import io.relais.broker.count.Counter;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
@@ -18,10 +21,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
@@ -36,12 +42,14 @@ class EntrancesTest {
       EmbeddedRelais.start(
           "limits.payload-bytes=100",
           "limits.topic-levels=8",
+          "limits.retained-messages=1",
           "mqtt.control-characters=refuse",
           "rewrite.0.source-topic=old/#",
           "rewrite.0.regex=^old/([^/].*)",
           "rewrite.0.destination=in/a/$1");
 
   private final Api api = Api.ready(relais);
+  private Api.@Nullable Answer answer; // to the last request that published a message
 
   enum Entrance {
     PUBLISH,
@@ -80,37 +88,60 @@ class EntrancesTest {
   void no_entrance_skips_a_limit(Entrance entrance, Limit limit) {
     MqttSocket subscriber = relais.clients().connected(MQTT_5).subscribe("in/#", 1);
 
-    send(entrance, limit.topic, limit.payload);
-    send(entrance, "in/a/fits", LARGEST);
+    send(entrance, limit.topic, limit.payload, false);
+    send(entrance, "in/a/fits", LARGEST, false);
 
     Packet.Publish first = subscriber.receive();
     assertThat(first.topic() + " " + MqttSocket.text(first)).isEqualTo("in/a/fits " + LARGEST);
     subscriber.expectSilence();
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = Mode.MATCH_NONE, names = "REWRITTEN_.*")
+  void no_entrance_skips_the_limit_on_retained_messages_or_hides_the_refusal(Entrance entrance) {
+    post(Map.of("topic", "first", "payload", "x", "retain", true)).is(200);
+    long dropped = relais.count(Counter.DROPPED_STORE_FULL);
+
+    send(entrance, "second", "x", true);
+
+    if (entrance == Entrance.REST || entrance == Entrance.DEVICE_COMMAND) {
+      assertThat(requireNonNull(answer).is(503).body()).contains("retained messages");
+    } else {
+      await()
+          .pollInterval(Duration.ofMillis(20))
+          .until(() -> relais.count(Counter.DROPPED_STORE_FULL) > dropped);
+    }
+    assertThat(api.get("/api/v1/retained").get("items").findValuesAsString("topic"))
+        .containsExactly("first");
+  }
+
   /// Returns when the entrance has accepted or refused the message.
-  private void send(Entrance entrance, String topic, String payload) {
+  private void send(Entrance entrance, String topic, String payload, boolean retain) {
+    String delayed = "$delayed/0/" + topic;
+    String old = topic.replace("in/a/", "old/");
     switch (entrance) {
-      case PUBLISH -> publish(topic, payload);
-      case DELAYED_PUBLISH -> publish("$delayed/0/" + topic, payload);
-      case REWRITTEN_PUBLISH -> publish(topic.replace("in/a/", "old/"), payload);
-      case WILL -> leaveWill(topic, payload);
-      case DELAYED_WILL -> leaveWill("$delayed/0/" + topic, payload);
-      case REWRITTEN_WILL -> leaveWill(topic.replace("in/a/", "old/"), payload);
-      case REST -> post(Map.of("topic", topic, "payload", payload));
-      case DELAYED_REST -> post(Map.of("topic", "$delayed/0/" + topic, "payload", payload));
-      case DATA_RULE -> republish(topic, payload);
-      case DEVICE_COMMAND -> press(topic, payload);
+      case PUBLISH -> publish(topic, payload, retain);
+      case DELAYED_PUBLISH -> publish(delayed, payload, retain);
+      case REWRITTEN_PUBLISH -> publish(old, payload, retain);
+      case WILL -> leaveWill(topic, payload, retain);
+      case DELAYED_WILL -> leaveWill(delayed, payload, retain);
+      case REWRITTEN_WILL -> leaveWill(old, payload, retain);
+      case REST -> answer = post(Map.of("topic", topic, "payload", payload, "retain", retain));
+      case DELAYED_REST -> post(Map.of("topic", delayed, "payload", payload, "retain", retain));
+      case DATA_RULE -> republish(topic, payload, retain);
+      case DEVICE_COMMAND -> press(topic, payload, retain);
     }
   }
 
-  private void publish(String topic, String payload) {
-    relais.clients().connected(MQTT_5).sendPublish(topic, payload, 1, 1).expectPacket();
+  private void publish(String topic, String payload, boolean retain) {
+    var message =
+        new Packet.Publish(false, 1, retain, topic, 1, Properties.NONE, payload.getBytes(UTF_8));
+    relais.clients().connected(MQTT_5).send(message).expectPacket();
   }
 
-  private void leaveWill(String topic, String payload) {
+  private void leaveWill(String topic, String payload, boolean retain) {
     MqttSocket client = relais.clients().open(MQTT_5);
-    client.sendConnect("", options -> options.will(topic, payload, 1, false)).expectPacket();
+    client.sendConnect("", options -> options.will(topic, payload, 1, retain)).expectPacket();
     client.cut();
   }
 
@@ -118,33 +149,45 @@ class EntrancesTest {
     return api.post("/api/v1/publish", Json.MAPPER.writeValueAsString(message));
   }
 
-  private void republish(String topic, String payload) {
+  private void republish(String topic, String payload, boolean retain) {
     Map<String, ?> rule =
         Map.of(
             "filter", "trigger",
             "to", List.of(),
-            "republish", Map.of("topic", topic, "payload", "'" + payload + "'"));
+            "republish", Map.of("topic", topic, "payload", "'" + payload + "'", "retain", retain));
     if (api.put("/api/v1/rules/r", Json.MAPPER.writeValueAsString(rule)).status() == 204) {
-      publish("trigger", "1");
+      publish("trigger", "1", false);
       await()
           .pollInterval(Duration.ofMillis(20))
           .until(() -> api.get("/api/v1/rules").get("items").at("/0/backlog").asLong() == 0);
     }
   }
 
-  private void press(String topic, String payload) {
+  private void press(String topic, String payload, boolean retain) {
     Map<String, ?> button =
         Map.of(
-            "id", "b", "kind", "button", "name", "B", "commandTopic", topic, "payloadOn", payload);
+            "id",
+            "b",
+            "kind",
+            "button",
+            "name",
+            "B",
+            "commandTopic",
+            topic,
+            "payloadOn",
+            payload,
+            "retain",
+            retain);
     Api.Answer device =
         api.put(
             "/api/v1/discovery/custom/d",
             Json.MAPPER.writeValueAsString(Map.of("name", "D", "entities", List.of(button))));
     if (device.status() == 200) {
       JsonNode fingerprint = device.get("entities").at("/0/control/fingerprint");
-      api.post(
-          "/api/v1/discovery/devices/custom:d/commands",
-          Api.json("{'entity': 'b', 'action': 'press', 'confirm': %s}".formatted(fingerprint)));
+      answer =
+          api.post(
+              "/api/v1/discovery/devices/custom:d/commands",
+              Api.json("{'entity': 'b', 'action': 'press', 'confirm': %s}".formatted(fingerprint)));
     }
   }
 
@@ -177,6 +220,14 @@ class EntrancesTest {
         .contains("with its topic and properties", "limits.payload-bytes");
     assertThat(post(Map.of("topic", Limit.TOPIC_LEVELS.topic)).is(400).body())
         .contains("The topic has 9 levels, the limit is 8 (limits.topic-levels)");
+  }
+
+  @Test
+  void a_notification_channel_reports_the_limit_that_refuses_its_message() {
+    String channel = Api.json("{'type': 'mqtt', 'to': '%s'}".formatted(Limit.TOPIC_LEVELS.topic));
+
+    assertThat(api.post("/api/v1/channels/c/test", channel).is(200).body())
+        .contains("limits.topic-levels");
   }
 
   @Test
