@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.limit.MessageLimits;
 import io.relais.broker.rate.FlappingLimits;
 import io.relais.broker.released.Conversion;
 import java.time.Duration;
@@ -120,14 +121,13 @@ public record BrokerSettings(
   }
 
   /// The explanation for a refusal caused by [Mqtt#refusesControlCharacters].
-  public static final String CONTROL_CHARACTERS =
-      "the topic or a property contains control characters (mqtt.control-characters)";
+  public static final String CONTROL_CHARACTERS = MessageLimits.CONTROL_CHARACTERS;
 
   /// The largest possible packet, including its fixed header.
   public static final int PACKET_BYTES_MAX = 268_435_460;
 
   /// The maximum size of a packet without its payload.
-  public static final int PACKET_OVERHEAD_BYTES = 192 * 1024;
+  public static final int PACKET_OVERHEAD_BYTES = MessageLimits.OVERHEAD_BYTES;
 
   private record GivenLimits(
       int receiveMaximum,
@@ -301,6 +301,18 @@ public record BrokerSettings(
         RateSettings.OFF,
         TraceLimits.STANDARD,
         List.of());
+  }
+
+  public MessageLimits messageLimits() {
+    return messageLimits(limits, mqtt);
+  }
+
+  public static MessageLimits messageLimits(Limits limits, Mqtt mqtt) {
+    return new MessageLimits(
+        limits.payloadBytes(),
+        MessageLimits.PAYLOAD_SETTING,
+        limits.topicLevels(),
+        mqtt.refusesControlCharacters());
   }
 
   NodeSettings nodeSettings() {

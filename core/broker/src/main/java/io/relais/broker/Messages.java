@@ -84,7 +84,7 @@ public final class Messages {
 
   /// The limits that [#publish] applies at present.
   public MessageLimits limits() {
-    return MessageLimits.of(settings.get());
+    return settings.get().messageLimits();
   }
 
   /// Sends a message to one session.

@@ -159,7 +159,7 @@ public final class ConnectorThread {
     if (payloadBytes > payloadBytesMax) {
       return "The payload has more than %d bytes (limits.payload-bytes)".formatted(payloadBytesMax);
     }
-    MessageLimits.Violation violation = MessageLimits.of(broker.settings()).checkTopic(topic);
+    MessageLimits.Violation violation = broker.settings().messageLimits().checkTopic(topic);
     return violation == null ? null : violation.detail();
   }
 

@@ -15,21 +15,19 @@ public record MessageLimits(
     int payloadBytes, String payloadSetting, int topicLevels, boolean refusesControlCharacters) {
   public static final String PAYLOAD_SETTING = "limits.payload-bytes";
 
+  /// The maximum size of a message without its payload.
+  public static final int OVERHEAD_BYTES = 192 * 1024;
+
+  public static final String CONTROL_CHARACTERS =
+      "the topic or a property contains control characters (mqtt.control-characters)";
+
   /// A limit that a message exceeds. Trying again does not help.
   ///
   /// @param reason `PACKET_TOO_LARGE` or `TOPIC_NAME_INVALID`
   public record Violation(ReasonCode reason, String detail) {}
 
   public static MessageLimits of(BrokerSettings settings) {
-    return of(settings.limits(), settings.mqtt());
-  }
-
-  public static MessageLimits of(BrokerSettings.Limits limits, BrokerSettings.Mqtt mqtt) {
-    return new MessageLimits(
-        limits.payloadBytes(),
-        PAYLOAD_SETTING,
-        limits.topicLevels(),
-        mqtt.refusesControlCharacters());
+    return settings.messageLimits();
   }
 
   /// Returns these limits with the payload limit of a listener.
@@ -46,7 +44,7 @@ public record MessageLimits(
     if (violation == null
         && refusesControlCharacters
         && !Topics.isPortable(PacketDecoder.trustedProperties(message.properties()))) {
-      violation = new Violation(ReasonCode.TOPIC_NAME_INVALID, BrokerSettings.CONTROL_CHARACTERS);
+      violation = new Violation(ReasonCode.TOPIC_NAME_INVALID, CONTROL_CHARACTERS);
     }
     return violation;
   }
@@ -64,14 +62,13 @@ public record MessageLimits(
           ReasonCode.PACKET_TOO_LARGE, payloadTooLarge(length, payloadBytes, payloadSetting));
     }
     long bytes = (long) length + message.topicBytes().length + message.properties().length;
-    long bytesMax = (long) payloadBytes + BrokerSettings.PACKET_OVERHEAD_BYTES;
+    long bytesMax = (long) payloadBytes + OVERHEAD_BYTES;
     return bytes <= bytesMax
         ? null
         : new Violation(
             ReasonCode.PACKET_TOO_LARGE,
             "The message has %d bytes with its topic and properties, the limit is %d (%s plus %d KiB)"
-                .formatted(
-                    bytes, bytesMax, payloadSetting, BrokerSettings.PACKET_OVERHEAD_BYTES >> 10));
+                .formatted(bytes, bytesMax, payloadSetting, OVERHEAD_BYTES >> 10));
   }
 
   public static String payloadTooLarge(int bytes, int bytesMax, String setting) {
@@ -85,7 +82,7 @@ public record MessageLimits(
       problem = problemWithLevels(topic, topicLevels);
     }
     if (problem == null && refusesControlCharacters && !Topics.isPortable(topic)) {
-      problem = BrokerSettings.CONTROL_CHARACTERS;
+      problem = CONTROL_CHARACTERS;
     }
     return problem == null ? null : new Violation(ReasonCode.TOPIC_NAME_INVALID, problem);
   }

@@ -156,7 +156,7 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
       } catch (ExecutionException e) {
         Message message = messages.get(i);
         MessageLimits.Violation violation =
-            MessageLimits.of(thread.broker().settings()).check(message);
+            thread.broker().settings().messageLimits().check(message);
         if (violation == null) {
           thread.onDelay(
               "This node has no room for messages: " + requireNonNull(e.getCause()).getMessage());

@@ -71,7 +71,9 @@ public final class NodeBroker implements Broker {
     broker = of.administration();
     limits =
         () ->
-            MessageLimits.of(of.settings())
+            broker
+                .messages()
+                .limits()
                 .withPayload(payloadBytesMax.getAsInt(), MessageLimits.PAYLOAD_SETTING);
     bytesMax = (int) Math.min(Integer.MAX_VALUE, memoryBytes / 8);
     inFlightPermits = new Semaphore(bytesMax, true);

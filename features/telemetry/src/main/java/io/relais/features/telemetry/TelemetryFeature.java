@@ -3,7 +3,7 @@ package io.relais.features.telemetry;
 import io.relais.api.Board;
 import io.relais.api.Explanation;
 import io.relais.api.HistoryStatus;
-import io.relais.broker.limit.MessageLimits;
+import io.relais.broker.BrokerSettings;
 import io.relais.cluster.Store;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.alarm.EndedAlarms;
@@ -239,7 +239,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
         telemetry.backlogBytes(),
         telemetry.backlogAge(),
         telemetry.libraries(),
-        MessageLimits.of(configuration.limits(), configuration.mqtt()),
+        BrokerSettings.messageLimits(configuration.limits(), configuration.mqtt()),
         Set.of(),
         Map.of());
   }
