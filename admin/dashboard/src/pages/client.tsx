@@ -28,9 +28,10 @@ import {
 } from "../ui";
 import { Connections, forgetPast, LastConnection, Refusals, Values } from "./client-past";
 import { ClientTimeline } from "./client-timeline";
-import { DeviceState } from "./device-state";
+import { DeviceState, isCurrent } from "./device-state";
 import { disconnect } from "./disconnect";
 import { MessageDialog, Preview, Size } from "./message";
+import { ReleaseButtons } from "./session-release";
 import { SubscriptionList } from "./subscription-list";
 
 const EVERY_MILLIS = 5_000;
@@ -57,6 +58,7 @@ export default function Client({ clientId }: Record<string, string>) {
     session.refresh();
     remembered.refresh();
   };
+  const owner = session.data?.owner;
   const known = { id, client, past, onChange: refresh };
   return (
     <Page
@@ -88,11 +90,14 @@ export default function Client({ clientId }: Record<string, string>) {
         </Card>
       )}
       {past?.duplicate && <Notice tone="warn">{t().devices.duplicateText}</Notice>}
+      {owner && past?.refusedLogin?.reason === "not-authorized" && isCurrent(past, past.refusedLogin) && (
+        <Notice tone="warn">{words.ownedText(cut(owner))}</Notice>
+      )}
       {may("operator") && !!client?.inFlightMessages && <Stuck clientId={id} />}
       {answered && (client ?? past) && (
         <div class="grid-2">
           {client?.connected ? <Connection of={client} lastSeen={past?.lastSeen} /> : past?.lastSeen && <LastConnection of={past} />}
-          {client && <Session of={client} kept={session.data} />}
+          {client && <Session of={client} kept={session.data} onChange={refresh} />}
           {past && <Refusals of={past} />}
         </div>
       )}
@@ -241,15 +246,19 @@ function Connection({ of, lastSeen }: { of: ClientOf; lastSeen: Device["lastSeen
   );
 }
 
-function Session({ of, kept }: { of: ClientOf; kept: KeptSession | undefined }) {
+function Session({ of, kept, onChange }: { of: ClientOf; kept: KeptSession | undefined; onChange(): void }) {
   const words = t().clients;
   const common = t().common;
   const expiry = of.sessionExpirySeconds;
   return (
-    <Card title={words.session}>
+    <Card
+      title={words.session}
+      actions={may("operator") && kept?.owner && <ReleaseButtons clientId={of.clientId} owner={kept.owner} onChange={onChange} />}
+    >
       <Facts
         of={[
           [words.persistent, of.persistent ? common.yes : common.no],
+          !!kept && [words.owner, kept.owner ? <Name of={kept.owner} /> : <span class="quiet">{words.noOwner}</span>],
           [
             words.expiry,
             expiry === null || expiry === undefined

@@ -87,6 +87,19 @@ export const clients = {
   removeAway: "The client is offline. It must subscribe again after it reconnects.",
   removed: "The session has been removed",
 
+  owner: "Owner",
+  noOwner: "none until a user logs in",
+  ownedText: (owner: string) =>
+    `This session belongs to the user ${owner}, so other users and anonymous clients cannot connect with this client ID. If the device now logs in as another user, release the session.`,
+  release: "Release session",
+  releaseAll: "Release all of this owner",
+  releaseText: (id: string, owner: string) =>
+    `The session ${id} will no longer belong to ${owner}. The next client with this ID gets the session.`,
+  releaseAllText: (owner: string) =>
+    `No session will belong to ${owner} any more. The next client with the ID of such a session gets it.`,
+  releaseKeeps: "Queued messages and subscriptions are kept, and connected clients stay connected.",
+  released: "Released",
+
   views: "Client views",
   tabs: { subscriptions: "Subscriptions", queue: "Queue", inFlight: "In flight", timeline: "Timeline" },
 

@@ -86,6 +86,19 @@ export const clients: typeof English = {
   removeAway: "El cliente está desconectado. Tendrá que suscribirse de nuevo al reconectarse.",
   removed: "La sesión se ha eliminado",
 
+  owner: "Propietario",
+  noOwner: "ninguno hasta que se conecte un usuario",
+  ownedText: (owner) =>
+    `Esta sesión pertenece al usuario ${owner}, por lo que otros usuarios y los clientes anónimos no pueden conectarse con este ID de cliente. Si el dispositivo ha cambiado de usuario, libere la sesión.`,
+  release: "Liberar la sesión",
+  releaseAll: "Liberar todas las del propietario",
+  releaseText: (id, owner) =>
+    `La sesión ${id} dejará de pertenecer a ${owner}. La recibirá el próximo cliente con este ID.`,
+  releaseAllText: (owner) =>
+    `Ninguna sesión pertenecerá ya a ${owner}. Cada una la recibirá el próximo cliente con su ID.`,
+  releaseKeeps: "Se conservan los mensajes en espera y las suscripciones, y los clientes conectados siguen conectados.",
+  released: "Liberación realizada",
+
   views: "Vistas del cliente",
   tabs: { subscriptions: "Suscripciones", queue: "Cola", inFlight: "En curso", timeline: "Cronología" },
 

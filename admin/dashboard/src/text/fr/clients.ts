@@ -86,6 +86,19 @@ export const clients: typeof English = {
   removeAway: "Le client est hors ligne. Il devra se réabonner après sa reconnexion.",
   removed: "La session a été supprimée",
 
+  owner: "Propriétaire",
+  noOwner: "aucun jusqu’à la connexion d’un utilisateur",
+  ownedText: (owner) =>
+    `Cette session appartient à l’utilisateur ${owner}. Les autres utilisateurs et les clients anonymes ne peuvent donc pas se connecter avec cet ID client. Si l’appareil a changé d’utilisateur, libérez la session.`,
+  release: "Libérer la session",
+  releaseAll: "Tout libérer pour ce propriétaire",
+  releaseText: (id, owner) =>
+    `La session ${id} n’appartiendra plus à ${owner}. Le prochain client avec cet ID la recevra.`,
+  releaseAllText: (owner) =>
+    `Plus aucune session n’appartiendra à ${owner}. Le prochain client avec l’ID d’une de ces sessions la recevra.`,
+  releaseKeeps: "Les messages en attente et les abonnements sont conservés, et les clients connectés le restent.",
+  released: "Libération effectuée",
+
   views: "Vues du client",
   tabs: {
     subscriptions: "Abonnements",

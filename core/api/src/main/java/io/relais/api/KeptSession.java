@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///   overhead for each message.
 /// @param will Whether the session has a will message that has not been published yet.
 /// @param node The node that the client is connected to. Null if the client is offline.
+/// @param owner The user who owns the session. Other users are refused with this client ID. Null if
+///   the session has no owner, so that the next client with this ID gets it.
 public record KeptSession(
     String clientId,
     boolean connected,
@@ -26,7 +28,32 @@ public record KeptSession(
     int queuedMessages,
     long queuedBytes,
     boolean will,
-    @Nullable String node) {
+    @Nullable String node,
+    @Nullable String owner) {
+  /// Creates a session without an owner.
+  public KeptSession(
+      String clientId,
+      boolean connected,
+      @Nullable Long expirySeconds,
+      @Nullable Instant endsAt,
+      int subscriptions,
+      int queuedMessages,
+      long queuedBytes,
+      boolean will,
+      @Nullable String node) {
+    this(
+        clientId,
+        connected,
+        expirySeconds,
+        endsAt,
+        subscriptions,
+        queuedMessages,
+        queuedBytes,
+        will,
+        node,
+        null);
+  }
+
   /// Creates a session with `node` set to null, for programs written for earlier releases.
   public KeptSession(
       String clientId,

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoreCommandTest {
   private static final List<String> LINES =
       List.of(
-          "{\"type\":\"header\",\"format\":10,\"version\":\"V\",\"position\":9,\"logTimeMillis\":1000,\"wallMillis\":2000,\"lastNumber\":9}",
+          "{\"type\":\"header\",\"format\":11,\"version\":\"V\",\"position\":9,\"logTimeMillis\":1000,\"wallMillis\":2000,\"lastNumber\":9}",
           "{\"type\":\"node\",\"node\":\"n\",\"incarnation\":3}",
           "{\"type\":\"user\",\"username\":\"ann\",\"passwordHash\":\"$argon2id$v=19$x\"}",
           "{\"type\":\"message\",\"id\":4,\"topic\":\"t\",\"payload\":\"héllo\",\"encoding\":\"text\",\"messageQos\":2,\"messageRetain\":true,\"expiresAtMillis\":9000,\"publisher\":\"p\"}",
-          "{\"type\":\"session\",\"clientId\":\"c\",\"persistent\":true,\"queue\":1,\"head\":0,\"next\":7,\"epoch\":2,\"incarnation\":3,\"expirySeconds\":60,\"window\":5,\"sentBelow\":1,\"deferred\":false,\"ended\":false,\"will\":{\"delaySeconds\":9,\"topic\":\"w\",\"payload\":\"\",\"encoding\":\"text\",\"messageQos\":0,\"messageRetain\":false},\"willDueMillis\":800,\"separateCopies\":true,\"willAt\":{\"atMillis\":5000,\"number\":2},\"endAt\":{\"atMillis\":6000,\"number\":3},\"subscriptions\":[{\"filter\":\"$share/g/s\",\"qos\":1,\"noLocal\":false,\"retainAsPublished\":true,\"retainHandling\":2,\"id\":8},{\"filter\":\"t\",\"qos\":2,\"noLocal\":true,\"retainAsPublished\":false,\"retainHandling\":0,\"id\":0,\"owedAfter\":\"s\"}],\"receivedIds\":[3,65535]}",
+          "{\"type\":\"session\",\"clientId\":\"c\",\"persistent\":true,\"queue\":1,\"head\":0,\"next\":7,\"epoch\":2,\"incarnation\":3,\"expirySeconds\":60,\"window\":5,\"sentBelow\":1,\"deferred\":false,\"ended\":false,\"will\":{\"delaySeconds\":9,\"topic\":\"w\",\"payload\":\"\",\"encoding\":\"text\",\"messageQos\":0,\"messageRetain\":false},\"willDueMillis\":800,\"separateCopies\":true,\"user\":{\"name\":\"ann\",\"owner\":true,\"inFile\":true},\"willAt\":{\"atMillis\":5000,\"number\":2},\"endAt\":{\"atMillis\":6000,\"number\":3},\"subscriptions\":[{\"filter\":\"$share/g/s\",\"qos\":1,\"noLocal\":false,\"retainAsPublished\":true,\"retainHandling\":2,\"id\":8},{\"filter\":\"t\",\"qos\":2,\"noLocal\":true,\"retainAsPublished\":false,\"retainHandling\":0,\"id\":0,\"owedAfter\":\"s\"}],\"receivedIds\":[3,65535]}",
           "{\"type\":\"entry\",\"queue\":1,\"sequence\":2,\"qos\":2,\"retain\":false,\"subscriptionIds\":[8,9],\"released\":true,\"packetId\":40000,\"message\":4}",
           "{\"type\":\"entry\",\"queue\":1,\"sequence\":5,\"qos\":1,\"retain\":false,\"from\":\"$share/g/s\",\"topic\":\"s\",\"payload\":\"/wA=\",\"encoding\":\"base64\",\"messageQos\":1,\"messageRetain\":false,\"encodedProperties\":\"AQE=\"}",
           "{\"type\":\"group\",\"filter\":\"$share/g/s\",\"queue\":6,\"head\":4611686018427387904,\"next\":4611686018427387906}",
@@ -92,7 +92,7 @@ class StoreCommandTest {
         .contains("history            none")
         .endsWith("OK" + System.lineSeparator());
     assertThat(json.out())
-        .startsWith("{\"sound\":true,\"format\":10,\"position\":9,")
+        .startsWith("{\"sound\":true,\"format\":11,\"position\":9,")
         .contains("\"users\":1", "\"history\":\"none\"")
         .contains("\"damageCount\":0,\"damages\":[]}");
   }

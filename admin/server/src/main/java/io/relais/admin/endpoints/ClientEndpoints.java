@@ -3,7 +3,9 @@ package io.relais.admin.endpoints;
 import io.relais.api.Client;
 import io.relais.api.Items;
 import io.relais.api.QueuedMessage;
+import io.relais.api.ReleasedSessions;
 import io.relais.api.Role;
+import io.relais.api.SessionRelease;
 import io.relais.api.Subscription;
 import io.relais.broker.Administration;
 import io.relais.broker.access.AddressRange;
@@ -13,6 +15,7 @@ import io.relais.broker.view.ClientQuery;
 import io.relais.broker.view.ClientState;
 import io.relais.broker.view.Page;
 import io.relais.broker.view.SubscriptionState;
+import io.relais.cluster.Store;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.rest.AuditLog;
@@ -23,8 +26,11 @@ import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.rest.Payloads;
 import io.relais.runtime.problem.ApiException;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
+import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
+import io.relais.storage.SessionUser;
 import io.relais.storage.StoredSubscription;
 import java.net.SocketAddress;
 import java.util.Comparator;
@@ -110,6 +116,20 @@ public final class ClientEndpoints {
             "List the queued messages of a session, in order")
         .givesPageOf(QueuedMessage.class)
         .handler(this::queue);
+    operations
+        .delete(
+            "/api/v1/sessions/{clientId}/owner",
+            Role.OPERATOR,
+            "Release a session from its owner, and keep its queue and subscriptions")
+        .does(this::release);
+    operations
+        .post(
+            "/api/v1/sessions/release",
+            Role.OPERATOR,
+            "Release all sessions of a user, and keep their queues and subscriptions")
+        .takes(SessionRelease.class)
+        .gives(ReleasedSessions.class)
+        .handler(this::releaseAll);
     operations
         .get("/api/v1/subscriptions", Role.VIEWER, "List subscriptions, by client and filter")
         .query("clientId", String.class, "Only subscriptions of this client")
@@ -230,6 +250,38 @@ public final class ClientEndpoints {
       throw ApiException.conflict("The client '" + clientId + "' is not connected");
     }
     audit.note(call, before, null);
+  }
+
+  private void release(Call call) {
+    String clientId = call.path("clientId");
+    SessionUser before = broker.store().userOf(clientId);
+    if (released(new Command.ReleaseSession(clientId)) > 0) {
+      audit.note(call, before == null ? null : Map.of("owner", before.name()), null);
+    } else if (!broker.store().isPersistent(clientId)) {
+      throw ApiException.notFound("The client '" + clientId + "' has no persistent session");
+    }
+  }
+
+  private ReleasedSessions releaseAll(Call call) {
+    var check = new FieldCheck();
+    String owner = check.present("owner", call.body(SessionRelease.class).owner(), "");
+    check.throwIfAny();
+    String name = SessionUser.storedName(owner);
+    int sessions = released(new Command.ReleaseSessionsOf(List.of(name)));
+    audit.note(call, Map.of("owner", name, "sessions", sessions), null);
+    return new ReleasedSessions(sessions);
+  }
+
+  /// @return the number of sessions that had an owner
+  private int released(Command command) {
+    if (broker.store().format() < ClusterFormats.NINTH) {
+      throw ApiException.conflict("Sessions have no owners yet: " + Store.NOT_FINALIZED);
+    }
+    return switch (BrokerAnswers.await(broker.submit(command))) {
+      case Outcome.Released(int sessions) -> sessions;
+      case Outcome.Refused refused -> throw ApiException.unavailable(refused.why());
+      case Outcome other -> throw new IllegalStateException("Unexpected " + other);
+    };
   }
 
   private void unsubscribe(Call call) {

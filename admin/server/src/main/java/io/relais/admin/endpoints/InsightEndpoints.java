@@ -31,6 +31,7 @@ import io.relais.rest.Payloads;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Command;
 import io.relais.storage.QueueEntry;
+import io.relais.storage.SessionUser;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,7 @@ public final class InsightEndpoints {
             boolean.class,
             "true: only sessions of connected clients; false: only sessions of offline clients")
         .query("filter", String.class, "Only client IDs that contain this text, ignoring case")
+        .query("owner", String.class, "Only sessions that belong to this user")
         .givesPageOf(KeptSession.class)
         .of(NodeScope.CHOSEN)
         .handler(this::sessions);
@@ -235,16 +237,25 @@ public final class InsightEndpoints {
 
   private Items<KeptSession> sessions(Call call) {
     Boolean connected = call.query("connected") == null ? null : call.flag("connected");
+    String owner = call.query("owner");
+    String storedName = owner == null ? null : SessionUser.storedName(owner);
     Page<io.relais.storage.KeptSession> page =
         BrokerAnswers.await(
             broker
                 .clients()
                 .keptSessions(
                     connected,
-                    call.substringFilter("filter").and(ClientEndpoints.ofNode(broker, call)),
+                    call.substringFilter("filter")
+                        .and(ClientEndpoints.ofNode(broker, call))
+                        .and(id -> storedName == null || storedName.equals(ownerOf(id))),
                     call.cursor(),
                     call.limit()));
     return new Items<>(page.items().stream().map(this::toApi).toList(), Call.cursor(page.next()));
+  }
+
+  private @Nullable String ownerOf(String clientId) {
+    SessionUser user = broker.store().userOf(clientId);
+    return user != null && user.isOwner() ? user.name() : null;
   }
 
   private KeptSession toApi(io.relais.storage.KeptSession session) {
@@ -260,7 +271,8 @@ public final class InsightEndpoints {
         session.queuedMessages(),
         session.queuedBytes(),
         session.hasWill(),
-        node);
+        node,
+        ownerOf(session.clientId()));
   }
 
   private Items<DelayedMessage> delayed(Call call) {

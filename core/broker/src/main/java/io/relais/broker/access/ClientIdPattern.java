@@ -1,5 +1,6 @@
 package io.relais.broker.access;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A pattern for client IDs. `%u` stands for the user name, and a trailing `*` matches any text.
@@ -24,6 +25,39 @@ final class ClientIdPattern {
             + pattern
             + "': a client ID cannot be compared with itself; use '%u' for the user name"
         : null;
+  }
+
+  /// Whether a pattern allows just one client ID for each user.
+  static boolean isExact(String pattern) {
+    return !pattern.endsWith(REST);
+  }
+
+  static boolean namesUser(String pattern) {
+    return pattern.contains(USER);
+  }
+
+  static boolean allowsAny(String pattern) {
+    return pattern.equals(REST);
+  }
+
+  /// Finds the pattern in a token that binds the client ID to the token's user. A prefix binds only
+  /// if it depends on the user name, because the tokens of other users may have the same prefix.
+  ///
+  /// @param matching the token's patterns that match the client ID
+  /// @return the pattern, with `%u` for the user name in a prefix, or null if none binds
+  static @Nullable String binding(List<String> matching, String username) {
+    String prefix = null;
+    for (String pattern : matching) {
+      if (isExact(pattern)) {
+        return pattern;
+      }
+      if (namesUser(pattern)) {
+        prefix = pattern;
+      } else if (pattern.startsWith(username) && pattern.length() > username.length()) {
+        prefix = USER + pattern.substring(username.length());
+      }
+    }
+    return prefix;
   }
 
   /// @param username the user name, or null if the client has none, in which case `%u` matches

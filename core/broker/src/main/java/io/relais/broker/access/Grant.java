@@ -19,12 +19,15 @@ import org.jspecify.annotations.Nullable;
 /// @param groups the groups of the client
 /// @param origin where the client's user is stored
 /// @param credential what the login depends on, or null if no authentication source accepted it
+/// @param boundClientIds the [ClientIdPattern] by which a token binds the client ID to its user, or
+///   null if there is none
 public record Grant(
     long expiresAtMillis,
     @Nullable Rules rules,
     Set<String> groups,
     Origin origin,
-    @Nullable Credential credential) {
+    @Nullable Credential credential,
+    @Nullable String boundClientIds) {
 
   /// Where the user is stored.
   public enum Origin {
@@ -57,7 +60,7 @@ public record Grant(
 
   /// Creates a grant as an authentication source returns it. [Authentication] adds the credential.
   public Grant(long expiresAtMillis, @Nullable Rules rules, Set<String> groups, Origin origin) {
-    this(expiresAtMillis, rules, groups, origin, null);
+    this(expiresAtMillis, rules, groups, origin, null, null);
   }
 
   /// Kept for compatibility with release 5b12257.
@@ -76,16 +79,32 @@ public record Grant(
   public Grant withGroups(@Nullable Object groupsJson) {
     return groupsJson == null
         ? this
-        : new Grant(expiresAtMillis, rules, Groups.read(groupsJson), origin, credential);
+        : new Grant(
+            expiresAtMillis, rules, Groups.read(groupsJson), origin, credential, boundClientIds);
   }
 
   Grant dependingOn(Credential proven) {
-    return new Grant(expiresAtMillis, rules, groups, origin, proven);
+    return new Grant(expiresAtMillis, rules, groups, origin, proven, boundClientIds);
+  }
+
+  Grant binding(@Nullable String clientIds) {
+    return new Grant(expiresAtMillis, rules, groups, origin, credential, clientIds);
+  }
+
+  /// Whether the client's token binds its client ID. A prefix does not if it fits the other user
+  /// too, as `%u-*` and the ID `ann-b-1` fit both `ann` and `ann-b`.
+  ///
+  /// @param other the user who has the client ID now, or null if that is unknown
+  boolean binds(String clientId, @Nullable String other) {
+    return boundClientIds != null
+        && (ClientIdPattern.isExact(boundClientIds)
+            || (other != null && !ClientIdPattern.matches(boundClientIds, clientId, other)));
   }
 
   /// Returns a copy for a user in the store, with that user's current groups.
   public Grant ofUserIn(Collection<String> now) {
-    return new Grant(expiresAtMillis, rules, Set.copyOf(now), Origin.STORED_USER, credential);
+    return new Grant(
+        expiresAtMillis, rules, Set.copyOf(now), Origin.STORED_USER, credential, boundClientIds);
   }
 
   /// Returns when the connection must end, on the store's clock. The remaining duration is computed

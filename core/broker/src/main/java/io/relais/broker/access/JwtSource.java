@@ -149,7 +149,7 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
 
   /// Whether the text looks like a token: three parts separated by dots, of which the first is a
   /// JSON object. The dots alone are not enough, because a password could contain two dots too.
-  private static boolean isToken(String text) {
+  public static boolean isToken(String text) {
     int first = text.indexOf('.');
     int second = text.indexOf('.', first + 1);
     if (first < 4 || second < 0 || text.indexOf('.', second + 1) >= 0) {
@@ -248,8 +248,11 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
         || username.isEmpty()) {
       return refused("the token needs a user name in the claim " + checks.usernameClaim);
     }
-    if (checks.clientIdClaim != null
-        && !mayUse(clientId, username, claim(claims.getClaims(), checks.clientIdClaim))) {
+    List<String> idPatterns =
+        checks.clientIdClaim == null
+            ? List.of()
+            : matching(clientId, username, claim(claims.getClaims(), checks.clientIdClaim));
+    if (checks.clientIdClaim != null && idPatterns.isEmpty()) {
       return new Answer.Refuse(
           ReasonCode.NOT_AUTHORIZED,
           "the token's claim " + checks.clientIdClaim + " does not allow this client ID");
@@ -270,7 +273,9 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
           checks.groupsClaim);
     }
     try {
-      return new Answer.Accept(username, grant.withGroups(groups));
+      return new Answer.Accept(
+          username,
+          grant.withGroups(groups).binding(ClientIdPattern.binding(idPatterns, username)));
     } catch (IllegalArgumentException e) {
       return refused(
           "the token's claim " + checks.groupsClaim + " cannot be used: " + e.getMessage());
@@ -292,19 +297,24 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     return found;
   }
 
+  /// Returns the patterns in a claim that allow the client ID.
+  ///
   /// @param claimValue a client ID pattern or a list of patterns. Any other value allows no client
   ///   ID
-  private static boolean mayUse(String clientId, String username, @Nullable Object claimValue) {
+  private static List<String> matching(
+      String clientId, String username, @Nullable Object claimValue) {
     List<?> patterns =
         claimValue instanceof List<?> list
             ? list
             : claimValue == null ? List.of() : List.of(claimValue);
     return patterns.stream()
-        .anyMatch(
-            element ->
-                element instanceof String pattern
-                    && ClientIdPattern.problem(pattern) == null
-                    && ClientIdPattern.matches(pattern, clientId, username));
+        .filter(String.class::isInstance)
+        .map(String.class::cast)
+        .filter(
+            pattern ->
+                ClientIdPattern.problem(pattern) == null
+                    && ClientIdPattern.matches(pattern, clientId, username))
+        .toList();
   }
 
   private static long millis(@Nullable Date date, long absent) {

@@ -81,6 +81,15 @@ public final class LivePolicy implements Policy {
     return now.rulesFor(client) instanceof Rules ruleSet ? ruleSet : null;
   }
 
+  /// Whether a connect rule or the client's token binds the client ID to this client, so that the
+  /// client gets the session even from another user.
+  ///
+  /// @param other the user who has the client ID now, or null if that is unknown
+  public boolean bindsClientId(Client client, @Nullable String other) {
+    return client.grant().binds(client.ownId(), other)
+        || (now.rules instanceof Rules ruleSet && ruleSet.bindsClientId(client, other));
+  }
+
   /// Returns the policies other than the access rules, in the order in which they are evaluated.
   public List<NamedPolicy> others() {
     return now.others;

@@ -137,6 +137,59 @@ public final class Rules implements Policy {
     return new Decision(index >= 0 && rules.get(index).rule.effect() == Effect.ALLOW, index);
   }
 
+  /// Whether a connect rule binds the client's ID to its user or its certificate. A prefix such as
+  /// `sensor-*` does not bind the ID if a rule binds the ID to the other user too.
+  ///
+  /// @param other the user who has the client ID now, or null if that is unknown
+  public boolean bindsClientId(Client client, @Nullable String other) {
+    if (!hasConnectRules) {
+      return false;
+    }
+    String commonName = usesCertificateNames ? client.commonName() : null;
+    Set<String> groups = usesGroups ? client.groups() : Set.of();
+    boolean hasPrefix = false;
+    boolean isShared = other == null;
+    for (Prepared prepared : rules) {
+      Rule rule = prepared.rule;
+      String pattern = bindingPattern(rule);
+      if (pattern == null) {
+        continue;
+      }
+      if (rule.appliesTo(client, commonName, groups)) {
+        if (ClientIdPattern.isExact(pattern)) {
+          return true;
+        }
+        hasPrefix = true;
+      }
+      isShared |=
+          other != null
+              && mayApplyTo(rule, other)
+              && ClientIdPattern.matches(pattern, client.ownId(), other);
+    }
+    return hasPrefix && !isShared;
+  }
+
+  /// Returns the client IDs that a rule gives to a particular user or certificate, or null if it is
+  /// another kind of rule.
+  private static @Nullable String bindingPattern(Rule rule) {
+    String pattern = rule.clientId();
+    if (!rule.isConnectRule()
+        || rule.effect() != Effect.ALLOW
+        || pattern == null
+        || ClientIdPattern.allowsAny(pattern)) {
+      return null;
+    }
+    boolean hasName =
+        (rule.username() != null && !rule.username().isEmpty()) || rule.certificateName() != null;
+    return hasName || ClientIdPattern.namesUser(pattern) ? pattern : null;
+  }
+
+  /// Whether a rule can apply to a user, of whom only the name is known.
+  private static boolean mayApplyTo(Rule rule, String username) {
+    String name = rule.username() != null ? rule.username() : rule.certificateName();
+    return name == null || name.equals(username);
+  }
+
   /// Whether a client may publish.
   public Decision onPublish(Client client, String topic, int qos, boolean retain) {
     String effectiveTopic = DelayedTopic.inner(topic);

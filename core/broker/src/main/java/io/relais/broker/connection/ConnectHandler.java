@@ -12,6 +12,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.events.ConnectionReports;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.limit.MessageLimits;
+import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
@@ -73,6 +74,7 @@ final class ConnectHandler {
   private final PacketReader reader;
   private final ConnectionTrace trace;
   private Packet.Connect connect;
+  private boolean hasCaughtUp; // before it refuses a client ID that another user has
   private @Nullable String notice; // the Reason String of a successful CONNACK
 
   ConnectHandler(
@@ -368,6 +370,21 @@ final class ConnectHandler {
     }
     long expiry = expirySeconds();
     boolean persistent = !connect.cleanStart() || expiry != 0;
+    var claimant = Claimant.of(client(), connect, peer.certifiedName() != null, persistent, rules);
+    Cause refusal = connection.claim().refusal(claimant);
+    if (refusal != null && hasCaughtUp) {
+      onClientIdRefused(refusal);
+      return;
+    }
+    if (refusal != null) {
+      hasCaughtUp = true;
+      connection
+          .claim()
+          .afterCatchingUp(
+              client().clientId(),
+              () -> life.continueConnect(opening -> opening.takeSession(will)));
+      return;
+    }
     if (admission.refuseIfTenantIsFull(client().clientId(), persistent)) {
       return;
     }
@@ -376,7 +393,7 @@ final class ConnectHandler {
     }
     Session session = connection.newSession(connect, client(), persistent, expiry);
     boolean keepsWill = connect.will() != null; // false if the tenant had no room for it
-    connection.claim().take(session, withWill(keepsWill ? will : null), this);
+    connection.claim().take(session, claimant, withWill(keepsWill ? will : null), this);
   }
 
   /// Counts the will against the tenant's storage limit. If a large will does not fit, the client
@@ -412,6 +429,10 @@ final class ConnectHandler {
     return connection.isOfBridge()
         ? requestedSeconds
         : Math.min(requestedSeconds, settings.limits().sessionExpiry().toSeconds());
+  }
+
+  void onClientIdRefused(Cause cause) {
+    life.refuseClientId(client(), cause);
   }
 
   void onSessionRefused(Outcome.Refused refused) {

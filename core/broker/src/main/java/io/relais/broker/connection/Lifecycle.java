@@ -183,6 +183,16 @@ public final class Lifecycle implements SessionConnection.Termination {
     sendRefusal(ReasonCode.NOT_AUTHORIZED, detail, Properties.builder());
   }
 
+  /// Refuses a client because another user has its client ID.
+  ///
+  /// @param client the client after its login. The refusal is recorded under the ID that its
+  ///   session has, which includes the prefix of a tenant
+  void refuseClientId(Client client, Cause cause) {
+    loop.counters().increment(Counter.DENIED_CONNECTS);
+    logRefusal(ReasonCode.NOT_AUTHORIZED, cause, client.withUsername(null));
+    sendRefusal(ReasonCode.NOT_AUTHORIZED, cause.reason(), Properties.builder());
+  }
+
   /// Refuses a malformed CONNECT. The client gets no explanation, because that could make the
   /// CONNACK larger than the client accepts.
   void refuseMalformed(MalformedPacket e, @Nullable String clientId) {
@@ -239,11 +249,16 @@ public final class Lifecycle implements SessionConnection.Termination {
         opening == null
             ? Client.unknown(cause.clientId(), peer.address())
             : opening.unverifiedClient();
+    logRefusal(reason, cause, unverified);
+  }
+
+  private void logRefusal(@Nullable ReasonCode reason, Cause cause, Client client) {
     connection.trace().note(Timeline.REFUSED + cause.reason());
     devices.onRefusedLogin(
-        unverified, store.logTimeMillis(), ClientEvents.reasonName(reason), cause.text());
-    String clientId = unverified.clientId().isEmpty() ? null : unverified.clientId();
-    reports.onRefused(peer, reason, new Cause(cause.reason(), cause.advice(), clientId));
+        client, store.logTimeMillis(), ClientEvents.reasonName(reason), cause.text());
+    String clientId = client.clientId().isEmpty() ? null : client.clientId();
+    reports.onRefused(
+        connection.peer(), reason, new Cause(cause.reason(), cause.advice(), clientId));
   }
 
   private void sendRefusal(
@@ -383,6 +398,21 @@ public final class Lifecycle implements SessionConnection.Termination {
       return;
     }
     end(ReasonCode.SESSION_TAKEN_OVER, onEnded);
+  }
+
+  @Override
+  public void awaitIfLeaving(Runnable onDone) {
+    assert loop.inEventLoop();
+    Runnable check =
+        () -> {
+          if (isOver() || connection.reader().hasEnded()) {
+            connection.claim().whenEnded(onDone);
+          } else {
+            onDone.run();
+          }
+        };
+    // As in `yieldSession`, the loop must read from the socket first.
+    var unused = loop.eventLoop().schedule(check, 0, TimeUnit.NANOSECONDS);
   }
 
   /// Ends the connection and its session.

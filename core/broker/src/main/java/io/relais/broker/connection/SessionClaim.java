@@ -2,6 +2,8 @@ package io.relais.broker.connection;
 
 import io.relais.broker.count.Counter;
 import io.relais.broker.forwarding.RemoteNodes;
+import io.relais.broker.forwarding.Takeover;
+import io.relais.broker.listener.Cause;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionRegistry;
@@ -10,13 +12,16 @@ import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import io.relais.storage.SessionUser;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Claims a client's session for its connection, and releases the session when the connection ends.
@@ -69,16 +74,62 @@ final class SessionClaim {
 
   // ---- claiming
 
-  /// Makes this connection the owner of a session. Then calls [ConnectHandler#onSession] or
-  /// [ConnectHandler#onSessionRefused], unless the connection ends first.
-  void take(Session newSession, Packet.Connect connect, ConnectHandler connectHandler) {
+  /// Returns why another user keeps this client from its session, or null if nobody does.
+  @Nullable Cause refusal(Claimant claimant) {
+    String clientId = claimant.client().clientId();
+    return claimant.refusalBy(sessionRegistry.userOf(clientId, sessionRegistry.get(clientId)));
+  }
+
+  /// Runs a task on this loop once this node knows about a disconnect or a release that has already
+  /// happened. Without this, a [#refusal] may name a user who has just left.
+  void afterCatchingUp(String clientId, Runnable task) {
+    Session other = sessionRegistry.get(clientId);
+    Runnable next = () -> remote.afterCatchingUp(loop, task);
+    if (other == null) {
+      next.run();
+      return;
+    }
+    Runnable onDone = () -> loop.eventLoop().execute(next);
+    other.loop().eventLoop().execute(() -> other.connection().life().awaitIfLeaving(onDone));
+  }
+
+  /// Makes this connection the owner of a session. Then calls [ConnectHandler#onSession],
+  /// [ConnectHandler#onClientIdRefused] or [ConnectHandler#onSessionRefused], unless the connection
+  /// ends first.
+  void take(
+      Session newSession,
+      Claimant claimant,
+      Packet.Connect connect,
+      ConnectHandler connectHandler) {
+    String clientId = newSession.clientId();
+    Session previous = sessionRegistry.get(clientId);
+    SessionUser user = sessionRegistry.userOf(clientId, previous);
+    Cause refusal = claimant.refusalBy(user);
+    if (refusal != null) {
+      connectHandler.onClientIdRefused(refusal);
+      return;
+    }
+    newSession.onClaiming(claimant.username());
+    if (!sessionRegistry.replace(previous, newSession)) {
+      take(newSession, claimant, connect, connectHandler); // another connection was faster
+      return;
+    }
     session = newSession;
     stage = Stage.TAKING;
-    Session previous = sessionRegistry.put(newSession);
+    var takeover =
+        new Takeover(
+            clientId, claimant.isBound(user), claimant.username(), claimant.isPersistent());
     Runnable next =
         () ->
             remote.afterRelease(
-                newSession.clientId(), loop, () -> claim(newSession, connect, connectHandler));
+                takeover,
+                loop,
+                () ->
+                    claim(
+                        newSession,
+                        connect,
+                        claim -> withUser(claim, claimant, takeover.isForced()),
+                        connectHandler));
     if (previous == null) {
       next.run();
       return;
@@ -90,7 +141,18 @@ final class SessionClaim {
         .execute(() -> previous.connection().life().yieldSession(onReleased)); // [MQTT-3.1.4-3]
   }
 
-  private void claim(Session newSession, Packet.Connect connect, ConnectHandler connectHandler) {
+  /// Until a cluster's upgrade is finalized, the store does not record users.
+  private Command withUser(Command.Claim claim, Claimant claimant, boolean isBound) {
+    return store.format() < ClusterFormats.NINTH || (claimant.username() == null && !isBound)
+        ? claim
+        : new Command.ClaimAs(claim, claimant.username(), claimant.isInFile(), isBound);
+  }
+
+  private void claim(
+      Session newSession,
+      Packet.Connect connect,
+      Function<Command.Claim, Command> withUser,
+      ConnectHandler connectHandler) {
     if (stage == Stage.GIVEN_UP) {
       release(-1);
       return;
@@ -109,17 +171,18 @@ final class SessionClaim {
     }
     loop.lane()
         .submit(
-            new Command.Claim(
-                newSession.clientId(),
-                store.node(),
-                store.incarnation(),
-                connect.cleanStart(),
-                newSession.isPersistent(),
-                newSession.expirySeconds(),
-                newSession.outbound().flow().windowMax(),
-                will == null ? null : stored(will, newSession.clientId()),
-                newSession.outbound().wantsSeparateCopies()
-                    && store.format() >= ClusterFormats.FOURTH),
+            withUser.apply(
+                new Command.Claim(
+                    newSession.clientId(),
+                    store.node(),
+                    store.incarnation(),
+                    connect.cleanStart(),
+                    newSession.isPersistent(),
+                    newSession.expirySeconds(),
+                    newSession.outbound().flow().windowMax(),
+                    will == null ? null : stored(will, newSession.clientId()),
+                    newSession.outbound().wantsSeparateCopies()
+                        && store.format() >= ClusterFormats.FOURTH)),
             outcome -> onAnswer(outcome, newSession, connectHandler));
   }
 
@@ -190,6 +253,8 @@ final class SessionClaim {
     switch (outcome) {
       case Outcome.Claimed claimed ->
           connectHandler.onSession(newSession, claimed.sessionPresent());
+      case Outcome.Refused refused when refused.reason() == ReasonCode.NOT_AUTHORIZED ->
+          connectHandler.onClientIdRefused(Claimant.cause(store.userOf(newSession.clientId())));
       case Outcome.Refused refused -> connectHandler.onSessionRefused(refused);
       default -> throw new IllegalStateException("Claim came to " + outcome);
     }

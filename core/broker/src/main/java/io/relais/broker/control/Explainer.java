@@ -29,6 +29,7 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 import io.relais.runtime.problem.ApiException;
+import io.relais.storage.SessionUser;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -646,12 +647,37 @@ public final class Explainer {
       return new Explanation("denied", steps);
     }
     Rules rules = authorization.rules();
-    Rules.Decision decision = rules.onConnect(reportGroups(client, steps));
+    Client withGroups = reportGroups(client, steps);
+    Rules.Decision decision = rules.onConnect(withGroups);
     String noRuleReason = describeNoRule(decision, rules, "connect with any client ID");
     boolean allowed =
         isAllowed(decision, false, rules, noRuleReason, steps)
-            && policiesAllow(steps, (policy, later) -> policy.mayConnect(client, later));
+            && policiesAllow(steps, (policy, later) -> policy.mayConnect(client, later))
+            && mayHaveSession(withGroups, rules, steps);
     return new Explanation(allowed ? "allowed" : "denied", steps);
+  }
+
+  private boolean mayHaveSession(Client client, Rules rules, List<Step> steps) {
+    SessionUser user = broker.store().userOf(client.clientId());
+    String name = client.username() == null ? null : SessionUser.storedName(client.username());
+    if (user == null || !user.refuses(name, false)) {
+      return true;
+    }
+    boolean isBound =
+        (name != null
+                && broker
+                    .access()
+                    .tenancy()
+                    .settings()
+                    .withUsernameAsId()
+                    .contains(client.listener()))
+            || rules.bindsClientId(client, user.name());
+    String owned = "the session of this client ID belongs to the user '%s'".formatted(user.name());
+    steps.add(
+        isBound
+            ? new Step("client-id", "allowed", owned + ", but the ID is bound to this client")
+            : new Step("client-id", "denied", owned + " (relais ctl sessions release)"));
+    return isBound;
   }
 
   /// @param username the user name, or null if the client sends none or Relais ignores it

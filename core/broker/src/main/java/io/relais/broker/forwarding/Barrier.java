@@ -60,8 +60,9 @@ public final class Barrier {
     /// Forwards and stores everything that clients have sent to this node so far.
     void flush(Runnable onDone);
 
-    /// Ends the client's connection if the client has its session on this node.
-    void release(String clientId, Runnable onDone);
+    /// Ends the client's connection if the client has its session on this node, and the session's
+    /// user does not refuse the takeover.
+    void release(Takeover takeover, Runnable onDone);
   }
 
   /// Another node.
@@ -196,9 +197,9 @@ public final class Barrier {
 
   /// Runs `onDone` once any older connection of the client on another node has released its
   /// session.
-  synchronized void takeOver(String clientId, Runnable onDone) {
+  synchronized void takeOver(Takeover takeover, Runnable onDone) {
     var request = new Request(stamp(), Frame.TAKE_OVER, onDone);
-    sendRequest(request, Frame.TAKE_OVER.begin().u8(request.stamp).sized(clientId).copy());
+    sendRequest(request, takeover.write(Frame.TAKE_OVER.begin().u8(request.stamp)).copy());
   }
 
   private long stamp() {
@@ -424,7 +425,7 @@ public final class Barrier {
         updateLeases();
         answer(other, link, stamp);
       }
-      case TAKE_OVER -> duties.release(frame.string(), () -> answer(other, link, stamp));
+      case TAKE_OVER -> duties.release(Takeover.read(frame), () -> answer(other, link, stamp));
       case CATCH_UP -> {
         if (link.flushing && now() - link.flushNanos > TIMEOUT_NANOS) {
           answer(

@@ -345,9 +345,9 @@ public final class RemoteNodes implements Bus.Receiver {
   }
 
   /// Runs a task on the loop once the client no longer has a session on another node.
-  public void afterRelease(String clientId, Loop loop, Runnable task) {
+  public void afterRelease(Takeover takeover, Loop loop, Runnable task) {
     if (shared) {
-      requests.get(loop.index()).takeOver(clientId, task);
+      requests.get(loop.index()).takeOver(takeover, task);
     } else {
       task.run();
     }

@@ -43,8 +43,8 @@ final class TurnRequests {
   /// Runs `onDone` once the client's older connection on another node has released its session, see
   /// [Barrier#takeOver]. Takeovers do not share a request, because one slow connection would delay
   /// the others by seconds. The requests of one event loop iteration are still sent together.
-  void takeOver(String clientId, Runnable onDone) {
-    add(takeOvers, () -> barrier.takeOver(clientId, () -> loop.eventLoop().execute(onDone)));
+  void takeOver(Takeover takeover, Runnable onDone) {
+    add(takeOvers, () -> barrier.takeOver(takeover, () -> loop.eventLoop().execute(onDone)));
   }
 
   private void add(List<Runnable> to, Runnable task) {

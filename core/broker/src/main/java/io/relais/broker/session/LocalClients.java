@@ -1,6 +1,7 @@
 package io.relais.broker.session;
 
 import io.relais.broker.forwarding.Barrier;
+import io.relais.broker.forwarding.Takeover;
 import io.relais.broker.loop.Loop;
 import io.relais.cluster.Store;
 import java.util.function.BooleanSupplier;
@@ -37,9 +38,10 @@ public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSu
   }
 
   @Override
-  public void release(String clientId, Runnable onReleased) {
-    Session session = sessionRegistry.get(clientId);
-    if (session == null) {
+  public void release(Takeover takeover, Runnable onReleased) {
+    Session session = sessionRegistry.get(takeover.clientId());
+    // If the store will refuse the other node's claim, this node's client must stay connected.
+    if (session == null || takeover.isRefusedBy(sessionRegistry.storedUser(takeover.clientId()))) {
       onReleased.run();
       return;
     }

@@ -79,6 +79,7 @@ public final class Session {
   private final SocketAddress address;
   private final @Nullable WillRights will;
   private final SessionRecheck.Queues rechecks;
+  private volatile @Nullable String claimedAs;
   private @Nullable SessionRecheck recheck; // created when it is first needed
 
   public Session(
@@ -188,6 +189,17 @@ public final class Session {
   /// Returns the user name after the login. May be called from any thread.
   public @Nullable String username() {
     return status.username();
+  }
+
+  /// Returns the name under which the client can own this session, or null if the client is
+  /// anonymous or its user name is a token. May be called from any thread.
+  @Nullable String claimedAs() {
+    return claimedAs;
+  }
+
+  /// Called before the session enters the [SessionRegistry].
+  public void onClaiming(@Nullable String storedName) {
+    claimedAs = storedName;
   }
 
   /// Returns the client's address. May be called from any thread.

@@ -26,6 +26,10 @@ public interface SessionConnection extends ConnectionControl {
     /// Gives up the session, because another connection with the same client ID is waiting for it.
     void yieldSession(Runnable onEnded);
 
+    /// Leaves the connection alone, but waits for the end of its session if the client has already
+    /// left.
+    void awaitIfLeaving(Runnable onDone);
+
     void end(ReasonCode reason, Runnable onEnded);
 
     /// Like [#end], but sends nothing to the client.

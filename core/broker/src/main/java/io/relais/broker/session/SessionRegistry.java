@@ -1,6 +1,7 @@
 package io.relais.broker.session;
 
 import io.relais.cluster.Store;
+import io.relais.storage.SessionUser;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,12 +20,39 @@ public final class SessionRegistry {
     this.store = store;
   }
 
-  /// @return the old session with this client ID, which must end before the new one begins
-  public @Nullable Session put(Session session) {
-    Session old = byClientId.put(session.clientId(), session);
-    persistent.addAndGet(
-        (session.isPersistent() ? 1 : 0) - (old != null && old.isPersistent() ? 1 : 0));
-    return old;
+  /// Registers a session, unless another session has been registered or removed since [#get].
+  ///
+  /// @param old the session with this client ID, which must end before the new one begins, or null
+  public boolean replace(@Nullable Session old, Session session) {
+    boolean isReplaced =
+        old == null
+            ? byClientId.putIfAbsent(session.clientId(), session) == null
+            : byClientId.replace(session.clientId(), old, session);
+    if (isReplaced) {
+      persistent.addAndGet(
+          (session.isPersistent() ? 1 : 0) - (old != null && old.isPersistent() ? 1 : 0));
+    }
+    return isReplaced;
+  }
+
+  /// Returns the user who owns a client ID or is connected with it, or null if there is none. The
+  /// store does not know every connected user: a single node does not store clean sessions, and a
+  /// claim may not be applied yet.
+  ///
+  /// @param connected the result of [#get]
+  public @Nullable SessionUser userOf(String clientId, @Nullable Session connected) {
+    SessionUser stored = storedUser(clientId);
+    String name = connected == null ? null : connected.claimedAs();
+    if (connected == null
+        || name == null
+        || (stored != null && (stored.isOwner() || stored.name().equals(name)))) {
+      return stored;
+    }
+    return new SessionUser(name, connected.isPersistent(), false);
+  }
+
+  @Nullable SessionUser storedUser(String clientId) {
+    return store.userOf(clientId);
   }
 
   public void remove(Session session) {

@@ -373,9 +373,10 @@ class JwtSourceTest {
     JwtSource source = secret(builder -> builder.boundBy("cid")); // the client's ID is "c"
 
     for (Object named : List.of("c", "c*", List.of("b", "c"))) {
+      Grant grant = new Grant(Tokens.millis(3600), null).binding(named.equals("c*") ? null : "c");
       assertThat(Tokens.authenticateWith(source, null, token(Tokens.claims().claim("cid", named))))
           .as("%s", named)
-          .isEqualTo(accepted());
+          .isEqualTo(new Answer.Accept("ann", grant));
     }
     for (Object named : List.of("b", "%u", "", List.of(), 7, Map.of("c", "c"), "*c")) {
       assertThat(Tokens.refusal(source, token(Tokens.claims().claim("cid", named))))

@@ -44,7 +44,7 @@ class LeaseTest {
     }
 
     @Override
-    public void release(String clientId, Runnable onDone) {
+    public void release(Takeover takeover, Runnable onDone) {
       onDone.run();
     }
 

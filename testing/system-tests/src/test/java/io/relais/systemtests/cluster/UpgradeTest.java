@@ -21,9 +21,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,6 +116,33 @@ class UpgradeTest {
       assertThat(text(keeper.receive())).isEqualTo(String.valueOf(number));
     }
     assertThat(cluster.alarms(first)).doesNotContain("replica-differs");
+  }
+
+  @Test
+  void sessions_get_owners_once_the_upgrade_is_finalized() throws IOException {
+    cluster.embed();
+    create(8, null);
+    Api api = cluster.api("n1");
+    for (String name : List.of("ann", "bob")) {
+      String user = "{'username': '%s', 'password': 'long enough'}".formatted(name);
+      api.post("/api/v1/users", Api.json(user)).is(201);
+    }
+    UnaryOperator<Connecting> ann =
+        options -> options.persistent().resuming().username("ann").password("long enough");
+    String asBob = Api.json("{'clientId': 'device', 'username': 'bob'}");
+    cluster.connect("n1", "device", ann).disconnect();
+    assertThat(api.get("/api/v1/sessions").get("items").get(0).get("owner").isNull()).isTrue();
+    assertThat(api.delete("/api/v1/sessions/device/owner").is(409).body())
+        .contains("relais ctl cluster finalize");
+
+    await().atMost(TIMEOUT).until(() -> api.send("PUT", FINALIZE, null).status() < 300);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> api.delete("/api/v1/sessions/device/owner").status() == 204);
+    cluster.connect("n1", "device", ann).disconnect();
+
+    assertThat(api.post("/api/v1/explain/connect", asBob).text("outcome")).isEqualTo("denied");
+    assertThat(cluster.alarms("n1")).doesNotContain("replica-differs");
   }
 
   private static void refusesWhatOldNodesCannotRead(Api api) {

@@ -63,6 +63,31 @@ class ClientsPageTest {
   }
 
   @Test
+  void the_page_of_a_client_explains_its_owner_and_releases_the_session() {
+    api.post("/api/v1/users", json("{'username': 'ann', 'password': 'long enough'}")).is(201);
+    for (String id : new String[] {"pump", "valve"}) {
+      MqttSocket device = clients.open(MQTT_3_1_1);
+      device.connect(id, options -> options.persistent().username("ann").password("long enough"));
+      device.disconnect();
+    }
+    clients.open(MQTT_3_1_1).sendConnect("pump", options -> options).expect(Packet.Connack.class);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.switchTo("/clients/pump").page().locator("main");
+      Locator submit = visitor.page().locator("dialog button[type=submit]");
+      assertThat(main).containsText("This session belongs to the user ann");
+
+      main.getByText("Release session").click();
+      submit.click();
+      assertThat(main).containsText("none until a user logs in");
+
+      visitor.switchTo("/clients/valve");
+      main.getByText("Release all of this owner").click();
+      submit.click();
+      assertThat(main).containsText("none until a user logs in");
+    }
+  }
+
+  @Test
   void the_client_list_shows_refused_clients_and_sessions_across_all_its_pages() {
     api.post("/api/v1/bans", json("{'kind': 'client', 'value': 'burglar'}")).is(201);
     MqttSocket burglar = clients.open(MQTT_3_1_1);

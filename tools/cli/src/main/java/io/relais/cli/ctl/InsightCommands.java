@@ -2,6 +2,7 @@ package io.relais.cli.ctl;
 
 import io.relais.api.ApiClient;
 import io.relais.api.Overview;
+import io.relais.api.SessionRelease;
 import io.relais.api.TopicMetricsRequest;
 import java.io.IOException;
 import java.util.HashMap;
@@ -187,7 +188,7 @@ final class InsightCommands {
   @Command(
       name = "sessions",
       mixinStandardHelpOptions = true,
-      description = "Lists stored sessions.")
+      description = "Lists stored sessions, and releases them from their owners.")
   static final class Sessions implements Callable<Integer> {
     @Mixin ApiOptions options = new ApiOptions();
 
@@ -205,12 +206,19 @@ final class InsightCommands {
         description = "Only sessions whose client ID contains this text.")
     @Nullable String filter;
 
+    @Option(
+        names = "--owner",
+        paramLabel = "USER",
+        description = "Only sessions that belong to this user.")
+    @Nullable String owner;
+
     @Mixin Limit limit = new Limit();
 
     @Override
     public Integer call() throws IOException {
       Map<String, @Nullable Object> query = new HashMap<>();
       query.put("connected", connected);
+      query.put("owner", owner);
       query.put("filter", filter);
       return options.list(
           "/api/v1/sessions",
@@ -222,7 +230,42 @@ final class InsightCommands {
           "subscriptions",
           "queuedMessages",
           "queuedBytes",
-          "will");
+          "will",
+          "owner");
+    }
+
+    @Command(
+        name = "release",
+        mixinStandardHelpOptions = true,
+        description =
+            "Releases a session from its owner, so that the next client with its ID gets it. Keeps the queue.")
+    int release(
+        @Mixin ApiOptions apiOptions,
+        @Parameters(paramLabel = "ID", description = "Client ID of the session.") String id)
+        throws IOException {
+      return apiOptions.run(
+          api -> {
+            api.call("DELETE", ApiClient.path("/api/v1/sessions/{}/owner", Map.of(), id), null);
+            apiOptions.printText("released");
+          });
+    }
+
+    @Command(
+        name = "release-all",
+        mixinStandardHelpOptions = true,
+        description = "Releases all sessions of a user. Keeps their queues.")
+    int releaseAll(
+        @Mixin ApiOptions apiOptions,
+        @Parameters(paramLabel = "USER", description = "Owner of the sessions.") String user)
+        throws IOException {
+      return apiOptions.run(
+          api -> {
+            JsonNode result =
+                api.call(
+                    "POST", "/api/v1/sessions/release", new SessionRelease(user), JsonNode.class);
+            apiOptions.printResult(
+                result, "Sessions released: " + result.get("sessions").intValue());
+          });
     }
   }
 

@@ -1,0 +1,280 @@
+package io.relais.systemtests.access;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.protocol.ReasonCode.NOT_AUTHORIZED;
+import static io.relais.protocol.ReasonCode.SESSION_TAKEN_OVER;
+import static io.relais.protocol.ReasonCode.SUCCESS;
+import static io.relais.systemtests.api.Api.json;
+import static io.relais.testkit.MqttSocket.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.Clients;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.EachVersion;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests that a persistent session belongs to the user who logged in. The HTTP service accepts
+/// every login that is not in the password file or the store.
+class OwnedSessionsTest {
+  private static final String PASSWORD = "a long password";
+  private static final String SECRET = "a secret of more than thirty-two bytes";
+  private static final UnaryOperator<Connecting> RESUME = c -> c.persistent().resuming();
+  private static final UnaryOperator<Connecting> CLEAN = c -> c;
+
+  @TempDir private static Path folder;
+  private static FakeHttpServer service;
+  private static EmbeddedRelais relais;
+  private static Api api;
+
+  private final Clients clients = new Clients(relais);
+  private final String id = clients.id();
+  private final String topic = clients.topic();
+
+  @BeforeAll
+  static void start() throws IOException {
+    service = new FakeHttpServer().on("/login", _ -> new Response(204));
+    relais =
+        EmbeddedRelais.start(
+            "authentication.password-file=" + Files.writeString(folder.resolve("users"), ""),
+            "authentication.jwt.hmac-secret-file=" + Files.writeString(folder.resolve("k"), SECRET),
+            "authentication.jwt.client-id-claim=ids",
+            "authentication.http.url=" + service.url() + "/login");
+    api = Api.ready(relais);
+  }
+
+  @AfterAll
+  static void stop() {
+    api.close();
+    relais.close();
+    service.close();
+  }
+
+  @AfterEach
+  void end() {
+    clients.close();
+  }
+
+  private static UnaryOperator<Connecting> as(String username, UnaryOperator<Connecting> options) {
+    return c -> options.apply(c).username(username).password(PASSWORD);
+  }
+
+  private MqttSocket connect(String clientId, UnaryOperator<Connecting> options) {
+    MqttSocket socket = clients.open(MQTT_5);
+    socket.connect(clientId, options);
+    return socket;
+  }
+
+  private void assertRefused(String clientId, UnaryOperator<Connecting> options) {
+    assertThat(clients.open(MQTT_5).sendConnect(clientId, options).expectRefused(NOT_AUTHORIZED))
+        .isEqualTo(NOT_AUTHORIZED);
+  }
+
+  private void queueCommand(String clientId, UnaryOperator<Connecting> options) {
+    connect(clientId, options).subscribe(topic, 1).disconnect();
+    clients.connected(MQTT_5).publish(topic, "command", 1);
+  }
+
+  private void assertGetsCommand(String clientId, UnaryOperator<Connecting> options) {
+    assertThat(text(connect(clientId, options).receive())).isEqualTo("command");
+  }
+
+  private static @Nullable String ownerOf(String clientId) {
+    return api.get("/api/v1/sessions?filter=" + clientId)
+        .get("items")
+        .get(0)
+        .get("owner")
+        .stringValue(null);
+  }
+
+  @EachVersion
+  void others_can_neither_take_nor_delete_an_offline_session(ProtocolVersion version) {
+    queueCommand(id, as("ann", RESUME));
+
+    for (UnaryOperator<Connecting> other :
+        List.of(as("bob", RESUME), as("bob", CLEAN), RESUME, CLEAN)) {
+      assertThat(clients.open(version).sendConnect(id, other).expectRefused(NOT_AUTHORIZED))
+          .isEqualTo(NOT_AUTHORIZED);
+    }
+
+    assertGetsCommand(id, as("ann", RESUME));
+  }
+
+  @Test
+  void the_owner_stays_connected_and_its_will_is_not_published() {
+    MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
+    MqttSocket owner = connect(id, as("ann", c -> c.persistent().will(topic, "will", 1, false)));
+
+    assertRefused(id, as("bob", RESUME));
+    assertRefused(id, as("bob", CLEAN));
+    assertRefused(id, CLEAN);
+
+    owner.publish(topic, "alive", 1);
+    assertThat(text(watcher.receive())).isEqualTo("alive");
+  }
+
+  @Test
+  void operators_see_why_the_login_was_refused() {
+    queueCommand(id, as("ann", RESUME));
+
+    assertRefused(id, as("bob", RESUME));
+
+    assertThat(ownerOf(id)).isEqualTo("ann");
+    assertThat(api.get("/api/v1/devices/" + id).get("refusedLogin").get("detail").asString())
+        .contains("belongs to another user", "relais ctl sessions release");
+    String explain = "/api/v1/explain/connect";
+    assertThat(api.post(explain, json("{'clientId':'%s','username':'bob'}").formatted(id)).body())
+        .contains("\"denied\"", "belongs to the user 'ann'");
+    assertThat(api.post(explain, json("{'clientId':'%s','username':'ann'}").formatted(id)).body())
+        .doesNotContain("\"denied\"");
+  }
+
+  @Test
+  void a_session_without_an_owner_gets_one_at_the_next_login() {
+    queueCommand(id, RESUME);
+    assertThat(ownerOf(id)).isNull();
+
+    assertGetsCommand(id, as("ann", RESUME));
+
+    assertRefused(id, RESUME);
+  }
+
+  @Test
+  void only_a_clean_login_displaces_the_clean_client_of_another_user() {
+    MqttSocket device = connect(id, as("ann", CLEAN));
+
+    assertRefused(id, as("bob", RESUME));
+    device.publish(topic, "alive", 1);
+
+    connect(id, as("bob", CLEAN));
+    device.expectRefused(SESSION_TAKEN_OVER);
+  }
+
+  @Test
+  void a_client_that_has_just_left_does_not_hold_its_client_id() {
+    for (int round = 0; round < 30; round++) {
+      String clientId = id + round;
+      MqttSocket first = connect(clientId, as("ann", c -> c.will(topic, "will", 1, false)));
+      MqttSocket second = clients.open(MQTT_5);
+
+      first.send(new Packet.Disconnect(SUCCESS, Properties.NONE));
+
+      second.connect(clientId, as("bob", RESUME));
+    }
+  }
+
+  @Test
+  void an_operator_releases_one_session_or_all_of_a_user() {
+    queueCommand(id + "a", as("cy", RESUME));
+    connect(id + "b", as("cy", RESUME)).disconnect();
+    connect(id + "c", as("cy", RESUME)).disconnect();
+
+    api.delete("/api/v1/sessions/" + id + "a/owner").is(204);
+    assertGetsCommand(id + "a", as("bob", RESUME));
+    assertRefused(id + "b", as("bob", RESUME));
+    Api.Answer all = api.post("/api/v1/sessions/release", json("{'owner':'cy'}")).is(200);
+
+    assertThat(all.get("sessions").asInt()).isEqualTo(2);
+    assertThat(clients.open(MQTT_5).connect(id + "b", as("bob", RESUME)).sessionPresent()).isTrue();
+    api.delete("/api/v1/sessions/nobody/owner").is(404);
+  }
+
+  @Test
+  void removing_a_stored_user_releases_the_session() {
+    api.post("/api/v1/users", json("{'username':'dee','password':'%s'}").formatted(PASSWORD))
+        .is(201);
+    queueCommand(id, as("dee", RESUME));
+
+    api.delete("/api/v1/users/dee").is(204);
+
+    assertGetsCommand(id, as("bob", RESUME));
+  }
+
+  @Test
+  void a_connect_rule_that_binds_the_client_id_overrides_the_owner() {
+    MqttSocket squatter = connect("gil", as("bob", RESUME));
+    String rules = "/api/v1/authorization/rules";
+    try {
+      api.put(
+              rules,
+              json(
+                  "[{'effect':'allow','action':'connect','clientId':'%u'},{'effect':'allow','action':'connect'}]"))
+          .is(204);
+
+      connect("gil", as("gil", RESUME));
+
+      squatter.expectRefused(SESSION_TAKEN_OVER);
+      assertRefused("gil", as("bob", RESUME));
+    } finally {
+      api.put(rules, "[]").is(204);
+    }
+  }
+
+  @Test
+  void a_token_overrides_the_owner_only_if_it_binds_the_client_id() throws Exception {
+    connect(id, as("bob", RESUME)).disconnect();
+    String anyId = token("{\"sub\":\"ann\",\"exp\":4000000000,\"ids\":\"*\"}");
+    String thisId = token("{\"sub\":\"ann\",\"exp\":4000000000,\"ids\":[\"" + id + "\"]}");
+
+    assertRefused(id, c -> RESUME.apply(c).username("x").password(anyId));
+    connect(id, c -> RESUME.apply(c).username("y").password(thisId)).disconnect();
+
+    assertThat(ownerOf(id)).isEqualTo("ann");
+    connect(id, c -> RESUME.apply(c).username("z").password(anyId));
+  }
+
+  @Test
+  void a_device_whose_user_name_is_a_changing_token_keeps_its_session() {
+    queueCommand(id, c -> RESUME.apply(c).username("token-1"));
+
+    assertGetsCommand(id, c -> RESUME.apply(c).username("token-2"));
+    connect(id, c -> RESUME.apply(c).username("token-3").password("token-3"));
+    connect(id, c -> RESUME.apply(c).username("eyJhIjoxfQ.one.x").password("unused"));
+    connect(id, c -> RESUME.apply(c).username("eyJhIjoxfQ.two.x").password("unused"));
+
+    assertThat(ownerOf(id)).isNull();
+  }
+
+  @Test
+  void a_user_name_that_is_not_verified_owns_nothing() {
+    try (EmbeddedRelais open = EmbeddedRelais.start();
+        Clients others = new Clients(open)) {
+      others.open(MQTT_5).connect("c", as("ann", RESUME));
+
+      assertThat(others.open(MQTT_5).connect("c", as("bob", RESUME)).sessionPresent()).isTrue();
+    }
+  }
+
+  private static String token(String claims) throws GeneralSecurityException {
+    Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+    String signed =
+        base64.encodeToString("{\"alg\":\"HS256\"}".getBytes(UTF_8))
+            + "."
+            + base64.encodeToString(claims.getBytes(UTF_8));
+    Mac mac = Mac.getInstance("HmacSHA256");
+    mac.init(new SecretKeySpec(SECRET.getBytes(UTF_8), "HmacSHA256"));
+    return signed + "." + base64.encodeToString(mac.doFinal(signed.getBytes(UTF_8)));
+  }
+}
