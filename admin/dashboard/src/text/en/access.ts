@@ -372,6 +372,7 @@ export const access = {
       "DELETE /topic-metrics/{filter}": "Removed a topic metric",
       "GET /store/backup": "Downloaded a backup",
       "POST /store/backup": "Downloaded a backup with the encryption key",
+      "PUT /store/secrets/key-copy": "Confirmed a copy of the encryption key",
       "POST /acme/renew": "Requested a new certificate",
     },
     action: "API request",

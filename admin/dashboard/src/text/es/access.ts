@@ -369,6 +369,7 @@ export const access: typeof English = {
       "DELETE /topic-metrics/{filter}": "Eliminó una métrica de topic",
       "GET /store/backup": "Descargó una copia de seguridad",
       "POST /store/backup": "Descargó una copia de seguridad con la clave de cifrado",
+      "PUT /store/secrets/key-copy": "Confirmó una copia de la clave de cifrado",
       "POST /acme/renew": "Solicitó un certificado nuevo",
     },
     action: "Petición a la API",

@@ -373,6 +373,7 @@ export const access: typeof English = {
       "DELETE /topic-metrics/{filter}": "A supprimé une métrique de topic",
       "GET /store/backup": "A téléchargé une sauvegarde",
       "POST /store/backup": "A téléchargé une sauvegarde avec la clé de chiffrement",
+      "PUT /store/secrets/key-copy": "A confirmé une copie de la clé de chiffrement",
       "POST /acme/renew": "A demandé un nouveau certificat",
     },
     action: "Requête API",
