@@ -51,6 +51,7 @@ public final class AccessControl {
   private final List<LoopParts> loops;
   private final Supplier<BrokerSettings> settings;
   private final AdminExecutor adminExecutor;
+  private final RemovedFileUsers removedFileUsers;
 
   AccessControl(
       LiveRules rules,
@@ -71,6 +72,12 @@ public final class AccessControl {
     this.store = store;
     this.loops = loops;
     this.adminExecutor = adminExecutor;
+    this.removedFileUsers = new RemovedFileUsers(authentication, store, adminExecutor);
+  }
+
+  /// Called once the store runs. A password file may have changed while the node was stopped.
+  void start() {
+    removedFileUsers.releaseSessions();
   }
 
   /// Replaces the access rules. The new rules apply to all clients immediately. Subscriptions and
@@ -155,9 +162,10 @@ public final class AccessControl {
   }
 
   /// Disconnects the clients whose user, password, authentication source, certificate or pre-shared
-  /// key is no longer valid.
+  /// key is no longer valid, and releases the sessions of users who have left a password file.
   public void recheckCredentials() {
     eachConnection(connection -> connection.admission().onCredentials());
+    removedFileUsers.releaseSessions();
   }
 
   /// Whether a client may subscribe to a filter even if it may read only some of the matching

@@ -225,6 +225,7 @@ public final class Broker implements AutoCloseable {
     store.start(limits, effects);
     system.start();
     remote.start();
+    administration.access().start();
   }
 
   /// Kept for compatibility with release 5b12257.

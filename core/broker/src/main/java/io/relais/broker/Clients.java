@@ -16,7 +16,6 @@ import io.relais.storage.Command;
 import io.relais.storage.KeptSession;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
-import io.relais.storage.SessionUser;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Lets operators inspect and manage clients and their sessions, including offline clients with a
@@ -39,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread. Limits: the caller chooses the page size.
 public final class Clients {
   private static final long QUEUE_PAGE_BYTES_MAX = 4 << 20;
-  private static final int RELEASED_USERS_MAX = 500; // in one command
 
   private final Store store;
   private final SessionRegistry sessionRegistry;
@@ -225,28 +222,6 @@ public final class Clients {
             adminExecutor
                 .submit(new Command.EndSession(clientId))
                 .thenApply(outcome -> was || outcome.equals(new Outcome.Found(true))));
-  }
-
-  /// Releases the sessions of users who were in a password file when they logged in, and who no
-  /// longer exist. Scans all sessions on the caller's thread, and does not wait for the store.
-  ///
-  /// @param inFiles the users in all password files of this node
-  public void releaseSessionsOfRemovedUsers(Set<String> inFiles) {
-    Set<String> removed = new HashSet<>();
-    for (String clientId : store.clientIds()) {
-      SessionUser user = store.userOf(clientId);
-      if (user != null && user.isOwner() && user.isInFile()) {
-        removed.add(user.name());
-      }
-    }
-    Stream.concat(inFiles.stream(), store.users().names().stream())
-        .map(SessionUser::storedName)
-        .forEach(removed::remove);
-    List<String> names = List.copyOf(removed);
-    for (int from = 0; from < names.size(); from += RELEASED_USERS_MAX) {
-      List<String> part = names.subList(from, Math.min(names.size(), from + RELEASED_USERS_MAX));
-      var unused = adminExecutor.submit(new Command.ReleaseSessionsOf(part));
-    }
   }
 
   /// Closes a client's connection without a DISCONNECT, as a network failure would. The client's

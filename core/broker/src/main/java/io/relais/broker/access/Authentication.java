@@ -3,10 +3,12 @@ package io.relais.broker.access;
 import io.relais.broker.released.Conversion;
 import io.relais.protocol.ReasonCode;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -116,6 +118,17 @@ public final class Authentication {
   /// Returns the sources of a listener, in the order in which they are queried.
   public List<AuthenticationSource> sourcesOf(String listener) {
     return links(listener).stream().map(Link::source).toList();
+  }
+
+  /// Returns the users in all password files, including those of listeners.
+  public Set<String> namesInFiles() {
+    Set<String> names = new HashSet<>();
+    for (Link link : sources.all) {
+      if (link.source instanceof BuiltInUsers builtIn) {
+        names.addAll(builtIn.namesInFile());
+      }
+    }
+    return names;
   }
 
   /// Whether the sources of a listener have not been set up yet. See [Answer#LISTENER_OPENING].

@@ -8,7 +8,9 @@ import static io.relais.systemtests.api.Api.json;
 import static io.relais.testkit.MqttSocket.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.relais.broker.access.Passwords;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ProtocolVersion;
@@ -210,6 +212,21 @@ class OwnedSessionsTest {
     api.delete("/api/v1/users/dee").is(204);
 
     assertGetsCommand(id, as("bob", RESUME));
+  }
+
+  @Test
+  void removing_a_user_from_the_password_file_releases_the_session() throws IOException {
+    String hash = Passwords.hash(PASSWORD);
+    Files.writeString(folder.resolve("users"), "eve:%s\nfay:%s\n".formatted(hash, hash));
+    await().until(() -> api.get("/api/v1/users").body().contains("fay"));
+    queueCommand(id + "e", as("eve", RESUME));
+    connect(id + "f", as("fay", RESUME)).disconnect();
+
+    Files.writeString(folder.resolve("users"), "fay:%s\n".formatted(hash));
+
+    await().until(() -> ownerOf(id + "e") == null);
+    assertGetsCommand(id + "e", as("bob", RESUME));
+    assertThat(ownerOf(id + "f")).isEqualTo("fay");
   }
 
   @Test
