@@ -194,7 +194,8 @@ final class ConnectHandler {
   }
 
   private MessageLimits.@Nullable Violation check(Packet.Will will) {
-    return MessageLimits.of(settings)
+    return settings
+        .messageLimits()
         .withPayload(connection.payloadBytesMax(), connection.payloadSetting())
         .check(SessionClaim.stored(will, connect.clientId()).message());
   }

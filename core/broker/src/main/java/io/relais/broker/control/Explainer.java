@@ -20,6 +20,7 @@ import io.relais.broker.access.NamedPolicy;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rule;
 import io.relais.broker.access.Rules;
+import io.relais.broker.limit.MessageLimits;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
@@ -333,6 +334,11 @@ public final class Explainer {
       return new Explanation("denied", steps);
     }
     topic = written;
+    MessageLimits.Violation violation = broker.messages().limits().checkTopic(topic);
+    if (violation != null) {
+      steps.add(new Step("topic", "denied", violation.detail()));
+      return new Explanation("denied", steps);
+    }
     Rules rules = rules(client);
     Rules.Decision decision = rules.onPublish(client, topic, qos, retain);
     String noRuleReason = describeNoRule(decision, rules, "publish");

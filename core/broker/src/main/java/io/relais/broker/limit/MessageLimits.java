@@ -1,6 +1,5 @@
 package io.relais.broker.limit;
 
-import io.relais.broker.BrokerSettings;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.Topics;
@@ -25,10 +24,6 @@ public record MessageLimits(
   ///
   /// @param reason `PACKET_TOO_LARGE` or `TOPIC_NAME_INVALID`
   public record Violation(ReasonCode reason, String detail) {}
-
-  public static MessageLimits of(BrokerSettings settings) {
-    return settings.messageLimits();
-  }
 
   /// Returns these limits with the payload limit of a listener.
   public MessageLimits withPayload(int bytes, String setting) {

@@ -220,6 +220,9 @@ class EntrancesTest {
         .contains("with its topic and properties", "limits.payload-bytes");
     assertThat(post(Map.of("topic", Limit.TOPIC_LEVELS.topic)).is(400).body())
         .contains("The topic has 9 levels, the limit is 8 (limits.topic-levels)");
+    String question = Api.json("{'topic': '%s'}".formatted(Limit.TOPIC_LEVELS.topic));
+    assertThat(api.post("/api/v1/explain/publish", question).is(200).body())
+        .contains("denied", "limits.topic-levels");
   }
 
   @Test
