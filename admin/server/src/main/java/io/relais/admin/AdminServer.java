@@ -220,7 +220,13 @@ public final class AdminServer implements AdminListener {
     new MessageEndpoints(broker, audit, audience, inspectors).addTo(operations);
     new MqttRelayEndpoints(node::openListeners, proxies::clientOf, node.clock()).addTo(operations);
     new AccessEndpoints(
-            broker, accounts, tokens, new Scopes(operations), node.controls().rules(), audit)
+            broker,
+            accounts,
+            tokens,
+            new Scopes(operations),
+            node.controls().rules(),
+            node.running(),
+            audit)
         .addTo(operations);
     new UserEndpoints(broker, node.users(), audit, node.tenantMembers(), node.running())
         .addTo(operations);

@@ -17,6 +17,7 @@ import io.relais.broker.listener.ProxyTls;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.Store;
 import io.relais.node.authentication.AuthenticationSources;
+import io.relais.node.authentication.CredentialChecks;
 import io.relais.node.authentication.SourceOpener;
 import io.relais.node.builtin.ClockWatch;
 import io.relais.node.builtin.Isolation;
@@ -254,6 +255,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     var context = new FeatureContext(this, features);
     secrets = context.require(unused -> new SecretsFeature(context, keyring, exchange)).secrets;
     backups = new Backups(administration, data(), secrets, features, clock);
+    startup.sources().keepChecking(new CredentialChecks(administration));
     openControls(startup.loaded());
     // If the settings made through the API conflict with this node's configuration, the node has
     // started without them. Do not apply the `queues` and `streams` settings then, because that
@@ -329,7 +331,12 @@ public final class Node implements FeatureHost, AutoCloseable {
     var rpc = new NodeRpc(administration.store());
     var review =
         new ChangeReview(
-            running(), tenantMembers, controls().rules(), features, administration.access());
+            running(),
+            tenantMembers,
+            controls().rules(),
+            controls().bans(),
+            features,
+            administration.access());
     return new ApiParts(
         audit,
         rpc,

@@ -8,6 +8,7 @@ import io.relais.broker.access.BuiltInUsers;
 import io.relais.broker.access.Groups;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.control.FieldCheck;
+import io.relais.node.authentication.CredentialChecks;
 import io.relais.node.declared.ChangeSet;
 import io.relais.node.declared.Declarable;
 import io.relais.runtime.problem.ApiException;
@@ -71,6 +72,9 @@ record DeclaredUsers(Users stored, BuiltInUsers users, Passwords passwords) impl
           check(name, given, inFile);
           put(name, given, changes);
         });
+    if (removed.stream().anyMatch(name -> find(name) != null)) {
+      changes.add(CredentialChecks::recording);
+    }
     for (String name : removed) {
       if (changes.differs(name, find(name), null)) {
         changes.changedUsers().put(name, null);

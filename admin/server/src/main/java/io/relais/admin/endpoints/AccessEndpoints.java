@@ -16,12 +16,15 @@ import io.relais.broker.Administration;
 import io.relais.broker.access.Rules;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.FieldCheck;
+import io.relais.node.configuration.RunningConfiguration;
+import io.relais.node.tenant.MissingListeners;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
 import io.relais.runtime.problem.ApiException;
+import io.relais.server.config.Configuration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +45,7 @@ public final class AccessEndpoints {
   private final Tokens tokens;
   private final Scopes scopes;
   private final AccessRules rules;
+  private final RunningConfiguration running;
   private final AuditLog audit;
 
   public AccessEndpoints(
@@ -50,12 +54,14 @@ public final class AccessEndpoints {
       Tokens tokens,
       Scopes scopes,
       AccessRules rules,
+      RunningConfiguration running,
       AuditLog audit) {
     this.broker = broker;
     this.accounts = accounts;
     this.tokens = tokens;
     this.scopes = scopes;
     this.rules = rules;
+    this.running = running;
     this.audit = audit;
   }
 
@@ -328,6 +334,9 @@ public final class AccessEndpoints {
   private void setRules(Call call) {
     List<Rule> before = rules.list();
     List<Rule> newRules = Arrays.asList(call.body(Rule[].class));
+    Configuration configuration = running.configuration();
+    MissingListeners.check(
+        rules.asWritten().rules(), configuration, AccessRules.parse(newRules), configuration);
     rules.set(newRules);
     audit.note(call, before, newRules);
   }

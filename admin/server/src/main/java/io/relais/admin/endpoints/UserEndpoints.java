@@ -22,6 +22,7 @@ import io.relais.broker.access.Passwords;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
 import io.relais.cluster.Store;
+import io.relais.node.authentication.CredentialChecks;
 import io.relais.node.configuration.RunningConfiguration;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.AuditLog;
@@ -257,7 +258,9 @@ public final class UserEndpoints {
   }
 
   private TenantMembers.GroupChanges groupChanges(Call call) {
-    return members.groupChanges(running.configuration(), call.flag(TenantMembers.ALLOW_ORPHANS));
+    return members.groupChanges(
+        running.configuration(),
+        call.flag(TenantMembers.ALLOW_ORPHANS) || running.setsTenantsOnlyEverywhere());
   }
 
   private String hash(String password, boolean scram) {
@@ -282,6 +285,9 @@ public final class UserEndpoints {
     String username = call.path("username");
     requireNotInFile(username);
     User before = user(username);
+    if (users.has(username)) {
+      BrokerAnswers.found(broker.submit(CredentialChecks.recording()));
+    }
     if (!BrokerAnswers.found(broker.submit(new Command.DropUser(username)))) {
       throw noUser(username);
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,6 +36,7 @@ public final class BuiltInUsers implements AuthenticationSource {
   private volatile HashAlgorithm algorithm = HashAlgorithm.ARGON2ID;
   private volatile @Nullable Rehashing rehashing;
   private volatile @Nullable DecoySalts salts;
+  private volatile BooleanSupplier checksWithoutUsers = () -> false;
 
   /// @param file the password file, or null if none is configured
   /// @param stored the users in the store
@@ -69,6 +71,13 @@ public final class BuiltInUsers implements AuthenticationSource {
   public static BuiltInUsers ofListener(
       String listener, PasswordFile file, Passwords passwords, boolean followed) {
     return new BuiltInUsers("users of " + listener, file, null, passwords, followed);
+  }
+
+  /// Creates a source that knows no user, for a listener that must refuse all credentials.
+  public static BuiltInUsers nobody(Passwords passwords) {
+    var source = new BuiltInUsers("nobody", null, null, passwords, false);
+    source.checkWithoutUsers(() -> true);
+    return source;
   }
 
   /// @param limit how many different wrong passwords are checked for a user name from one address
@@ -117,9 +126,21 @@ public final class BuiltInUsers implements AuthenticationSource {
     return name;
   }
 
-  /// True if there is a password file, even an empty one, or if the store has users.
+  /// Sets when this source counts as configured although it has no users, so that its listeners
+  /// refuse unknown credentials instead of ignoring them.
+  ///
+  /// @param condition is called on event loops, so it must not block
+  public void checkWithoutUsers(BooleanSupplier condition) {
+    checksWithoutUsers = condition;
+  }
+
   @Override
   public boolean isConfigured() {
+    return hasUsers() || checksWithoutUsers.getAsBoolean();
+  }
+
+  /// True if there is a password file, even an empty one, or if the store has users.
+  public boolean hasUsers() {
     return file != null || stored != null && !stored.isEmpty();
   }
 
@@ -138,7 +159,7 @@ public final class BuiltInUsers implements AuthenticationSource {
   @Override
   public void authenticate(
       Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
-    if (username == null && password == null || !isConfigured()) {
+    if (username == null && password == null || !hasUsers()) {
       reply.accept(Answer.ABSTAIN);
       return;
     }
@@ -212,7 +233,7 @@ public final class BuiltInUsers implements AuthenticationSource {
       byte @Nullable [] password,
       Answer refusal,
       Reply reply) {
-    if (username == null || !isConfigured()) {
+    if (username == null || !hasUsers()) {
       reply.accept(refusal);
       return;
     }
@@ -266,7 +287,7 @@ public final class BuiltInUsers implements AuthenticationSource {
   @Override
   public @Nullable Exchange begin(String method, Client client) {
     DecoySalts now = salts;
-    return now != null && method.equals(ScramExchange.METHOD) && isConfigured()
+    return now != null && method.equals(ScramExchange.METHOD) && hasUsers()
         ? new ScramExchange(this, now, client)
         : null;
   }

@@ -302,15 +302,18 @@ public final class Admission {
   ///
   /// @return whether the connection was ended
   private boolean leavesTenant(Client now) {
-    if (!policyAsked
-        || rules.tenancy().place(now) instanceof Tenancy.Placed placed
-            && placed.tenant() == tenant) {
+    if (!policyAsked) {
       return false;
     }
+    Tenancy.Result result = rules.tenancy().place(now);
+    if (result instanceof Tenancy.Placed placed && placed.tenant() == tenant) {
+      return false;
+    }
+    String detail = result instanceof Tenancy.Refused refused ? refused.why() : OTHER_TENANT;
     if (life().isOpening()) {
-      life().refuse(ReasonCode.SERVER_UNAVAILABLE, OTHER_TENANT);
+      life().refuse(ReasonCode.SERVER_UNAVAILABLE, detail);
     } else {
-      life().disconnect(ReasonCode.ADMINISTRATIVE_ACTION, OTHER_TENANT);
+      life().disconnect(ReasonCode.ADMINISTRATIVE_ACTION, detail);
     }
     return true;
   }

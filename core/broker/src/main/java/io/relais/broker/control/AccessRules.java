@@ -96,7 +96,8 @@ public final class AccessRules {
     return stricter.equals(rules.rules()) ? rules : new Rules(stricter);
   }
 
-  private List<io.relais.broker.access.Rule> stored() {
+  /// Returns the rules in the store, which apply if the configuration has none.
+  public List<io.relais.broker.access.Rule> stored() {
     String text = broker.store().documents().get(SETTINGS, KEY);
     return text == null
         ? List.of()

@@ -138,9 +138,8 @@ public final class Tenancy {
   }
 
   /// Refuses a client whose user name may belong to a tenant but cannot be verified. A node that
-  /// has no users configured ignores user names. Without this check, removing the last user or
-  /// authentication source would therefore turn the clients of tenants into anonymous clients,
-  /// which can see the topics of all tenants.
+  /// has no users configured ignores user names. Without this check, the clients of tenants would
+  /// be anonymous clients on such a node, which can see the topics of all tenants.
   ///
   /// @param result the result of [#admit] or [#assume]
   /// @param sourcesOf returns the authentication sources for a listener name
@@ -217,7 +216,9 @@ public final class Tenancy {
       return new Placed(client.named(client.ownId(), tenant.settings().mount()), tenant);
     }
     if (settings.forTenantsOnly.contains(client.listener())) {
-      return new Refused(ReasonCode.NOT_AUTHORIZED, "it belongs to no tenant (tenants-only)");
+      return new Refused(
+          ReasonCode.NOT_AUTHORIZED,
+          "it belongs to no tenant. Give its user a tenant, or connect it to a listener with tenants-only: false, where it sees all tenants");
     }
     return !byPrefix.isEmpty() && client.ownId().startsWith(Mount.RESERVED)
         ? new Refused(

@@ -117,7 +117,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void wrong_credentials_are_refused_exactly_while_a_stored_user_exists() throws Exception {
+  void wrong_credentials_are_refused_from_the_first_stored_user_on() throws Exception {
     State state = State.open(new HeapTables(), new NoEffects(), restored -> {});
     try (var passwords = new Passwords("test-", 1)) {
       var users = new BuiltInUsers(null, state.users(), passwords);
@@ -129,6 +129,7 @@ class AuthenticationTest {
       Answer wrong = logIn(chain, true, "ann", "any");
       Answer unknown = logIn(chain, true, "bob", "any");
       Answer anonymous = logIn(chain, true, null, null);
+      users.checkWithoutUsers(() -> true);
       state.apply(new Command.DropUser("ann"), 1);
 
       assertThat(before).isEqualTo(new Answer.Accept(null));
@@ -136,7 +137,9 @@ class AuthenticationTest {
       assertThat(reason(wrong)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       assertThat(reason(unknown)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       assertThat(anonymous).isEqualTo(new Answer.Accept(null));
-      assertThat(logIn(chain, true, "ann", "any")).isEqualTo(new Answer.Accept(null));
+      assertThat(reason(logIn(chain, true, "ann", "any")))
+          .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+      assertThat(logIn(chain, true, null, null)).isEqualTo(new Answer.Accept(null));
     }
   }
 

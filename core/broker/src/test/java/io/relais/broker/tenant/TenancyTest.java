@@ -105,18 +105,6 @@ class TenancyTest {
   }
 
   @Test
-  void only_a_listener_with_both_kinds_of_clients_is_reported() {
-    Client stray = client("mixed", "u", "g", "x");
-    tenancy.onAdmitted(stray, BanList.EMPTY, 0);
-    tenancy.onAdmitted(client("backend", "u", "g", "x"), BanList.EMPTY, 0);
-    assertThat(tenancy.admitted().withoutTenantOnMixedListeners()).isEmpty();
-
-    tenancy.onAdmitted(stray.named("x", new Mount("a/")), BanList.EMPTY, 0);
-
-    assertThat(tenancy.admitted().withoutTenantOnMixedListeners()).containsExactly(stray);
-  }
-
-  @Test
   void a_ban_that_misses_a_tenant_is_reported_until_it_ends_or_the_client_is_banned() {
     var ban = new Ban(Ban.Kind.CLIENT_PATTERN, "pump-*", 100);
     var bans = new BanList(List.of(ban));

@@ -106,6 +106,7 @@ public final class AuthenticationSources implements AutoCloseable {
   private final Authentication authentication = new Authentication(List.of());
   private @Nullable DecoySalts salts;
   private @Nullable Rehashing rehashing;
+  private @Nullable CredentialChecks checks;
 
   /// @param first sources that are queried before the configured sources
   /// @throws IOException with a message that names the file at fault
@@ -144,6 +145,32 @@ public final class AuthenticationSources implements AutoCloseable {
     useAlgorithm();
   }
 
+  /// Keeps refusing wrong credentials after the last user or source is removed. Called once, before
+  /// the listeners open.
+  public void keepChecking(CredentialChecks recorded) {
+    checks = recorded;
+    useChecks();
+  }
+
+  private void useChecks() {
+    CredentialChecks recorded = checks;
+    if (recorded == null) {
+      return;
+    }
+    if (users().hasUsers() || !opened.following.isEmpty()) {
+      recorded.record();
+    }
+    // A listener with a further source checks credentials anyway, and the API should not report
+    // users that do not exist.
+    boolean isOnlySource =
+        opened.settings.listeners.entrySet().stream()
+            .anyMatch(
+                listener ->
+                    listener.getValue().uses(users())
+                        && opened.following(listener.getKey()).isEmpty());
+    users().checkWithoutUsers(() -> isOnlySource && recorded.areRecorded());
+  }
+
   private void useAlgorithm() {
     AuthenticationConfiguration shared = opened.settings.shared;
     users().hashWith(shared.passwordHash(), shared.rehash() ? rehashing : null);
@@ -157,6 +184,7 @@ public final class AuthenticationSources implements AutoCloseable {
             now.files.get(shared.passwordFile()), listener -> !now.following(listener).isEmpty());
     users().limitWrongPasswords(shared.wrongPasswords());
     useAlgorithm();
+    useChecks();
     List<AuthenticationSource> all = new ArrayList<>(first);
     all.add(users());
     all.addAll(now.following);
@@ -173,6 +201,10 @@ public final class AuthenticationSources implements AutoCloseable {
             listenerSources.add(users());
           }
           listenerSources.addAll(now.following(listener));
+          if (listenerSources.isEmpty() && !settings.sources.isEmpty()) {
+            // `user-sources` names only sources that are not configured
+            listenerSources.add(BuiltInUsers.nobody(passwords));
+          }
           byListener.put(listener, listenerSources);
         });
     authentication.change(all, byListener);

@@ -62,8 +62,7 @@ public final class TenantsFeature implements Feature {
                 .handler(this::list));
     context.routes(
         new FormerMemberEndpoints(members, context.running(), context.api().audit())::addTo);
-    context.alarms(
-        TenantAlarms.KINDS, new TenantAlarms(access, rules, context.running())::troubles);
+    context.alarms(TenantAlarms.KINDS, new TenantAlarms(access, rules)::troubles);
     context.metrics(meters -> access.tenancy().all().forEach(tenant -> measure(tenant, meters)));
     context.limits(this::limits);
   }

@@ -1,8 +1,11 @@
 package io.relais.node.configuration;
 
+import static java.util.stream.Collectors.toMap;
+
 import io.relais.broker.AccessControl;
 import io.relais.broker.access.Rule;
 import io.relais.broker.control.AccessRules;
+import io.relais.broker.control.Bans;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
 import io.relais.node.feature.Feature;
@@ -11,14 +14,17 @@ import io.relais.node.settings.Settings;
 import io.relais.node.settings.TenancySettings;
 import io.relais.node.tenant.MissingListeners;
 import io.relais.node.tenant.MountHandover;
+import io.relais.node.tenant.MovedMounts;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.node.tenant.UnprefixedRules;
 import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.JwtConfiguration;
+import io.relais.server.config.ListenerConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Checks how a valid configuration change would affect stored data, and the users, groups and
@@ -27,12 +33,13 @@ public record ChangeReview(
     RunningConfiguration running,
     TenantMembers members,
     AccessRules rules,
+    Bans bans,
     Features features,
     AccessControl access) {
   private static final int WARNINGS_MAX = 100;
 
   /// @throws ApiException if known users would lose their tenant and `allowsOrphans` is false, or
-  ///   if a tenant would get another tenant's data
+  ///   if a tenant would get another tenant's data, or if a deny rule or ban would stop applying
   TenantMembers.Plan review(Configuration next, boolean allowsOrphans) {
     return review(next, Map.of(), null, allowsOrphans);
   }
@@ -49,7 +56,11 @@ public record ChangeReview(
       boolean allowsOrphans) {
     Configuration current = running.configuration();
     requireAudience(current.authentication().jwt(), next.authentication().jwt());
-    TenantMembers.Plan plan = members.plan(current, next, changedUsers, allowsOrphans);
+    boolean refusesOrphans =
+        running.setsTenantsOnlyEverywhere()
+            && next.listeners().stream().allMatch(ListenerConfiguration::tenantsOnly);
+    TenantMembers.Plan plan =
+        members.plan(current, next, changedUsers, allowsOrphans || refusesOrphans);
     List<TenantSettings> withData =
         access.tenancy().all().stream().filter(Tenant::hasData).map(Tenant::settings).toList();
     MountHandover.check(withData, TenancySettings.tenants(next, false));
@@ -58,11 +69,21 @@ public record ChangeReview(
         .all(Feature.class)
         .forEach(feature -> warnings.addAll(feature.dataWarnings(current, next)));
     warnings.addAll(plan.warnings());
+    warnings.addAll(tenantsOnlyWarnings(current, next));
 
     List<Rule> currentRules = rules.asWritten().rules();
     List<Rule> configured = Settings.rules(next).rules();
     List<Rule> nextRules =
-        changedRules != null ? changedRules : configured.isEmpty() ? currentRules : configured;
+        changedRules != null ? changedRules : configured.isEmpty() ? rules.stored() : configured;
+    // rules from the configuration were checked when it was loaded
+    if (configured.isEmpty()) {
+      MissingListeners.check(currentRules, current, nextRules, next);
+    }
+    MovedMounts.check(
+        TenancySettings.tenants(current, false),
+        TenancySettings.tenants(next, false),
+        nextRules,
+        bans.ids().stream().map(bans::get).filter(Objects::nonNull).toList());
     List<String> aboutRules = new ArrayList<>(ruleWarnings(nextRules, next));
     aboutRules.removeAll(ruleWarnings(currentRules, current));
     warnings.addAll(0, aboutRules);
@@ -81,6 +102,33 @@ public record ChangeReview(
     if (next != null && next.lacksAudience() && !next.equals(current)) {
       throw ApiException.invalid("authentication.jwt.audience", JwtConfiguration.AUDIENCE_MISSING);
     }
+  }
+
+  /// A change of the tenants can change the default of `tenants-only`, without naming that setting.
+  private static List<String> tenantsOnlyWarnings(Configuration current, Configuration next) {
+    if (current.tenants().equals(next.tenants())) {
+      return List.of();
+    }
+    Map<String, Boolean> before =
+        current.listeners().stream()
+            .collect(
+                toMap(
+                    ListenerConfiguration::name,
+                    ListenerConfiguration::tenantsOnly,
+                    Boolean::logicalOr));
+    return next.listeners().stream()
+        .filter(
+            listener ->
+                before.getOrDefault(listener.name(), listener.tenantsOnly())
+                    != listener.tenantsOnly())
+        .map(
+            listener ->
+                listener.tenantsOnly()
+                    ? "The listener %s now disconnects and refuses clients without a tenant. If your own services use it, set tenants-only: false on it"
+                        .formatted(listener.name())
+                    : "The listener %s now admits clients without a tenant, which see all topics. To keep refusing them, set tenants-only: true on it"
+                        .formatted(listener.name()))
+        .toList();
   }
 
   /// Returns the warnings about the running configuration.

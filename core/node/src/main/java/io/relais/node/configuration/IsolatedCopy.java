@@ -13,14 +13,16 @@ import java.util.function.UnaryOperator;
 /// may lack the tenants and listeners that the stored users and access rules refer to, and must not
 /// give clients more access as a result.
 ///
-/// @param isIsolated false for a normal node, which has no such restrictions
+/// @param isIsolated false for a normal node
 public record IsolatedCopy(boolean isIsolated, Store store) {
   /// Returns the function that turns the access rules as written into the rules to enforce. If the
-  /// node runs a backup restored with `--isolated` and lacks a listener of the original node, the
-  /// function can extend deny rules to all listeners (see [MissingListeners#restrict]).
+  /// node lacks a listener, the function can extend deny rules to all listeners, and an isolated
+  /// copy extends more of them than a normal node (see [MissingListeners]).
   public UnaryOperator<List<Rule>> ruleRestriction(Configuration configuration) {
     return written ->
-        isIsolated ? MissingListeners.restrict(written, configuration, recordedTenants()) : written;
+        isIsolated
+            ? MissingListeners.restrict(written, configuration, recordedTenants())
+            : MissingListeners.extendOrphans(written, configuration);
   }
 
   public RecordedTenants recordedTenants() {

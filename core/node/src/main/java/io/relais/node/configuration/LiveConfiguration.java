@@ -507,14 +507,15 @@ public final class LiveConfiguration implements RunningConfiguration {
       prepared.discard();
       throw e;
     }
-    // From here on, nothing can fail.
+    // From here on, nothing can fail. A new listener admits clients as soon as it has its
+    // authentication sources, so its access rules come first.
+    parts
+        .rules()
+        .change(Settings.rules(to), rulesOrigin(next), parts.isolatedCopy().ruleRestriction(to));
     prepared.use();
     broker.change(Settings.broker(next, broker.administration().store()));
     Stores.setSyncInterval(broker.administration().store(), to);
     QueuesAndStreams.follow(to, broker.administration());
-    parts
-        .rules()
-        .change(Settings.rules(to), rulesOrigin(next), parts.isolatedCopy().ruleRestriction(to));
     parts.rewrites().change(Settings.rewrites(to), rewriteOrigin(next));
     changeFeatures.run();
     if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {

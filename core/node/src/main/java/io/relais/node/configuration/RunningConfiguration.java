@@ -5,11 +5,13 @@ import io.relais.api.ConfigurationKey;
 import io.relais.api.Problem.FieldError;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Origin;
 import io.relais.server.config.Problem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -56,6 +58,14 @@ public interface RunningConfiguration {
 
   /// Whether any source sets this setting explicitly, even to its default value.
   boolean isSet(String key);
+
+  /// Whether every listener explicitly sets `tenants-only: true`. A change that leaves users
+  /// without a tenant then needs no confirmation.
+  default boolean setsTenantsOnlyEverywhere() {
+    List<ListenerConfiguration> listeners = configuration().listeners();
+    return IntStream.range(0, listeners.size())
+        .allMatch(i -> listeners.get(i).tenantsOnly() && isSet("listeners." + i + ".tenants-only"));
+  }
 
   /// Validates values to be set through the API, together with the file as read at the last start
   /// or reload.

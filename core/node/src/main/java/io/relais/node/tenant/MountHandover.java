@@ -46,7 +46,7 @@ public final class MountHandover {
     }
   }
 
-  private static boolean isSameCustomer(TenantSettings before, TenantSettings after) {
+  static boolean isSameCustomer(TenantSettings before, TenantSettings after) {
     return before.name().equals(after.name())
         || !Collections.disjoint(Set.copyOf(before.users()), after.users())
         || !Collections.disjoint(before.groups(), after.groups())

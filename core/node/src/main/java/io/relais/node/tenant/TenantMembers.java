@@ -10,7 +10,6 @@ import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantMember;
 import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.Configuration;
-import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.RecordedTenants;
 import io.relais.storage.Command;
 import io.relais.storage.Documents;
@@ -276,8 +275,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     Change(Configuration from, Configuration to, boolean allowsOrphans) {
       before = membersIn(from);
       after = from.tenants().equals(to.tenants()) ? before : membersIn(to);
-      this.allowsOrphans =
-          allowsOrphans || to.listeners().stream().allMatch(ListenerConfiguration::tenantsOnly);
+      this.allowsOrphans = allowsOrphans;
     }
 
     void add(String username, List<String> groups) {

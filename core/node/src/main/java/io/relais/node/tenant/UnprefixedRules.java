@@ -72,7 +72,7 @@ public final class UnprefixedRules {
     return filter.replaceAll("(?<![^/])[^/]*%[uc][^/]*", "+");
   }
 
-  private static Rule withFilter(Rule rule, String filter) {
+  static Rule withFilter(Rule rule, String filter) {
     return new Rule(
         rule.effect(),
         rule.action(),

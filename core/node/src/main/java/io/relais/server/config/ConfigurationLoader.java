@@ -218,15 +218,20 @@ public final class ConfigurationLoader {
     boolean isCopy =
         recorded.hasMembers()
             || configuration instanceof Configuration bound && bound.usesIsolatedCopy();
-    if (isCopy && problems.isEmpty() && configuration instanceof Configuration copy) {
-      List<String> restricted = ListenerReferences.tenantsOnlyByDefault(copy, recorded, settings);
-      if (!restricted.isEmpty()) {
-        restricted.forEach(key -> overlay.setDefault(key, "true"));
+    if (problems.isEmpty() && configuration instanceof Configuration bound) {
+      List<String> undecided = defaultTenantsOnlyKeys(settings);
+      boolean isRestrictedCopy =
+          isCopy && ListenerReferences.mayLackListenersOfTenants(bound, recorded, settings);
+      if (!undecided.isEmpty()
+          && (isRestrictedCopy || TenantConfiguration.assignByLogin(bound.tenants()))) {
+        undecided.forEach(key -> overlay.setDefault(key, "true"));
         settings.clear();
         configuration = new Binder(schema.root, problems, needsFiles).bind(table, settings);
-        warnings.add(
-            "This isolated copy may lack listeners of the original node, so it refuses clients without a tenant by default. To let them see all tenants, set to false: "
-                + String.join(", ", restricted));
+        if (isRestrictedCopy) {
+          warnings.add(
+              "This isolated copy may lack listeners of the original node, so it refuses clients without a tenant by default. To let them see all tenants, set to false: "
+                  + String.join(", ", undecided));
+        }
       }
     }
     if (configuration instanceof Configuration bound) {
@@ -252,6 +257,15 @@ public final class ConfigurationLoader {
         .flatMap(JwtConfiguration::warning)
         .ifPresent(warnings::add);
     return new Loaded(whole, settings, warnings, sources, schema, files);
+  }
+
+  /// Returns the keys of the listeners' `tenants-only` settings that no source has set.
+  private static List<String> defaultTenantsOnlyKeys(List<Setting> settings) {
+    return settings.stream()
+        .filter(setting -> setting.origin() instanceof Origin.Standard)
+        .map(Setting::key)
+        .filter(key -> key.startsWith("listeners.") && key.endsWith(".tenants-only"))
+        .toList();
   }
 
   /// Parses one data rule that was sent to the API. Does not check that the rule's sinks exist.

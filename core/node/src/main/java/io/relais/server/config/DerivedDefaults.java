@@ -37,6 +37,8 @@ final class DerivedDefaults {
       case "ListenerConfiguration.allow-anonymous" -> allowAnonymous(others);
       case "ListenerConfiguration.allow-remote-anonymous" ->
           written.contains("allow-anonymous") || !allowAnonymous(others);
+      // ConfigurationLoader changes this default when it knows the tenants.
+      case "ListenerConfiguration.tenants-only" -> false;
       case "ListenerConfiguration.connect-timeout" ->
           Duration.ofSeconds(
               others.get("transport") instanceof Transport transport && transport.isSecure()

@@ -126,7 +126,8 @@ public record ListenerConfiguration(
         @Applies(Effect.NOW)
         @NewKey(4)
         boolean onlyWhenReady,
-    @Key(value = "Refuses clients that belong to no [tenant](tenants.md).", defaultValue = "false")
+    @Key("Refuses clients that belong to no [tenant](tenants.md#clients-without-a-tenant).")
+        @Derived("true if a tenant has users or groups, otherwise false")
         @Applies(Effect.NOW)
         @NewKey(4)
         boolean tenantsOnly,

@@ -45,18 +45,18 @@ final class ListenerReferences {
     return unknown;
   }
 
-  /// Returns the keys of the listeners' `tenants-only` settings that must default to true on a test
-  /// node that was restored with `--isolated`.
+  /// Whether `tenants-only` must default to true on a test node that was restored with
+  /// `--isolated`.
   ///
   /// Such a copy may lack listeners of the original node. A missing listener may have assigned its
   /// clients to a tenant, or refused clients without a tenant. Without `tenants-only`, these
   /// clients could connect to another listener of the copy and see the topics of all tenants.
   ///
   /// @param settings the settings of the copy, with their origins
-  static List<String> tenantsOnlyByDefault(
+  static boolean mayLackListenersOfTenants(
       Configuration copy, RecordedTenants recorded, List<Setting> settings) {
     if (copy.tenants().isEmpty() && !recorded.hasMembers()) {
-      return List.of();
+      return false;
     }
     boolean areReplaced =
         settings.stream()
@@ -68,14 +68,7 @@ final class ListenerReferences {
                 recorded.listeners().stream(),
                 copy.tenants().values().stream().flatMap(tenant -> tenant.listeners().stream()))
             .toList();
-    if (!areReplaced && namesIn(copy).containsAll(ofTenants)) {
-      return List.of();
-    }
-    return settings.stream()
-        .filter(setting -> setting.origin() instanceof Origin.Standard)
-        .map(Setting::key)
-        .filter(key -> key.startsWith("listeners.") && key.endsWith(".tenants-only"))
-        .toList();
+    return areReplaced || !namesIn(copy).containsAll(ofTenants);
   }
 
   private static List<String> namesIn(Configuration configuration) {

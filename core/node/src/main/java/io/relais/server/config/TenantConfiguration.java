@@ -124,16 +124,18 @@ public record TenantConfiguration(
     }
   }
 
-  /// Returns a warning if clients are assigned to tenants by user or group, but no listener sets
-  /// `tenants-only`. A client that belongs to no tenant could then connect and see the topics of
-  /// all tenants. This happens if its user is not listed in any tenant, or if its user name is
-  /// never verified.
+  /// Whether any tenant has users or groups. A typo in such a name would leave a client without a
+  /// tenant, so `tenants-only` then defaults to true.
+  static boolean assignByLogin(Map<String, TenantConfiguration> all) {
+    return all.values().stream()
+        .anyMatch(tenant -> !tenant.users.isEmpty() || !tenant.groups.isEmpty());
+  }
+
+  /// Returns a warning if clients are assigned to tenants by user or group, but every listener sets
+  /// `tenants-only: false`.
   static Optional<String> warning(
       Map<String, TenantConfiguration> all, List<ListenerConfiguration> listeners) {
-    boolean assignsByLogin =
-        all.values().stream()
-            .anyMatch(tenant -> !tenant.users.isEmpty() || !tenant.groups.isEmpty());
-    return assignsByLogin && listeners.stream().noneMatch(ListenerConfiguration::tenantsOnly)
+    return assignByLogin(all) && listeners.stream().noneMatch(ListenerConfiguration::tenantsOnly)
         ? Optional.of(
             "A client that belongs to no tenant sees the topics of all tenants. Set tenants-only: true on the"
                 + " listeners that tenants use")

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.relais.api.Json;
 import io.relais.broker.access.Rule;
 import io.relais.node.builtin.Isolation;
+import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
@@ -130,6 +131,32 @@ class MissingListenersTest {
   }
 
   @Test
+  void a_normal_node_extends_only_the_deny_rules_of_missing_listeners() {
+    Configuration node = load(LISTENERS, List.of()).configuration();
+    Rule orphan = rule(Rule.Effect.DENY, "gone");
+    Rule allow = rule(Rule.Effect.ALLOW, "gone");
+    Rule backend = rule(Rule.Effect.DENY, "backend");
+    List<Rule> namingAll = List.of(orphan, backend, rule(Rule.Effect.ALLOW, "devices"));
+
+    assertThat(MissingListeners.extendOrphans(List.of(orphan, allow, backend), node))
+        .containsExactly(rule(Rule.Effect.DENY, null), allow, backend);
+    assertThat(MissingListeners.extendOrphans(namingAll, node)).isEqualTo(namingAll);
+  }
+
+  @Test
+  void only_a_change_that_orphans_a_deny_rule_is_refused() {
+    Configuration before = load(LISTENERS, List.of()).configuration();
+    Configuration renamed = load(LISTENERS.replace("devices", "field"), List.of()).configuration();
+    List<Rule> deny = List.of(rule(Rule.Effect.DENY, "devices"));
+    List<Rule> allow = List.of(rule(Rule.Effect.ALLOW, "devices"));
+
+    MissingListeners.check(allow, before, allow, renamed);
+    MissingListeners.check(deny, renamed, deny, renamed);
+    assertThatThrownBy(() -> MissingListeners.check(deny, before, deny, renamed))
+        .hasMessageContainingAll("access rule 1", "'devices'", "backend, field");
+  }
+
+  @Test
   void a_listener_from_the_environment_is_a_substitute() {
     var sources =
         new ConfigurationLoader.Sources(
@@ -179,10 +206,7 @@ class MissingListenersTest {
         .singleElement()
         .asString()
         .contains("refuses clients without a tenant", "false: listeners.0.tenants-only");
-    assertThat(load(open, List.of()).warnings())
-        .singleElement()
-        .asString()
-        .contains("sees the topics of all tenants");
+    assertThat(load(open, List.of()).warnings()).isEmpty();
   }
 
   @Test

@@ -74,12 +74,11 @@ class TenantMembersTest {
   }
 
   @Test
-  void nobody_is_orphaned_if_all_listeners_are_for_tenants_only() {
-    Configuration closed = configuration("listeners.0.tenants-only=true");
+  void the_default_of_tenants_only_does_not_confirm_that_users_are_locked_out() {
+    Configuration misspelled = configuration("tenants.acme.groups=Acme");
 
-    store(members.plan(ACME, closed, Map.of(), false));
-
-    assertThat(members.former(closed)).hasSize(2);
+    assertThatThrownBy(() -> members.plan(ACME, misspelled, Map.of(), false))
+        .hasMessageContaining("without a tenant: ann of acme");
   }
 
   @Test

@@ -34,12 +34,34 @@ class TenantConfigurationTest {
     assertThat(besideAcme("tenants.acme2.groups=ann").tenants()).containsOnlyKeys("acme", "acme2");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "tenants.a.users=ann, true, true",
+    "tenants.a.groups=staff, true, true",
+    "tenants.a.users=ann listeners.1.tenants-only=false, true, false",
+    "tenants.a.listeners=tcp://127.0.0.1:1883, false, false",
+    "listeners.1.tenants-only=true, false, true"
+  })
+  void tenants_only_defaults_to_true_once_a_tenant_has_users_or_groups(
+      String settings, boolean first, boolean second) {
+    var sources =
+        new ConfigurationLoader.Sources(null, Map.of(), List.of(), List.of(settings.split(" ")));
+
+    Loaded loaded = ConfigurationLoader.load(sources);
+
+    assertThat(loaded.configuration().listeners())
+        .extracting(ListenerConfiguration::tenantsOnly)
+        .containsExactly(first, second);
+    assertThat(loaded.warnings()).isEmpty();
+  }
+
   @Test
   void login_based_tenants_cause_a_warning_without_a_tenants_only_listener() {
-    Configuration all = besideAcme("tenants.other.users=bob");
+    Configuration all = besideAcme("listeners.0.tenants-only=false");
+    List<ListenerConfiguration> open = all.listeners().subList(0, 1);
 
-    assertThat(TenantConfiguration.warning(all.tenants(), all.listeners()).orElseThrow())
+    assertThat(TenantConfiguration.warning(all.tenants(), open).orElseThrow())
         .contains("Set tenants-only");
-    assertThat(TenantConfiguration.warning(Map.of(), all.listeners())).isEmpty();
+    assertThat(TenantConfiguration.warning(Map.of(), open)).isEmpty();
   }
 }

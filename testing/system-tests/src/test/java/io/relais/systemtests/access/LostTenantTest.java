@@ -5,12 +5,13 @@ import static io.relais.systemtests.access.HostingNode.CONFIGURATION;
 import static io.relais.systemtests.access.HostingNode.LISTENER;
 import static io.relais.systemtests.access.HostingNode.user;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.relais.protocol.ReasonCode;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
+import io.relais.testkit.Link;
+import io.relais.testkit.MqttSocket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LostTenantTest {
   private static final String ACME = "'acme': {'groups': ['acme']}";
   private static final String ANN = user("ann", "acme");
+  private static final String MIXED_LISTENER = LISTENER.replace(" }", ", tenants-only: false }");
   private static final String ALLOWED = "?allowOrphans=true";
 
   @TempDir private Path folder;
@@ -61,6 +63,19 @@ class LostTenantTest {
   }
 
   @Test
+  void orphaning_a_user_needs_no_confirmation_if_all_listeners_set_tenants_only()
+      throws IOException {
+    node.write(LISTENER.replace(" }", ", tenants-only: true }"));
+    node.api().post(CONFIGURATION + "/reload", "").is(200);
+    node.apply("", ANN + "," + user("amy", "acme"), ACME).is(200);
+
+    node.api().put("/api/v1/users/amy", Api.json("{'groups': ['staff']}")).is(204);
+    node.apply("", ANN, "").is(200);
+
+    assertThat(node.readBy("ann")).isEmpty();
+  }
+
+  @Test
   void the_members_of_a_removed_tenant_are_refused_until_they_are_released() throws IOException {
     node.apply("", ANN, ACME).is(200);
     assertThat(node.apply("", "", "").is(200).get("warnings").toString())
@@ -89,12 +104,10 @@ class LostTenantTest {
   }
 
   @Test
-  void a_customer_does_not_become_anonymous_when_the_last_user_is_removed() {
-    try (var relais = EmbeddedRelais.start("tenants.acme.groups=acme");
+  void a_customer_does_not_become_anonymous_while_there_are_no_users() {
+    try (var relais =
+            EmbeddedRelais.start("tenants.acme.groups=acme", "listeners.0.tenants-only=false");
         Api api = Api.ready(relais)) {
-      api.put("/api/v1/declaration", Api.json("{'users': {" + ANN + "}}")).is(200);
-      api.put("/api/v1/declaration", "{}").is(200);
-
       relais
           .clients()
           .open(MQTT_5)
@@ -119,25 +132,39 @@ class LostTenantTest {
   }
 
   @Test
-  void mixing_tenant_and_non_tenant_clients_raises_an_alarm_until_tenants_only_is_set()
-      throws IOException {
-    node.apply("", ANN + "," + user("bob", "Acme"), ACME).is(200);
+  void a_user_without_a_tenant_is_refused_unless_the_listener_allows_it() throws IOException {
+    assertThat(node.apply("", ANN + "," + user("bob", "Acme"), ACME).is(200).body())
+        .contains("tenants-only: false", "devices");
     assertThat(node.readBy("ann")).containsExactly("acme");
-    assertThat(node.readBy("bob")).containsExactly("acme", "globex");
-    await()
-        .untilAsserted(
-            () -> assertThat(alarms()).contains("client-without-tenant", "devices", "'bob'"));
+    assertThat(node.readBy("bob")).isEmpty();
+    assertThat(node.api().post("/api/v1/explain/connect", Api.json("{'username': 'bob'}")).body())
+        .contains("denied", "tenants-only: false");
 
-    node.write(LISTENER.replace(" }", ", tenants-only: false }"));
+    node.write(MIXED_LISTENER);
     node.api().post(CONFIGURATION + "/reload", "").is(200);
 
     assertThat(node.readBy("ann")).containsExactly("acme");
     assertThat(node.readBy("bob")).containsExactly("acme", "globex");
-    await().untilAsserted(() -> assertThat(alarms()).doesNotContain("client-without-tenant"));
   }
 
-  private String alarms() {
-    return node.api().get("/api/v1/alarms").body();
+  @Test
+  void the_first_tenant_with_members_disconnects_clients_without_a_tenant() throws IOException {
+    try (var relais =
+            EmbeddedRelais.start(
+                "listeners.2.bind=127.0.0.1:0",
+                "listeners.2.name=backend",
+                "listeners.2.tenants-only=false");
+        Api api = Api.ready(relais)) {
+      MqttSocket stranger = relais.clients().connected(MQTT_5);
+      MqttSocket backend = relais.clients().over(Link.tcp(relais.listener(2)), MQTT_5);
+      backend.connect("backend");
+
+      api.send("PATCH", CONFIGURATION, Api.json("{'changes': {'tenants.a': {'users': ['ann']}}}"))
+          .is(200);
+
+      stranger.expectRefused(ReasonCode.ADMINISTRATIVE_ACTION);
+      backend.publish("a/command", "stop", 1);
+    }
   }
 
   @Test
@@ -185,14 +212,14 @@ class LostTenantTest {
     if (choice < 16) {
       String tenants = pick(random, "", randomTenants(random));
       String yaml = pick(random, "tenants: {%s}", "tenants: {%s}", "tenats: {%s}");
-      node.write(LISTENER + yaml.formatted(tenants));
+      node.write(pick(random, LISTENER, MIXED_LISTENER) + yaml.formatted(tenants));
       return "write " + yaml.formatted(tenants);
     }
     if (choice < 19) {
       return "reload" + query + outcome(node.api().post(CONFIGURATION + "/reload" + query, ""));
     }
     String tenants = pick(random, "", randomTenants(random));
-    node.write(LISTENER + "tenants: {" + tenants + "}");
+    node.write(pick(random, LISTENER, MIXED_LISTENER) + "tenants: {" + tenants + "}");
     try {
       node.restart(random.nextBoolean() ? Map.of() : Map.of("RELAIS_TENANTS_ACME_SESSIONS", "9"));
       return "restart with " + tenants;

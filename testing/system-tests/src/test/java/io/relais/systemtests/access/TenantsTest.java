@@ -34,6 +34,8 @@ class TenantsTest {
       EmbeddedRelais.start(
           List.of(new ChallengeSource()),
           Policy.OPEN,
+          "listeners.0.tenants-only=false",
+          "listeners.1.tenants-only=false",
           "tenants.acme.users=alice",
           "tenants.acme.connections=2",
           "tenants.acme.sessions=1",

@@ -59,7 +59,7 @@ class AccessApiTest {
         .isEqualTo("{\"name\":\"users\",\"configured\":true,\"accepted\":2,\"refused\":2}");
     api.delete("/api/v1/users/ann").is(204);
     api.delete("/api/v1/users/ann").is(404);
-    assertThat(connect("ann", "whatever")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(connect("ann", "whatever")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
   }
 
   @Test

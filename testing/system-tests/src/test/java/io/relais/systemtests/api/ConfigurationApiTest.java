@@ -402,6 +402,26 @@ class ConfigurationApiTest {
   }
 
   @Test
+  void a_listener_is_renamed_only_together_with_its_deny_rules() throws IOException {
+    Api api = api(startWithDefaultListeners());
+    String listeners = "'listeners': [{'name': '%s', 'bind': '127.0.0.1:0'}]";
+    String declaration =
+        Api.json(
+            "{'configuration': {"
+                + listeners
+                + "}, 'access-rules': [{'effect': 'deny', 'filter': 'a', 'listener': '%s'}]}");
+    api.put("/api/v1/declaration", declaration.formatted("old", "old")).is(200);
+
+    assertThat(
+            List.of(
+                patch(api, "{" + listeners.formatted("new") + "}"),
+                api.post(PATH + "/revisions/0/revert", ""),
+                api.put("/api/v1/declaration", declaration.formatted("new", "old"))))
+        .allSatisfy(response -> assertThat(response.is(400).body()).contains("access rule 1"));
+    api.put("/api/v1/declaration", declaration.formatted("new", "new")).is(200);
+  }
+
+  @Test
   void a_renamed_listener_of_an_isolated_copy_keeps_its_deny_rules() throws IOException {
     start(ONE_LISTENER);
     stop();

@@ -87,7 +87,7 @@ class AdministrationTest {
   void each_node_knows_the_clients_of_all() {
     String id = lastNodeClients.id();
     MqttSocket client = lastNodeClients.open(MQTT_5);
-    client.connect(id, options -> options.username("ann"));
+    client.connect(id);
     client.subscribe("from/" + id, 0);
     firstNodeClients.open(MQTT_5).connect(id + "-here");
 
@@ -142,6 +142,10 @@ class AdministrationTest {
     firstApi.delete("/api/v1/users/ann").is(204);
 
     client.expectRefused(ReasonCode.NOT_AUTHORIZED);
+    lastNodeClients
+        .open(MQTT_5)
+        .sendConnect("again", options -> options.username("ann").password("any"))
+        .expectRefused(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
   }
 
   @Test

@@ -1,0 +1,80 @@
+package io.relais.systemtests.access;
+
+import static io.relais.systemtests.access.HostingNode.CONFIGURATION;
+import static io.relais.systemtests.access.HostingNode.LISTENER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.systemtests.api.Api;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Checks that renaming a listener or a tenant never disables a deny rule or a ban.
+class OrphanedDenialsTest {
+  private static final String RULES = "/api/v1/authorization/rules";
+  private static final String DECLARATION = "/api/v1/declaration";
+  private static final String RENAMED = LISTENER.replace("devices", "field");
+
+  @TempDir private Path folder;
+  @AutoClose private HostingNode node;
+
+  @BeforeEach
+  void start() throws IOException {
+    node = new HostingNode(folder, LISTENER);
+    node.retainMessages();
+  }
+
+  private static String rules(String listener) {
+    return Api.json(
+        "[{'effect': 'deny', 'filter': 'globex/#', 'listener': '%s'}, {'effect': 'allow', 'filter': '#'}]"
+            .formatted(listener));
+  }
+
+  @Test
+  void a_reload_is_refused_and_a_restart_applies_the_rule_to_all_listeners() throws IOException {
+    node.api().put(RULES, rules("devices")).is(204);
+    node.write(RENAMED);
+
+    assertThat(node.api().post(CONFIGURATION + "/reload", "").is(400).body())
+        .contains("access rule 1", "'devices'");
+    node.restart(Map.of());
+
+    assertThat(node.readBy("token-staff")).containsExactly("acme");
+    assertThat(node.api().get(CONFIGURATION + "/warnings").body())
+        .contains("applies to all listeners");
+    node.api().put(RULES, rules("field")).is(204);
+    assertThat(node.api().get(CONFIGURATION + "/warnings").get("warnings")).isEmpty();
+  }
+
+  @Test
+  void a_new_deny_rule_must_name_an_existing_listener() {
+    assertThat(
+            List.of(
+                node.api().put(RULES, rules("Devices")),
+                node.api().put(DECLARATION, "{\"access-rules\": " + rules("Devices") + "}")))
+        .allSatisfy(response -> assertThat(response.is(400).body()).contains("'Devices'"));
+  }
+
+  @Test
+  void a_tenant_gets_another_mount_point_only_with_its_deny_rules_and_bans() {
+    String renamed = "'acme2': {'groups': ['acme']}";
+    String deny = "{'effect': 'deny', 'filter': '%s/firmware/#'}";
+    String ban = "{'kind': 'client', 'value': '$tenant/%s/pump'}";
+    Api api = node.api();
+    node.apply("", "", "'acme': {'groups': ['acme']}").is(200);
+    api.put(RULES, Api.json("[" + deny.formatted("acme") + "]")).is(204);
+    api.post("/api/v1/bans", Api.json(ban.formatted("acme"))).is(201);
+
+    assertThat(node.apply("", "", renamed).is(400).body()).contains("acme2/firmware/#");
+    api.put(RULES, Api.json("[" + deny.formatted("acme") + "," + deny.formatted("acme2") + "]"))
+        .is(204);
+    assertThat(node.apply("", "", renamed).is(400).body()).contains("$tenant/acme2/pump");
+    api.post("/api/v1/bans", Api.json(ban.formatted("acme2"))).is(201);
+    node.apply("", "", renamed).is(200);
+  }
+}
