@@ -111,6 +111,7 @@ function isMeasured(of: Alarm): boolean {
     "channel-failing",
     "acme-failing",
     "secrets-missing",
+    "secret-key-not-copied",
     "messages-rejected",
     "points-rejected",
     "limit-reached",
