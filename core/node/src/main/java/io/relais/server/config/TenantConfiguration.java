@@ -32,7 +32,8 @@ public record TenantConfiguration(
         int connections,
     @Key(value = "Maximum number of persistent sessions.", defaultValue = "0") int sessions,
     @Key(
-            value = "Maximum total size of the tenant's queued, retained and delayed messages.",
+            value =
+                "Maximum total size of the tenant's wills and queued, retained and delayed messages.",
             defaultValue = "0")
         long storedBytes,
     @Key("Rate limits shared by all of the tenant's clients.") RateConfiguration rates,
