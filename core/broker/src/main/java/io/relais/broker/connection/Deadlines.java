@@ -37,6 +37,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
 
   private final Loop loop;
   private final TimerWheel wheel;
+  private final TimerWheel.Entry entry = new TimerWheel.Entry(this);
   private final Connection connection;
   private final long openedMillis;
   private final int connectMillis; // the time left for CONNECT
@@ -75,7 +76,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   }
 
   void start() {
-    wheel.add(this, openedMillis);
+    wheel.schedule(entry, openedMillis);
   }
 
   void onInput(int bytes) {
@@ -93,6 +94,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   /// @param endsMillis when the credentials of the client expire
   void onLogin(long endsMillis) {
     loginEndsMillis = endsMillis;
+    wheel.schedule(entry, loop.nowMillis());
   }
 
   /// Called when CONNACK is sent.
@@ -100,17 +102,17 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
     keepAliveSeconds = keepAliveSecondsOfClient;
     // start the keep-alive period now, because the client has been waiting for CONNACK
     onSignOfLife();
-    // The timer wheel would next check this connection at the connect timeout. Reschedule if the
-    // new deadline comes earlier, or if the connect timeout has already passed.
-    if (deadlineMillis() < connectEndsMillis() || loop.nowMillis() >= connectEndsMillis()) {
-      wheel.add(this, loop.nowMillis());
-    }
+    wheel.schedule(entry, loop.nowMillis());
   }
 
   /// Called when the client has stopped sending, or when the broker starts to close the connection.
   void onEndBegan() {
     endBeganMillis = loop.nowMillis();
-    wheel.add(this, endBeganMillis);
+    wheel.schedule(entry, endBeganMillis);
+  }
+
+  void onClosed() {
+    entry.cancel();
   }
 
   @Override
@@ -162,12 +164,12 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
           .disconnect(ReasonCode.NOT_AUTHORIZED, "the client's credentials have expired");
     } else if (reader.isPaused() && (!reader.isPausedByClient() || hasReadOutput())) {
       lastActivityMillis = loop.nowMillis(); // the broker paused reading, so the client is not idle
-      wheel.add(this, loop.nowMillis());
+      wheel.schedule(entry, loop.nowMillis());
     } else if (connection.outbox().stalledMillis() < keepAliveSeconds * 1000L) {
       // Extend the deadline, because the client is still reading a message from the broker, and may
       // send nothing until it has the whole message.
       lastActivityMillis = loop.nowMillis() - keepAliveSeconds * 1000L;
-      wheel.add(this, loop.nowMillis());
+      wheel.schedule(entry, loop.nowMillis());
     } else {
       loop.counters().increment(Counter.KEEP_ALIVE_TIMEOUTS);
       // [MQTT-3.1.2-22]

@@ -611,6 +611,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     logIfLeftEarly();
     leave(null, Command.Parting.LOST, -1);
     phase = Phase.CLOSED;
+    connection.deadlines().onClosed();
     connection.reader().close();
     connection.replies().close();
     connection.trace().close();

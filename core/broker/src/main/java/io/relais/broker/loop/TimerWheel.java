@@ -1,12 +1,10 @@
 package io.relais.broker.loop;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A timer wheel for the deadlines of a loop's connections. It advances every [Loop#TICK_MILLIS],
-/// so connections need no timers of their own. Deadlines more than one rotation away are checked
-/// once per rotation.
+/// so connections need no scheduled tasks. Deadlines more than one rotation away are checked once
+/// per rotation.
 ///
 /// Owner: the loop.
 public final class TimerWheel {
@@ -20,30 +18,55 @@ public final class TimerWheel {
     void onDeadline();
   }
 
-  private final @Nullable List<Timed>[] slots = newSlots();
-  private long step = -1;
+  /// An object's entry in the wheel. The entries of a slot form a ring, which starts at an entry
+  /// without an object.
+  public static final class Entry {
+    private final @Nullable Timed timed;
+    private Entry previous = this;
+    private Entry next = this;
 
-  @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create generic arrays
-  private static @Nullable List<Timed>[] newSlots() {
-    return new List[SLOTS];
+    public Entry(@Nullable Timed timed) {
+      this.timed = timed;
+    }
+
+    /// Removes the entry from its slot, so that the wheel does not keep its object in memory.
+    public void cancel() {
+      previous.next = next;
+      next.previous = previous;
+      previous = this;
+      next = this;
+    }
+
+    private void insertBefore(Entry other) {
+      previous = other.previous;
+      next = other;
+      previous.next = this;
+      other.previous = this;
+    }
   }
 
-  /// Schedules a call of [Timed#onDeadline]. Add the object again if its deadline moves earlier,
-  /// but not if it moves later.
-  public void add(Timed timed, long nowMillis) {
-    long deadline = timed.deadlineMillis();
+  private final Entry[] slots = new Entry[SLOTS];
+  // the start of the ring that `advance` is processing
+  private final Entry due = new Entry(null);
+  private long step = -1;
+
+  public TimerWheel() {
+    for (int i = 0; i < SLOTS; i++) {
+      slots[i] = new Entry(null);
+    }
+  }
+
+  /// Schedules a call of [Timed#onDeadline], instead of the call that was scheduled before.
+  /// Schedule the entry again if its deadline moves earlier. That is unnecessary if it moves later.
+  public void schedule(Entry entry, long nowMillis) {
+    entry.cancel();
+    long deadline = entry.timed == null ? Long.MAX_VALUE : entry.timed.deadlineMillis();
     if (deadline == Long.MAX_VALUE) {
       return;
     }
     long steps = Math.max(1, (deadline - nowMillis) / Loop.TICK_MILLIS + 1);
     long at = Math.max(step, nowMillis / Loop.TICK_MILLIS) + Math.min(steps, SLOTS - 1);
-    int slot = (int) (at % SLOTS);
-    List<Timed> bucket = slots[slot];
-    if (bucket == null) {
-      bucket = new ArrayList<>(4);
-      slots[slot] = bucket;
-    }
-    bucket.add(timed);
+    entry.insertBefore(slots[(int) (at % SLOTS)]);
   }
 
   public void advance(long nowMillis) {
@@ -53,17 +76,16 @@ public final class TimerWheel {
     }
     while (step < to) {
       step++;
-      int slot = (int) (step % SLOTS);
-      List<Timed> bucket = slots[slot];
-      if (bucket == null) {
-        continue;
-      }
-      slots[slot] = null;
-      for (Timed timed : bucket) {
-        if (timed.deadlineMillis() <= nowMillis) {
-          timed.onDeadline();
+      // Take the ring out of its slot, because an entry can be scheduled for that slot again.
+      Entry slot = slots[(int) (step % SLOTS)];
+      due.insertBefore(slot);
+      slot.cancel();
+      for (Entry entry = due.next; entry.timed != null; entry = due.next) {
+        entry.cancel();
+        if (entry.timed.deadlineMillis() <= nowMillis) {
+          entry.timed.onDeadline();
         } else {
-          add(timed, nowMillis);
+          schedule(entry, nowMillis);
         }
       }
     }
