@@ -15,7 +15,9 @@ import io.relais.storage.StoredSubscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// (see [Turns]).
 ///
 /// Owner: the session's loop. Limits: one page of [Command#RETAINED_PAGE] messages, and one entry
-/// for each waiting subscription.
+/// for each waiting subscription, however often the client repeats its SUBSCRIBE.
 public final class RetainedSender {
   // the maximum number of subscription filters in one read of retained messages
   private static final int FILTERS_MAX = 1_000;
@@ -67,12 +69,20 @@ public final class RetainedSender {
     }
   }
 
+  /// A scan that has not begun.
+  ///
+  /// @param times how many SUBSCRIBEs the scan stands for. Each gets the retained messages again
+  ///   [MQTT-3.8.4-4]
+  private record Requested(Scan scan, long times) {}
+
   private final SessionStatus session;
   private final Loop loop;
   private final Outbound outbound;
   private final RemoteNodes remote;
   private final ByteBudget newerBudget;
   private final ArrayDeque<Scan> scans = new ArrayDeque<>(0);
+  // the scans that follow `scans`, oldest first; null if there are none
+  private @Nullable Map<SubscriptionFilter, Requested> requested;
   private boolean reading;
   // The number of retained messages per read. Reduced for a client that accepts only a few at a
   // time.
@@ -100,11 +110,12 @@ public final class RetainedSender {
 
   void end() {
     scans.clear();
+    requested = null;
     forgetBefore(Long.MAX_VALUE);
   }
 
   boolean isDone() {
-    return scans.isEmpty();
+    return scans.isEmpty() && requested == null;
   }
 
   /// Called when the client gets a new retained message. An older message for this topic in the
@@ -127,14 +138,40 @@ public final class RetainedSender {
       List<StoredSubscription> subscriptions,
       Predicate<SubscriptionFilter> isSubscribed,
       Runnable sendSuback) {
-    boolean busy = reading || !scans.isEmpty();
+    boolean busy = reading || !isDone();
     subscriptions.forEach(
-        subscription -> scans.add(new Scan(subscription, null, Part.ALL, isSubscribed)));
+        subscription -> request(new Scan(subscription, null, Part.ALL, isSubscribed), 1));
     if (busy) {
       sendSuback.run();
     } else {
       suback = sendSuback;
+      beginRequested();
       readPage();
+    }
+  }
+
+  private void request(Scan scan, long times) {
+    if (requested == null) {
+      requested = new LinkedHashMap<>();
+    }
+    requested.merge(
+        scan.subscription.filter(),
+        new Requested(scan, times),
+        (earlier, later) -> new Requested(later.scan, earlier.times + later.times));
+  }
+
+  /// Begins one scan for each requested subscription, once all earlier scans have finished.
+  private void beginRequested() {
+    Map<SubscriptionFilter, Requested> next = requested;
+    if (next == null || reading || !scans.isEmpty()) {
+      return;
+    }
+    requested = null;
+    for (Requested first : next.values()) {
+      scans.add(first.scan);
+      if (first.times > 1) {
+        request(first.scan, first.times - 1);
+      }
     }
   }
 
@@ -165,6 +202,7 @@ public final class RetainedSender {
 
   /// Resumes sending once the client has caught up, or at this source's turn.
   void resumeSending() {
+    beginRequested();
     if (scans.isEmpty() && place != null) {
       place.close();
       place = null;
@@ -190,6 +228,9 @@ public final class RetainedSender {
 
   public void stop(SubscriptionFilter filter) {
     scans.removeIf(scan -> scan.subscription.filter().equals(filter));
+    if (requested != null && requested.remove(filter) != null && requested.isEmpty()) {
+      requested = null;
+    }
   }
 
   private void readPage() {

@@ -66,6 +66,36 @@ class RetainedSenderTest {
   }
 
   @Test
+  void each_repeated_subscribe_gets_the_retained_messages_again() throws MalformedPacket {
+    retain("a", 1, 0);
+    retain("b", 1, 0);
+    var client = connect(false, Properties.NONE);
+
+    for (String filter : List.of("b/+", "a/+", "a/+", "b/+", "a/+")) {
+      subscribe(client, List.of(filter));
+    }
+    node.answerRetainedReads();
+
+    assertThat(client.payloads()).containsExactly("b/0000", "a/0000", "b/0000", "a/0000", "a/0000");
+    assertThat(client.outbound.retained().isDone()).isTrue();
+  }
+
+  @Test
+  void unsubscribing_cancels_the_repetitions() throws MalformedPacket {
+    retain("a", 1, 0);
+    retain("b", 1, 0);
+    var client = connect(false, Properties.NONE);
+    subscribe(client, List.of("b/+"));
+    subscribe(client, List.of("a/+", "a/+"));
+
+    client.outbound.retained().stop(SubscriptionFilter.parse("a/+"));
+    node.answerRetainedReads();
+
+    assertThat(client.payloads()).containsExactly("b/0000");
+    assertThat(client.outbound.retained().isDone()).isTrue();
+  }
+
+  @Test
   void filters_stay_in_order_when_a_page_ends_in_the_middle_of_a_filter() throws MalformedPacket {
     List<String> topics = new ArrayList<>(retain("b", 700, 0));
     topics.addAll(retain("a", 700, 0));
