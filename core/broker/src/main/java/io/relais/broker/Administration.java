@@ -111,6 +111,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
             tree,
             loops,
             () -> settings.get().limits().connections(),
+            services.clientMemory(),
             adminExecutor,
             counters,
             listenerCounters,

@@ -13,6 +13,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
+import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.connection.Connection;
 import io.relais.broker.connection.LoopConnections;
@@ -213,6 +214,8 @@ public final class Broker implements AutoCloseable {
                 store.isShared(),
                 budgets,
                 this::storeAndBufferBytes),
+            new ClientMemory(
+                node.memoryBytes(), !store.isDurable(), tree::heapBytes, this::sessionBytes),
             new ConfiguredQueues(),
             system,
             new Watches());
@@ -448,11 +451,16 @@ public final class Broker implements AutoCloseable {
     system.setInterval((int) settings.mqtt().sysInterval().toSeconds());
   }
 
+  /// The heap of the stored sessions. What exceeds their own budget is left out, so that stored
+  /// sessions cannot keep all clients from connecting.
+  private long sessionBytes() {
+    long bytes = Math.min(store.sizes().heapBytes(), store.limits().heapBytes());
+    return store.isDurable() ? bytes : 2 * bytes; // the tables have another copy
+  }
+
   private long storeAndBufferBytes() {
     StateSizes sizes = store.sizes();
-    // An in-memory store also keeps on the heap what would otherwise be on disk. That adds the
-    // stored messages, and triples the memory that sessions use.
-    long storeBytes = store.isDurable() ? sizes.heapBytes() : 3 * sizes.heapBytes() + sizes.bytes();
+    long storeBytes = sizes.heapBytes() + sizes.tablesHeapBytes();
     return storeBytes + parts.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum();
   }
 

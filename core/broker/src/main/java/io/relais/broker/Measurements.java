@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.administration.AdminExecutor;
+import io.relais.broker.client.ClientMemory;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.TopicMeter;
@@ -35,6 +36,7 @@ public final class Measurements {
   private final SubscriptionTree tree;
   private final List<LoopParts> loops;
   private final IntSupplier connectionsMax;
+  private final ClientMemory clientMemory;
   private final AdminExecutor adminExecutor;
   private final NodeCounters counters;
   private final ListenerCounters listenerCounters;
@@ -47,6 +49,7 @@ public final class Measurements {
       SubscriptionTree tree,
       List<LoopParts> loops,
       IntSupplier connectionsMax,
+      ClientMemory clientMemory,
       AdminExecutor adminExecutor,
       NodeCounters counters,
       ListenerCounters listenerCounters,
@@ -56,6 +59,7 @@ public final class Measurements {
     this.tree = tree;
     this.loops = loops;
     this.connectionsMax = connectionsMax;
+    this.clientMemory = clientMemory;
     this.adminExecutor = adminExecutor;
     this.counters = counters;
     this.listenerCounters = listenerCounters;
@@ -107,6 +111,16 @@ public final class Measurements {
 
   public BudgetUsage budgetUsage() {
     return loops.getFirst().budgets().ofNode().usage();
+  }
+
+  /// The estimated heap of connected clients: their connections, subscriptions and topic aliases.
+  public long clientBytes() {
+    return clientMemory.usedBytes();
+  }
+
+  /// The value of [#clientBytes] at which the node begins to refuse clients and subscriptions.
+  public long clientBytesMax() {
+    return clientMemory.bytesMax();
   }
 
   public int loops() {

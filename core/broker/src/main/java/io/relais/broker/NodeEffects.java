@@ -50,7 +50,7 @@ final class NodeEffects implements Effects {
       }
       epochs[sessions.size()] = epoch;
       boolean isNew = entries.isEmpty() || entries.getLast().message() != entry.message();
-      long taken = ENTRY_BYTES + (isNew ? entry.message().bytes() : 0L);
+      long taken = ENTRY_BYTES + (isNew ? entry.message().heapBytes() : 0L);
       bytes += taken;
       sessions.add(session);
       entries.add(entry);
@@ -136,7 +136,7 @@ final class NodeEffects implements Effects {
   @Override
   public void offered(SubscriptionFilter filter, QueueEntry entry) {
     dispatchers.offered(filter, entry);
-    heldBytes += entry.bytes();
+    heldBytes += entry.heapBytes();
   }
 
   @Override

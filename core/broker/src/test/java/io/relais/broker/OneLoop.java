@@ -8,6 +8,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.NoEffects;
 import io.relais.broker.access.Policy;
+import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Counter;
@@ -208,6 +209,8 @@ public final class OneLoop implements AutoCloseable {
     dispatchers.start(remote);
   }
 
+  public final ClientMemory clientMemory = new ClientMemory(1 << 30, false, () -> 0, () -> 0);
+
   /// A client with an open session.
   public final class Connected {
     public final SessionStatus session;
@@ -215,7 +218,9 @@ public final class OneLoop implements AutoCloseable {
     public final Outbound outbound;
 
     private Connected(Client client, boolean persistent, Properties connect) {
-      session = new SessionStatus(loop, client, null, persistent, rules.policy());
+      session =
+          new SessionStatus(
+              loop, client, null, persistent, rules.policy(), clientMemory.newAccount());
       connection = new FakeConnection(parts, client);
       outbound =
           new Outbound(
@@ -244,12 +249,7 @@ public final class OneLoop implements AutoCloseable {
 
     private Inbound inbound(PublishPaths paths) {
       var topics =
-          new PublishedTopics(
-              session,
-              settings,
-              rules.rewrites(),
-              parts.distributor().routes(),
-              parts.budgets().longNames());
+          new PublishedTopics(session, settings, rules.rewrites(), parts.distributor().routes());
       return new Inbound(
           session,
           connection,
@@ -267,7 +267,7 @@ public final class OneLoop implements AutoCloseable {
           new Subscription(outbound, new StoredSubscription(filter, qos, false, false, 0, 0));
       subscription.isAnswered = true;
       if (filter.isShared()) {
-        outbound.groupMember().startReportingLoad(filter);
+        outbound.groupMember().join(filter);
         tree.join(subscription);
         dispatchers.onMembers(filter);
       } else {

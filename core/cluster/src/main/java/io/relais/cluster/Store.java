@@ -201,6 +201,12 @@ public final class Store implements AutoCloseable {
     return local.state.limits();
   }
 
+  /// Whether the heap for sessions has room for more sessions and subscriptions. Commands check
+  /// only a part of that heap. May be called from any thread.
+  public boolean hasHeapForSessions() {
+    return sizes().heapBytes() < limits().heapBytes();
+  }
+
   /// Announces to the other cluster nodes that this node's configured limits have changed. May be
   /// called from any thread.
   public void wantLimits(StoreLimits limits) {

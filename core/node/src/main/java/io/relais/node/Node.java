@@ -140,7 +140,14 @@ public final class Node implements FeatureHost, AutoCloseable {
     Consumer<Throwable> failed = options.failed().andThen(interrupter::onFailure);
     Store store;
     try {
-      store = Stores.open(given.configuration(), installed, options.log(), closedAfter, failed);
+      store =
+          Stores.open(
+              given.configuration(),
+              installed,
+              options.log(),
+              options.memoryBytes(),
+              closedAfter,
+              failed);
     } catch (IOException e) {
       interrupter.end();
       throw PortAdvice.addTo(e, given, options.hasAdmin());
@@ -350,9 +357,7 @@ public final class Node implements FeatureHost, AutoCloseable {
   public NodeBroker handle() {
     NodeBroker known = handle;
     if (known == null) {
-      known =
-          new NodeBroker(
-              broker, () -> configuration().limits().payloadBytes(), options.memoryBytes());
+      known = new NodeBroker(broker, options.memoryBytes());
       handle = known;
     }
     return known;

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Filters and topics must be valid. No method is recursive, because a topic can have 65,535
 /// levels.
 public final class TopicTree<T> {
+  /// The heap that a level needs besides its characters. That is 32 bytes if other filters have the
+  /// same string, and over 100 if the level has siblings.
+  private static final int LEVEL_BYTES = 64;
+
   /// One level of a filter. The wildcard levels `+` and `#` below it are kept in separate fields,
   /// apart from its other children.
   private static final class Node<T> {
@@ -47,6 +51,9 @@ public final class TopicTree<T> {
 
     /// The value of the filter that consists of the path to this node, followed by `#`.
     volatile @Nullable T multiLevelValue;
+
+    /// The largest size of [#children].
+    int childrenMax;
 
     Node(String level) {
       this.level = level;
@@ -73,14 +80,10 @@ public final class TopicTree<T> {
       return level.equals("+") ? plus : named(level);
     }
 
-    /// Returns the child for a level, creating it if necessary. Only the writer may call this
-    /// method and [#removeChild].
-    Node<T> childOrNew(String level) {
-      Node<T> child = child(level);
-      if (child != null) {
-        return child;
-      }
-      child = new Node<>(level);
+    /// Adds a child for a level that has none. Only the writer may call this method and
+    /// [#removeChild].
+    Node<T> addChild(String level) {
+      var child = new Node<T>(level);
       if (level.equals("+")) {
         plus = child;
       } else if (children != null) {
@@ -104,9 +107,12 @@ public final class TopicTree<T> {
       } else if (children == null) {
         onlyChild = null;
       } else {
+        childrenMax = Math.max(childrenMax, children.size());
         children.remove(level);
-        if (children.isEmpty()) {
-          children = null;
+        // A hash map never shrinks, so replace one that is mostly empty.
+        if (children.size() <= childrenMax / 8) {
+          childrenMax = children.size();
+          children = children.isEmpty() ? null : new ConcurrentHashMap<>(children);
         }
       }
     }
@@ -121,6 +127,7 @@ public final class TopicTree<T> {
   private final Node<T> root = new Node<>("");
   private final AtomicLong version = new AtomicLong();
   private final AtomicInteger size = new AtomicInteger();
+  private final AtomicLong heapBytes = new AtomicLong();
 
   /// Changes after each [#put], and after each [#remove] that has removed something.
   public long version() {
@@ -130,6 +137,17 @@ public final class TopicTree<T> {
   /// The number of filters.
   public int size() {
     return size.get();
+  }
+
+  /// Estimates the heap that the levels of all filters need. A level that several filters share
+  /// counts once, and the values do not count.
+  public long heapBytes() {
+    return heapBytes.get();
+  }
+
+  /// Returns the most that one filter can add to [#heapBytes()].
+  public static long heapBytesOf(String filter) {
+    return (long) LEVEL_BYTES * Topics.levels(filter) + Topics.heapBytes(filter);
   }
 
   /// Returns the value that is stored under this filter, or null. Wildcards are compared literally.
@@ -169,7 +187,12 @@ public final class TopicTree<T> {
         node.multiLevelValue = value;
         break;
       }
-      node = node.childOrNew(deduplicate(level));
+      Node<T> child = node.child(level);
+      if (child == null) {
+        child = node.addChild(deduplicate(level));
+        heapBytes.addAndGet(heapBytesOf(level));
+      }
+      node = child;
     }
     if (before == null) {
       size.incrementAndGet();
@@ -223,6 +246,7 @@ public final class TopicTree<T> {
       return null;
     }
     for (int i = path.size() - 1; i >= 0 && node.isUnused(); i--) {
+      heapBytes.addAndGet(-heapBytesOf(node.level));
       node = path.get(i);
       node.removeChild(requireNonNull(levels.at(i)));
     }

@@ -91,6 +91,17 @@ public final class Topics {
     return levels;
   }
 
+  /// Returns the heap that the characters of a string need. The JVM uses one byte for each, unless
+  /// one of them is beyond Latin-1.
+  public static int heapBytes(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 0xFF) {
+        return 2 * text.length();
+      }
+    }
+    return text.length();
+  }
+
   /// Whether a filter matches a topic. This is the simple reference implementation, against which
   /// tests compare [TopicTree].
   public static boolean matches(String filter, String topic) {

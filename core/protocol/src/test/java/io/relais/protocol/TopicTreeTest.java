@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,7 +85,32 @@ class TopicTreeTest {
           assertThat(matches(tree, topic)).containsExactlyInAnyOrderElementsOf(expected);
           assertThat(content(tree)).isEqualTo(model);
           assertThat(tree.size()).isEqualTo(model.size());
+          assertThat(tree.heapBytes())
+              .isLessThanOrEqualTo(model.keySet().stream().mapToLong(TopicTree::heapBytesOf).sum());
+          model.keySet().forEach(tree::remove);
+          assertThat(tree.heapBytes()).isZero();
         });
+  }
+
+  @Test
+  void a_level_that_filters_share_counts_once() {
+    TopicTree<Integer> tree = new TopicTree<>();
+    tree.put("plant/a", 1);
+
+    tree.put("plant/\u6e29", 2);
+
+    assertThat(tree.heapBytes())
+        .isEqualTo(TopicTree.heapBytesOf("plant") + 2 * TopicTree.heapBytesOf("a") + 1);
+  }
+
+  @Test
+  void the_last_of_many_siblings_are_still_found() {
+    TopicTree<Integer> tree = new TopicTree<>();
+    IntStream.range(0, 1_000).forEach(n -> tree.put("a/" + n, n));
+
+    IntStream.range(2, 1_000).forEach(n -> tree.remove("a/" + n));
+
+    assertThat(content(tree)).isEqualTo(Map.of("a/0", 0, "a/1", 1));
   }
 
   @Test

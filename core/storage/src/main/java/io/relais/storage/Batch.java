@@ -71,6 +71,15 @@ final class Batch {
     return overlay.cursor(from, below);
   }
 
+  /// See [Tables#heapBytes].
+  long tablesHeapBytes() {
+    return tables.heapBytes();
+  }
+
+  long tablesHeapBytesMax() {
+    return tables.heapBytesMax();
+  }
+
   /// Whether the batch should be written before the next command, because it is large.
   boolean isLong() {
     return writes.length() + reservedBytes >= LONG_BYTES;

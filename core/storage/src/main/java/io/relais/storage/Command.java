@@ -225,7 +225,7 @@ public sealed interface Command {
     /// them. The newest messages come first, because each part goes in front of the previous part.
     public static List<PutBack> inParts(SubscriptionFilter filter, List<Message> messages) {
       List<PutBack> parts = new ArrayList<>();
-      Parts.of(messages.reversed(), Message::bytes)
+      Parts.of(messages.reversed(), Message::heapBytes)
           .forEach(part -> parts.add(new PutBack(filter, part.reversed())));
       if (!parts.isEmpty() && parts.getLast().isContinued()) {
         parts.add(new PutBack(filter, List.of()));
@@ -235,7 +235,7 @@ public sealed interface Command {
 
     /// Whether another part follows. Only the last part is not full, and it may be empty.
     public boolean isContinued() {
-      return messages.stream().mapToLong(Message::bytes).sum() >= Parts.FULL_BYTES;
+      return messages.stream().mapToLong(Message::heapBytes).sum() >= Parts.FULL_BYTES;
     }
   }
 

@@ -61,6 +61,9 @@ final class DelayedMessages {
     if (receiver != null && receiver.hasReceived(c.receivedId())) {
       return Outcome.Appended.DUPLICATE; // [MQTT-4.3.3-10]
     }
+    if (usage.areTablesFull()) {
+      return Usage.TABLES_FULL;
+    }
     int maxMessages = usage.limits().delayedMessages();
     if (count >= maxMessages || !usage.hasRoomFor(c.message())) {
       return new Outcome.Refused(

@@ -12,6 +12,8 @@ public final class Message {
   /// The memory that a message needs besides its contents, in bytes.
   static final int OVERHEAD_BYTES = 112;
 
+  private static final int USUAL_ID_LENGTH = 64;
+
   private static final byte[] EMPTY = {};
 
   private static final VarHandle HOLDERS = holdersHandle();
@@ -131,6 +133,12 @@ public final class Message {
   /// The size that counts against limits.
   public int bytes() {
     return OVERHEAD_BYTES + topicBytes.length + payload.length + properties.length;
+  }
+
+  /// The size of the message in memory. Unlike [#bytes], which is stored and counts against the
+  /// store's limits, it includes an unusually long client ID of the publisher.
+  public int heapBytes() {
+    return bytes() + (publisher == null ? 0 : Math.max(0, publisher.length() - USUAL_ID_LENGTH));
   }
 
   /// Registers a session that keeps this object in memory, so that a memory budget is charged only

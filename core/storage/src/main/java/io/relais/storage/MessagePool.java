@@ -135,9 +135,9 @@ final class MessagePool {
     Message message = recent.get(id);
     if (message == null) {
       message = load(id);
-      recentBytes += message.bytes();
+      recentBytes += message.heapBytes();
       while (recentBytes > RECENT_BYTES_MAX && !recent.isEmpty()) {
-        recentBytes -= recent.pollFirstEntry().getValue().bytes();
+        recentBytes -= recent.pollFirstEntry().getValue().heapBytes();
       }
       recent.put(id, message);
     }

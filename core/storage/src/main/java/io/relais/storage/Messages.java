@@ -85,14 +85,14 @@ final class Messages {
   /// Publishes a delayed message. It is stored like any other message, and the node sends it to the
   /// subscribers that do not get it from the store.
   void publish(Message message) {
-    publishedBytes += message.bytes();
+    publishedBytes += message.heapBytes();
     publishGiven(message);
   }
 
   /// Like [#publish], but for a will. A retained will is not recorded in [WillTopics], so it never
   /// causes another client's will on the same topic to be dropped as outdated.
   void publishWill(Message will) {
-    publishedBytes += will.bytes();
+    publishedBytes += will.heapBytes();
     var unused = keepAndSend(will);
   }
 
@@ -148,6 +148,9 @@ final class Messages {
     List<Match> matches = subscriptions.match(message, sessions);
     List<SharedQueue> groups =
         message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
+    if (usage.areTablesFull() && needsRecord(message, matches, groups)) {
+      return Usage.TABLES_FULL;
+    }
     if (!usage.hasRoomFor(message)) {
       // The store is full, so the first queues in each list will drop messages to make room. Sort
       // the lists, so that every node drops the same messages.
@@ -197,6 +200,13 @@ final class Messages {
     }
     record(message, arrivalMillis);
     return new Outcome.Appended(queued, false, filters(groups));
+  }
+
+  private static boolean needsRecord(
+      Message message, List<Match> matches, List<SharedQueue> groups) {
+    return (message.retain() && message.payload().length > 0)
+        || !groups.isEmpty()
+        || (message.qos() > 0 && matches.stream().anyMatch(match -> match.qos > 0));
   }
 
   /// Adds a message to the matching streams, the message logs for data rules and `$replay`
@@ -256,8 +266,13 @@ final class Messages {
       int qos,
       int[] ids) {
     Message message = found.message();
+    if (usage.areTablesFull()) {
+      effects.dropped(session.clientId, message, DropReason.STORE_FULL);
+      return;
+    }
     boolean maySpare =
         sparesEntries()
+            && (progress.format() < ClusterFormats.NINTH || sessions.hasHeapForOrigins())
             && usage.hasRoomFor(message)
             && session.handedOut().size() < session.window + 2 * Command.RETAINED_PAGE
             && (session.queue.bytes() + message.bytes()) / 2 <= usage.limits().queueBytes()
@@ -297,7 +312,7 @@ final class Messages {
             && sparesEntries()
             && fitsEmptyQueue(message)
             && !session.handedOut().containsValue(replay);
-    if ((isFull && !mayExceed) || !usage.hasRoomFor(message)) {
+    if ((isFull && !mayExceed) || !usage.hasRoomFor(message) || usage.areTablesFull()) {
       return false;
     }
     if (sparesEntries()) {
@@ -317,7 +332,8 @@ final class Messages {
       return new Outcome.Found(false);
     }
     if (isFull(session.queue, sparedIn(session).size(), c.message())
-        || !usage.hasRoomFor(c.message())) {
+        || !usage.hasRoomFor(c.message())
+        || usage.areTablesFull()) {
       return new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.QUEUE_FULL,

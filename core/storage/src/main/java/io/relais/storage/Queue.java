@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// entries are in the key-value store. While a client reads the queue, this object also caches
 /// details of the first entries, because they will soon be acknowledged and deleted.
 ///
-/// Owner: the applier. Limits: [#NEAR_MAX] cached entries near the head.
+/// Owner: the applier. Limits: [#NEAR_MAX] cached entries near the head. Beyond [#NEAR_MIN], they
+/// count against [QueueCaches].
 public final class Queue {
   static final long UNKNOWN = -1;
 
@@ -49,7 +50,7 @@ public final class Queue {
   private byte[] nearRecords = NO_RECORDS;
   private long nearFrom;
   private long nearTo;
-  private boolean isRead;
+  private @Nullable QueueCaches caches; // null unless a client is reading the queue
 
   /// The sequence number at which to look for the next entry to drop when the queue is full. It is
   /// reset to [#UNKNOWN], and then recomputed, if an entry is removed for another reason or the
@@ -97,15 +98,20 @@ public final class Queue {
     return bytes;
   }
 
-  /// Sets whether a client is reading the queue.
-  void setBeingRead(boolean isBeingRead) {
-    isRead = isBeingRead;
-    if (!isBeingRead) {
-      nearBytes = NO_BYTES;
-      nearPooled = NO_IDS;
-      nearRecords = NO_RECORDS;
-      nearFrom = nearTo;
+  /// Starts caching the first entries, because a client is reading the queue.
+  void beginReading(QueueCaches budget) {
+    caches = budget;
+  }
+
+  void endReading() {
+    if (caches != null) {
+      caches.giveBack(Math.max(0, nearBytes.length - NEAR_MIN));
     }
+    caches = null;
+    nearBytes = NO_BYTES;
+    nearPooled = NO_IDS;
+    nearRecords = NO_RECORDS;
+    nearFrom = nearTo;
   }
 
   /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the entry
@@ -212,12 +218,12 @@ public final class Queue {
 
   /// Whether the cache is in use, but has no entries.
   boolean isCacheEmpty() {
-    return isRead && nearFrom == nearTo;
+    return caches != null && nearFrom == nearTo;
   }
 
   /// @param recordLength see [#nearRecordLength]
   void cacheNear(long sequence, int entryBytes, long pooledId, int recordLength) {
-    if (!isRead) {
+    if (caches == null) {
       return;
     }
     if (nearTo == nearFrom) {
@@ -228,8 +234,8 @@ public final class Queue {
       return; // The entry is already cached, or is too far from the head to be cached.
     }
     int needed = (int) (sequence - nearFrom + 1);
-    if (needed > nearBytes.length) {
-      grow(needed);
+    if (needed > nearBytes.length && !grow(needed, caches)) {
+      return;
     }
     for (; nearTo < sequence; nearTo++) {
       nearBytes[slot(nearTo)] = 0;
@@ -240,10 +246,14 @@ public final class Queue {
     nearTo = sequence + 1;
   }
 
-  private void grow(int needed) {
+  /// @return false if there is no memory for a larger cache
+  private boolean grow(int needed, QueueCaches budget) {
     int size = Math.max(NEAR_MIN, nearBytes.length);
     while (size < needed) {
       size *= 2;
+    }
+    if (size > NEAR_MIN && !budget.take(size - Math.max(NEAR_MIN, nearBytes.length))) {
+      return false;
     }
     int[] moreBytes = new int[size];
     long[] morePooled = new long[size];
@@ -256,6 +266,7 @@ public final class Queue {
     nearBytes = moreBytes;
     nearPooled = morePooled;
     nearRecords = moreRecords;
+    return true;
   }
 
   /// Returns the cached size of an entry near the head, or 0 if it is unknown.
@@ -323,6 +334,12 @@ public final class Queue {
 
   Set<Long> renumbered() {
     return otherPacketIds == null ? Set.of() : otherPacketIds.keySet();
+  }
+
+  /// Estimates the heap for entries that were acknowledged out of order, released or renumbered.
+  long deliveryBytes() {
+    int entries = (holes == null ? 0 : holes.size()) + released().size() + renumbered().size();
+    return (long) StoredSession.MAP_ENTRY_BYTES * entries;
   }
 
   private void addBytes(long deltaBytes) {

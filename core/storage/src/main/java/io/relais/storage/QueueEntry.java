@@ -61,4 +61,9 @@ public record QueueEntry(
   public int bytes() {
     return OVERHEAD_BYTES + message.bytes();
   }
+
+  /// See [Message#heapBytes].
+  public int heapBytes() {
+    return OVERHEAD_BYTES + message.heapBytes();
+  }
 }

@@ -297,7 +297,7 @@ public final class Queues {
         cache(queue, cursor, head);
         QueueEntry entry = entry(queue, sequence, head, record);
         page.add(entry);
-        size += entry.bytes();
+        size += entry.heapBytes();
         // Advance the cursor only if the page has room, because advancing loads the next entry,
         // which may be large.
         if (size < bytesMax) {
@@ -447,6 +447,7 @@ public final class Queues {
       batch.delete();
     }
     queue.gone = true;
+    queue.endReading();
     queue.countFor(null, false);
     if (queue.count() > 0) {
       garbage.add(queue.id);

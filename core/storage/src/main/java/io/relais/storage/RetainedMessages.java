@@ -280,7 +280,10 @@ public final class RetainedMessages {
           if (!match.message.isExpired(progress.nowMillis())) {
             found.add(match);
             room.messages--;
-            room.bytes -= match.message.bytes();
+            room.bytes -=
+                progress.format() < ClusterFormats.NINTH
+                    ? match.message.bytes()
+                    : match.message.heapBytes();
           }
           cursor.next();
         } else {

@@ -85,7 +85,7 @@ final class SessionLifecycle {
     session.separateCopies = c.separateCopies();
     wills.put(session, c.will());
     session.deferred = false;
-    session.queue.setBeingRead(true);
+    session.queue.beginReading(usage.queueCaches);
     // Reset the cached position of the next message to drop from a full queue, because the new
     // connection may have a different in-flight limit.
     session.queue.dropsFrom = Queue.UNKNOWN;
@@ -166,7 +166,7 @@ final class SessionLifecycle {
   ///   node started
   private void leave(StoredSession session, Parting parting, long endedMillis) {
     session.owner = null;
-    session.queue.setBeingRead(false);
+    session.queue.endReading();
     // Reset the cached position of the next message to drop from a full queue, because more
     // messages may have been sent since it was computed.
     session.queue.dropsFrom = Queue.UNKNOWN;
@@ -253,7 +253,7 @@ final class SessionLifecycle {
   private void clear(StoredSession session) {
     sharedQueues.takeBack(session, true);
     subscriptions.removeAll(session);
-    for (int packetId : session.received().stream().toArray()) {
+    for (int packetId : session.receivedCopy().stream().toArray()) {
       sessions.forgetReceived(session, packetId);
     }
     for (long sequence : List.copyOf(session.handedOut().keySet())) {

@@ -29,6 +29,8 @@ final class Sessions {
   // the sessions that belong to tenants, by client ID
   private final NavigableMap<String, StoredSession> tenantSessions = new TreeMap<>();
 
+  private long origins; // the size of all `StoredSession.handedOut` together
+
   Sessions(Batch batch, Usage usage) {
     this.batch = batch;
     this.usage = usage;
@@ -68,7 +70,9 @@ final class Sessions {
           var parts = new ByteReader(key, 1);
           StoredSession session = ofQueue(byQueue, parts.u8());
           session.handOut(parts.u8(), Records.filter(new ByteReader(value).string()));
+          origins++;
         });
+    byClient.values().forEach(usage::recount);
   }
 
   private static StoredSession ofQueue(Map<Long, StoredSession> byQueue, long queue) {
@@ -196,6 +200,7 @@ final class Sessions {
 
   /// Writes the record of a session that has changed.
   void write(StoredSession session) {
+    usage.recount(session);
     usage.mounts.onSession(session, true);
     Keys.text(batch.key, Keys.SESSION, session.clientId);
     session.write(batch.value.clear());
@@ -223,10 +228,17 @@ final class Sessions {
 
   // ---- entries from shared groups
 
+  /// Whether the origins of all queue entries leave room for more.
+  boolean hasHeapForOrigins() {
+    return origins * StoredSession.MAP_ENTRY_BYTES < usage.limits().originBytes();
+  }
+
   /// Records that an entry in a session's queue came from a shared subscription, and may be
   /// returned to that subscription's queue.
   void setOrigin(StoredSession session, long sequence, SubscriptionFilter group) {
     session.handOut(sequence, group);
+    origins++;
+    usage.recount(session);
     Keys.pair(batch.key, Keys.ORIGIN, session.queue.id, sequence);
     batch.value.clear().sized(group.text());
     batch.put();
@@ -236,6 +248,8 @@ final class Sessions {
   /// will not be returned to that subscription's queue.
   void forgetOrigin(StoredSession session, long sequence) {
     if (session.keep(sequence)) {
+      origins--;
+      usage.recount(session);
       session.queue.dropsFrom = Queue.UNKNOWN; // the entry is not spared any more
 
       Keys.pair(batch.key, Keys.ORIGIN, session.queue.id, sequence);

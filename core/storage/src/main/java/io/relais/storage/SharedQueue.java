@@ -25,7 +25,6 @@ public final class SharedQueue {
   SharedQueue(SubscriptionFilter filter, Queue queue) {
     this.filter = filter;
     this.queue = queue;
-    queue.setBeingRead(true);
   }
 
   void put(String clientId, StoredSubscription subscription) {

@@ -177,6 +177,8 @@ final class SharedQueues {
   private SharedQueue register(SubscriptionFilter filter, Queue queue) {
     var group = new SharedQueue(filter, queue);
     all.put(queue.id, group);
+    queue.beginReading(usage.queueCaches);
+    usage.addSharedQueue();
     usage.mounts.onQueue(group);
     return group;
   }
@@ -226,6 +228,7 @@ final class SharedQueues {
 
   private void end(SharedQueue group) {
     all.remove(group.queue.id);
+    usage.removeSharedQueue();
     subscriptions.remove(group);
     queues.end(group.queue);
     Keys.text(batch.key, Keys.GROUP, group.filter.text());

@@ -367,6 +367,8 @@ public final class State implements KeptState, AutoCloseable {
     sizes.sessions = usage.persistentSessions();
     sizes.subscriptions = subscriptions.count();
     sizes.heapBytes = usage.heapBytes();
+    sizes.tablesHeapBytes = tables.heapBytes();
+    sizes.tablesHeapBytesMax = tables.heapBytesMax();
     sizes.queuedMessages = queues.count();
     sizes.bytes = usage.messageBytes();
     sizes.retainedMessages = retained.count();

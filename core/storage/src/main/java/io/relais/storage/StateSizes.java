@@ -5,6 +5,8 @@ public final class StateSizes {
   volatile int sessions;
   volatile int subscriptions;
   volatile long heapBytes;
+  volatile long tablesHeapBytes;
+  volatile long tablesHeapBytesMax = Long.MAX_VALUE;
   volatile long queuedMessages;
   volatile long bytes;
   volatile int retainedMessages;
@@ -20,9 +22,19 @@ public final class StateSizes {
     return subscriptions;
   }
 
-  /// The estimated heap usage of sessions and subscriptions.
+  /// The estimated heap usage of sessions, subscriptions, shared queues and unfinished deliveries.
   public long heapBytes() {
     return heapBytes;
+  }
+
+  /// The heap that the records of a store in memory need, or 0 for a store on disk.
+  public long tablesHeapBytes() {
+    return tablesHeapBytes;
+  }
+
+  /// The value of [#tablesHeapBytes] from which the store refuses new messages.
+  public long tablesHeapBytesMax() {
+    return tablesHeapBytesMax;
   }
 
   public long queuedMessages() {

@@ -106,6 +106,14 @@ public record StoreLimits(
     return heapBytes / 4;
   }
 
+  long originBytes() {
+    return heapBytes / 4;
+  }
+
+  long queueCacheBytes() {
+    return heapBytes / 8;
+  }
+
   long collectionBytes() {
     return heapBytes / 16;
   }

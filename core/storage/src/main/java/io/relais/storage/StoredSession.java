@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the applier.
 public final class StoredSession {
   private static final BitSet NONE = new BitSet(0);
+  static final int MAP_ENTRY_BYTES = 64;
   private static final int PERSISTENT = 1;
   private static final int OWNED = 2;
   private static final int DEFERRED = 4;
@@ -81,7 +82,12 @@ public final class StoredSession {
   private Map<SubscriptionFilter, StoredSubscription> subscriptions = Map.of();
   private Map<SubscriptionFilter, String> owed = Map.of();
   private NavigableMap<Long, SubscriptionFilter> handedOut = Collections.emptyNavigableMap();
-  private BitSet received = NONE; // QoS 2 packet ids between PUBLISH and PUBREL
+  private @Nullable PacketIds received; // QoS 2 packet ids between PUBLISH and PUBREL
+  private int subscriptionsMax; // the largest size of `subscriptions`
+  private long positionBytes; // the heap of `owed` and `handedOut`
+
+  /// The [#deliveryBytes] that [Usage] has counted.
+  long countedDeliveryBytes;
 
   public StoredSession(String clientId, boolean persistent, Queue queue) {
     this.clientId = clientId;
@@ -137,6 +143,7 @@ public final class StoredSession {
   /// @param after the last retained topic that was checked, or a [ReplayPosition] as a string; see
   ///   [#owed]. Null if no messages are pending
   void owe(SubscriptionFilter filter, @Nullable String after) {
+    positionBytes += bytesOf(after) - bytesOf(owed.get(filter));
     if (after != null) {
       if (owed.isEmpty()) {
         owed = new LinkedHashMap<>(2);
@@ -148,6 +155,20 @@ public final class StoredSession {
     }
   }
 
+  private static int bytesOf(@Nullable String position) {
+    return position == null ? 0 : MAP_ENTRY_BYTES + position.length();
+  }
+
+  /// An origin can outlive its subscription, and then keeps the filter in memory.
+  private static int bytesOf(@Nullable SubscriptionFilter origin) {
+    if (origin == null) {
+      return 0;
+    }
+    String group = origin.group();
+    int length = origin.filter().length() + (group == null ? 0 : group.length());
+    return MAP_ENTRY_BYTES + Math.max(0, length - MAP_ENTRY_BYTES);
+  }
+
   boolean remove(SubscriptionFilter filter) {
     owe(filter, null);
     if (!subscriptions.containsKey(filter)) {
@@ -156,7 +177,14 @@ public final class StoredSession {
     if (subscriptions.size() == 1) {
       subscriptions = Map.of();
     } else {
+      subscriptionsMax = Math.max(subscriptionsMax, subscriptions.size());
       subscriptions.remove(filter);
+      // A hash map never shrinks, so replace one that is mostly empty.
+      if (subscriptions.size() <= subscriptionsMax / 8) {
+        subscriptionsMax = subscriptions.size();
+        subscriptions = new LinkedHashMap<>(subscriptions);
+        owed = owed.isEmpty() ? owed : new LinkedHashMap<>(owed);
+      }
     }
     return true;
   }
@@ -172,39 +200,42 @@ public final class StoredSession {
     if (handedOut.isEmpty()) {
       handedOut = new TreeMap<>();
     }
-    handedOut.put(sequence, from);
+    positionBytes += bytesOf(from) - bytesOf(handedOut.put(sequence, from));
   }
 
   /// Marks a queue entry so that it is not returned to the shared subscription that it came from.
   ///
   /// @return whether the entry came from a shared subscription
   boolean keep(long sequence) {
-    return !handedOut.isEmpty() && handedOut.remove(sequence) != null;
+    SubscriptionFilter origin = handedOut.isEmpty() ? null : handedOut.remove(sequence);
+    positionBytes -= bytesOf(origin);
+    return origin != null;
   }
 
   boolean hasReceived(int packetId) {
-    return received.get(packetId);
+    return received != null && received.contains(packetId);
   }
 
   void receive(int packetId) {
-    if (received == NONE) {
-      received = new BitSet();
+    if (received == null) {
+      received = new PacketIds();
     }
-    received.set(packetId);
+    received.add(packetId);
   }
 
   void forget(int packetId) {
-    if (received != NONE) {
-      received.clear(packetId);
+    if (received != null) {
+      received.remove(packetId);
     }
   }
 
-  BitSet received() {
-    return received;
+  BitSet receivedCopy() {
+    return received == null ? NONE : received.toBits();
   }
 
-  BitSet receivedCopy() {
-    return received.isEmpty() ? NONE : (BitSet) received.clone();
+  /// Estimates the heap for the state of unfinished deliveries.
+  long deliveryBytes() {
+    return positionBytes + queue.deliveryBytes() + (received == null ? 0 : received.heapBytes());
   }
 
   public void write(ByteWriter to) {

@@ -74,6 +74,7 @@ final class Subscriptions {
     SubscriptionFilter filter = subscription.filter();
     session.put(subscription);
     session.owe(filter, owed);
+    usage.recount(session);
     count++;
     usage.addSubscription(filter);
     if (filter.isShared()) {
@@ -150,6 +151,7 @@ final class Subscriptions {
 
   private void write(StoredSession session, StoredSubscription subscription) {
     SubscriptionFilter filter = subscription.filter();
+    usage.recount(session);
     Keys.subscription(batch.key, session.clientId, filter.text());
     Records.writeSubscription(batch.value.clear(), subscription, session.owed(filter));
     batch.put();
@@ -259,6 +261,7 @@ final class Subscriptions {
     }
     count--;
     usage.removeSubscription(filter);
+    usage.recount(session);
     Keys.subscription(batch.key, session.clientId, filter.text());
     batch.delete();
     switch (filter.kind()) {

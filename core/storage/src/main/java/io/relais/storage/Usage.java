@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// subscriptions need. The heap size is an estimate, based on measured overheads plus the length of
 /// the strings.
 ///
+/// Commands decide by the part of the heap size that is the same on all nodes and in all cluster
+/// formats. The node that receives a request checks the whole size, see [StateSizes#heapBytes].
+///
 /// Owner: the applier.
 final class Usage {
   private static final int SESSION_BYTES = 320;
@@ -20,12 +23,23 @@ final class Usage {
   private static final int GROUP_BYTES = 300;
   private static final int EXCLUSIVE_BYTES = 120;
 
+  // a shared queue with its dispatcher, which every node has
+  private static final int SHARED_QUEUE_BYTES = 1_200;
+
+  static final Outcome TABLES_FULL =
+      new Outcome.Refused(
+          ReasonCode.QUOTA_EXCEEDED,
+          DropReason.STORE_FULL,
+          "The store has filled its half of the heap (store: memory)");
+
   final MountUsages mounts = new MountUsages();
+  final QueueCaches queueCaches = new QueueCaches(StoreLimits.defaults().queueCacheBytes());
   private final Batch batch;
   private volatile StoreLimits limits = StoreLimits.defaults();
   private boolean limited; // whether a command has ever set the limits
   private long messageBytes;
   private long heapBytes;
+  private long localHeapBytes; // shared queues and unfinished deliveries; no command depends on it
   private int persistentSessions;
 
   Usage(Batch batch) {
@@ -37,6 +51,7 @@ final class Usage {
     if (storedLimits != null) {
       limits = StoreLimits.read(new ByteReader(storedLimits));
       limited = true;
+      queueCaches.limit(limits.queueCacheBytes());
     }
   }
 
@@ -51,6 +66,7 @@ final class Usage {
   void limit(StoreLimits newLimits) {
     limits = newLimits;
     limited = true;
+    queueCaches.limit(limits.queueCacheBytes());
     Keys.start(batch.key, Keys.LIMITS);
     newLimits.write(batch.value.clear());
     batch.put();
@@ -71,6 +87,19 @@ final class Usage {
     messageBytes -= bytes;
   }
 
+  /// Whether a store in memory has filled its part of the heap. Dropping queued messages would not
+  /// help at once, because their records stay until the batch is written. So the store refuses new
+  /// messages.
+  boolean areTablesFull() {
+    return batch.tablesHeapBytes() >= batch.tablesHeapBytesMax();
+  }
+
+  /// Sessions, subscriptions and wills may exceed the heap of the tables by an eighth, so that
+  /// clients can still come and receive their messages.
+  private boolean haveTablesReserve() {
+    return batch.tablesHeapBytes() / 9 * 8 < batch.tablesHeapBytesMax();
+  }
+
   boolean hasRoomFor(Message message) {
     return messageBytes + message.bytes() <= limits.totalBytes();
   }
@@ -81,13 +110,13 @@ final class Usage {
   /// @param freed the size of the old will that this one replaces
   boolean hasRoomForWill(Message message, int freed) {
     long maxBytes = limits.totalBytes() + limits.totalBytes() / 16;
-    return messageBytes - freed + message.bytes() <= maxBytes;
+    return messageBytes - freed + message.bytes() <= maxBytes && haveTablesReserve();
   }
 
   // ---- sessions and subscriptions
 
   long heapBytes() {
-    return heapBytes;
+    return heapBytes + localHeapBytes;
   }
 
   int persistentSessions() {
@@ -99,11 +128,11 @@ final class Usage {
   }
 
   boolean hasHeapForSession(String clientId) {
-    return heapBytes + sessionBytes(clientId) <= limits.heapBytes();
+    return heapBytes + sessionBytes(clientId) <= limits.heapBytes() && haveTablesReserve();
   }
 
   boolean hasHeapForSubscription(SubscriptionFilter filter) {
-    return heapBytes + subscriptionBytes(filter) <= limits.heapBytes();
+    return heapBytes + subscriptionBytes(filter) <= limits.heapBytes() && haveTablesReserve();
   }
 
   boolean hasHeapLeft() {
@@ -117,6 +146,8 @@ final class Usage {
 
   void removeSession(StoredSession session) {
     heapBytes -= sessionBytes(session.clientId);
+    localHeapBytes -= session.countedDeliveryBytes;
+    session.countedDeliveryBytes = 0;
     persistentSessions -= session.persistent ? 1 : 0;
   }
 
@@ -128,6 +159,21 @@ final class Usage {
 
   private static long userBytes(@Nullable SessionUser user) {
     return user == null ? 0 : SESSION_USER_BYTES + textBytes(user.name());
+  }
+
+  /// Counts the current state of a session's unfinished deliveries.
+  void recount(StoredSession session) {
+    long bytes = session.deliveryBytes();
+    localHeapBytes += bytes - session.countedDeliveryBytes;
+    session.countedDeliveryBytes = bytes;
+  }
+
+  void addSharedQueue() {
+    localHeapBytes += SHARED_QUEUE_BYTES;
+  }
+
+  void removeSharedQueue() {
+    localHeapBytes -= SHARED_QUEUE_BYTES;
   }
 
   void addSubscription(SubscriptionFilter filter) {

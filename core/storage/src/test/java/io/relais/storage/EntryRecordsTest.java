@@ -62,7 +62,7 @@ class EntryRecordsTest {
       queues = new Queues(batch, progress, pool);
       var restoration = new Restoration(tables, restored -> {});
       queue = queues.restore(restoration, model.size()).getOrDefault(1L, new Queue(1));
-      queue.setBeingRead(true);
+      queue.beginReading(new QueueCaches(1 << 20));
     }
 
     void append(int count, int payloadBytes, boolean isPooled) {
@@ -178,7 +178,12 @@ class EntryRecordsTest {
             store.queues.dropOldest(queue, count - 1, 0, Set.of()),
             store.model.keySet().stream().skip(count - 1).findFirst().orElse(null));
       }
-      case 10 -> queue.setBeingRead(random.nextBoolean());
+      case 10 -> {
+        queue.endReading();
+        if (random.nextBoolean()) {
+          queue.beginReading(new QueueCaches(random.nextBoolean() ? 0 : 1 << 20));
+        }
+      }
       case 11 ->
           assertThat(store.queues.first(queue))
               .isEqualTo(store.model.isEmpty() ? queue.next() : store.model.firstKey());

@@ -12,8 +12,6 @@ import java.time.Duration;
 ///
 /// Owner: its own thread.
 final class MemoryReturn {
-  private static final long CONNECTION_BYTES = 3_000;
-
   private final Administration broker;
   private final CollectionRule rule = new CollectionRule();
 
@@ -57,7 +55,7 @@ final class MemoryReturn {
   private long clientBytes() {
     BudgetUsage held = broker.measurements().budgetUsage();
     return broker.store().sizes().heapBytes()
-        + broker.measurements().connections() * CONNECTION_BYTES
+        + broker.measurements().clientBytes()
         + held.messages()
         + held.windows();
   }

@@ -73,6 +73,16 @@ public final class Metrics {
         "Estimated heap used by stored sessions and their subscriptions",
         broker,
         b -> b.store().sizes().heapBytes());
+    gauge(
+        "clients.heap.bytes",
+        "Estimated heap used by connected clients and their subscriptions",
+        broker,
+        b -> b.measurements().clientBytes());
+    gauge(
+        "store.heap.bytes",
+        "Heap used by the records of a store in memory; 0 for a store on disk",
+        broker,
+        b -> b.store().sizes().tablesHeapBytes());
     gauge("messages.queued", "Messages in queues", broker, b -> b.store().sizes().queuedMessages());
     gauge(
         "messages.retained",

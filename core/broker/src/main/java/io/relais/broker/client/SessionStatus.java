@@ -19,6 +19,7 @@ public final class SessionStatus {
   private final boolean persistent;
   private final LivePolicy livePolicy;
   private Client client;
+  private final ClientMemory.Account memory;
   private volatile @Nullable String username;
   private LivePolicy.Parts parts;
   private Policy policy;
@@ -31,7 +32,9 @@ public final class SessionStatus {
       Client client,
       @Nullable Tenant tenant,
       boolean persistent,
-      LivePolicy livePolicy) {
+      LivePolicy livePolicy,
+      ClientMemory.Account memory) {
+    this.memory = memory;
     this.tenant = tenant;
     this.loop = loop;
     this.clientId = client.clientId();
@@ -45,6 +48,10 @@ public final class SessionStatus {
 
   public Loop loop() {
     return loop;
+  }
+
+  public ClientMemory.Account memory() {
+    return memory;
   }
 
   public String clientId() {

@@ -58,6 +58,9 @@ final class ConnectHandler {
   /// fail on a larger value.
   private static final long ANNOUNCED_BYTES_MAX = 268_435_455;
 
+  /// The heap of an idle connection with its session, without its names.
+  private static final int CONNECTION_BYTES = 4_000;
+
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final BrokerSettings settings;
@@ -124,6 +127,11 @@ final class ConnectHandler {
   /// The unverified identity from this CONNECT. The client ID may be empty.
   Client unverifiedClient() {
     return client(connect, connect.clientId(), peer);
+  }
+
+  /// The length of the client ID and the user name in CONNECT.
+  int namesLength() {
+    return connect.clientId().length() + heapBytesOf(connect.username());
   }
 
   // ---- limits
@@ -394,6 +402,17 @@ final class ConnectHandler {
     }
     Session session = connection.newSession(connect, client(), persistent, expiry);
     boolean keepsWill = connect.will() != null; // false if the tenant had no room for it
+    life.closeWith(session.memory());
+    if (connection.isOfBridge()) {
+      session.memory().charge(connectedBytes());
+    } else if (!session.memory().take(connectedBytes())) {
+      refuseForMemory("there is no memory for more connected clients");
+      return;
+    }
+    if (persistent && !store.hasSession(session.clientId()) && !store.hasHeapForSessions()) {
+      refuseForMemory("there is no memory for more sessions");
+      return;
+    }
     connection.claim().take(session, claimant, withWill(keepsWill ? will : null), this);
   }
 
@@ -419,6 +438,25 @@ final class ConnectHandler {
     loop.dropped(DropReason.TENANT_FULL, null, message, message.qos());
     connect = withWill(null);
     return true;
+  }
+
+  /// Estimates the heap that the connection keeps after CONNACK.
+  private long connectedBytes() {
+    Packet.Will will = connect.will();
+    return CONNECTION_BYTES
+        + heapBytesOf(client().clientId())
+        + heapBytesOf(client().username())
+        + heapBytesOf(peer.foreignOrigin())
+        + heapBytesOf(will == null ? null : will.topic());
+  }
+
+  private static int heapBytesOf(@Nullable String text) {
+    return text == null ? 0 : Topics.heapBytes(text);
+  }
+
+  private void refuseForMemory(String detail) {
+    loop.counters().increment(Counter.STORE_REFUSED_CONNECTS);
+    life.refuse(ReasonCode.QUOTA_EXCEEDED, detail);
   }
 
   /// Returns the session expiry that the client requested, capped at the configured limit.
@@ -448,6 +486,12 @@ final class ConnectHandler {
   /// @param present whether the store already had a session for this client
   void onSession(Session session, boolean present) {
     if (admission.refuseIfBannedSince()) {
+      return;
+    }
+    if (session.subscriptions().count() > 0
+        && !connection.isOfBridge()
+        && session.memory().isOverdrawn()) {
+      refuseForMemory("there is no memory for the subscriptions of this session");
       return;
     }
     life.onOpen();

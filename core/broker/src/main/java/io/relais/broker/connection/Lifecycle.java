@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.relais.broker.MaintenanceReasonCodes;
 import io.relais.broker.access.Answer;
 import io.relais.broker.access.Client;
+import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
@@ -43,6 +44,10 @@ public final class Lifecycle implements SessionConnection.Termination {
   /// cluster.
   private static final long RELEASE_MILLIS = 3_000;
 
+  /// A refused client whose ID and user name are longer gets no time to close the connection,
+  /// because no budget counts these names after the refusal.
+  private static final int LINGERING_NAMES_MAX = 2_048;
+
   /// A connection never returns to an earlier phase, but may skip one.
   enum Phase {
     /// Before CONNECT.
@@ -64,6 +69,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   private final @Nullable MaintenanceReasonCodes configuredReasonCodes;
   private Phase phase = Phase.WAITING;
   private @Nullable ConnectHandler opening; // only while the phase is OPENING
+  private ClientMemory.@Nullable Account memory;
 
   Lifecycle(
       Loop loop,
@@ -129,6 +135,11 @@ public final class Lifecycle implements SessionConnection.Termination {
     ChannelFutureListener cancel = unused -> timer.cancel(false);
     channel.closeFuture().addListener(cancel);
     timer.addListener(unused -> channel.closeFuture().removeListener(cancel));
+  }
+
+  /// Gives an account's memory back when the connection is closed.
+  void closeWith(ClientMemory.Account account) {
+    memory = account;
   }
 
   void onOpen() {
@@ -264,9 +275,13 @@ public final class Lifecycle implements SessionConnection.Termination {
   private void sendRefusal(
       ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     countRefusal(reason, detail);
+    boolean mayLinger = opening == null || opening.namesLength() <= LINGERING_NAMES_MAX;
     // The will is not published, because the client was never connected.
     if (connection.replies().refuse(reason, detail, properties)) {
       closeAfterSending(null, Command.Parting.GOODBYE);
+      if (!mayLinger) {
+        channel.close();
+      }
     } else {
       closeNow(null, Command.Parting.GOODBYE, -1);
     }
@@ -616,5 +631,8 @@ public final class Lifecycle implements SessionConnection.Termination {
     connection.replies().close();
     connection.trace().close();
     connection.unregister();
+    if (memory != null) {
+      memory.close();
+    }
   }
 }

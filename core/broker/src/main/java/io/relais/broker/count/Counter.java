@@ -33,8 +33,9 @@ public enum Counter {
   LOGINS_UNDECIDED(
       "Logins for which a service, a directory or the token signing keys were unavailable"),
   LOGINS_ABANDONED("Logins whose client disconnected before the response"),
-  STORE_REFUSED_CONNECTS("Clients refused because the store had no room for their session or will"),
-  STORE_REFUSED_SUBSCRIBES("Subscriptions refused because the store had no room"),
+  STORE_REFUSED_CONNECTS(
+      "Clients refused because there was no room for their connection, session or will"),
+  STORE_REFUSED_SUBSCRIBES("Subscriptions refused because there was no room"),
   MALFORMED_PACKETS("Packets that violated the protocol"),
   KEEP_ALIVE_TIMEOUTS("Clients disconnected by a keep-alive timeout"),
   RATE_LIMITED_CONNECTS("Clients refused by a rate limit"),

@@ -119,7 +119,7 @@ public final class AppliedMessages {
             outcome -> {
               if (isNew(outcome) && lateRetained.get() > 0) {
                 retained.add(new EarlyRetained.Applied(message, true));
-                bytes += message.bytes();
+                bytes += message.heapBytes();
               } else {
                 distributor.earlyRetained().forget(message);
               }
@@ -140,7 +140,7 @@ public final class AppliedMessages {
 
   public void add(Message message, Consumer<Distributor> send) {
     sends.add(send);
-    bytes += message.bytes();
+    bytes += message.heapBytes();
     if (message.retain()) {
       lateRetained.incrementAndGet();
       retained.add(new EarlyRetained.Applied(message, false));

@@ -114,7 +114,7 @@ public final class DirectForwarder {
       message.writeForNode(frame);
     }
     turn.messages.add(new PendingForward(nodes, sender));
-    int size = message.message().bytes();
+    int size = message.message().heapBytes();
     turn.bytes += size;
     bytes += size;
   }

@@ -31,7 +31,7 @@ public final class UnconfirmedMessages {
   synchronized boolean add(Entry entry) {
     if (open && entry.position > reached) {
       entries.add(entry);
-      bytes += entry.message.bytes();
+      bytes += entry.message.heapBytes();
       while (bytes > BYTES_MAX) {
         removeFirst();
       }
@@ -47,7 +47,7 @@ public final class UnconfirmedMessages {
   }
 
   private void removeFirst() {
-    bytes -= entries.removeFirst().message.bytes();
+    bytes -= entries.removeFirst().message.heapBytes();
   }
 
   /// Called when the link has closed.

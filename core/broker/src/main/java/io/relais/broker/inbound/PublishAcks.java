@@ -15,7 +15,7 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
-import java.util.BitSet;
+import io.relais.storage.PacketIds;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a publisher's acknowledgements in the order of its packets, and tracks its unfinished QoS
@@ -64,7 +64,7 @@ final class PublishAcks {
   private final boolean v5;
   private final AckRing waiting = new AckRing();
   // packet IDs of QoS 2 messages between PUBLISH and PUBCOMP
-  private final BitSet openIds = new BitSet();
+  private final PacketIds openIds = new PacketIds();
   // if set, the reason for closing the connection after the pending acks are sent
   private @Nullable String undecided;
   // the earliest refused message of a 3.x client; the connection closes once the acks before it are
@@ -88,12 +88,12 @@ final class PublishAcks {
   /// message would be refused now. After a refusal, the client would reuse the packet ID while the
   /// store still remembers it, so its next message would look like a duplicate.
   void open(Outcome.Claimed claimed) {
-    openIds.or(claimed.receivedIds());
+    claimed.receivedIds().stream().forEach(openIds::add);
   }
 
   /// Whether a QoS 2 message with this packet ID was accepted and not released yet.
   boolean isOpen(int packetId) {
-    return openIds.get(packetId);
+    return openIds.contains(packetId);
   }
 
   boolean isEmpty() {
@@ -108,7 +108,7 @@ final class PublishAcks {
 
   /// Records that a QoS 2 message was accepted.
   void begin(int packetId) {
-    openIds.set(packetId);
+    openIds.add(packetId);
     unreleased++;
   }
 
@@ -156,7 +156,7 @@ final class PublishAcks {
     }
     if (qos == 2 && !v5) {
       // a 3.x client cannot see the refusal, so it will send PUBREL for this packet ID
-      openIds.set(packetId);
+      openIds.add(packetId);
     }
     Properties properties =
         v5 ? Properties.builder().add(Property.REASON_STRING, detail).build() : Properties.NONE;
@@ -285,7 +285,7 @@ final class PublishAcks {
                 if (session.isOpen() && outcome instanceof Outcome.Found found) {
                   // Also check `openIds`: if PUBREC was sent early and the store then refused the
                   // message, the store does not know the packet ID.
-                  boolean known = found.found() || openIds.get(packetId);
+                  boolean known = found.found() || openIds.contains(packetId);
                   closeId(packetId);
                   waiting.complete(ticket, pubcomp(packetId, known));
                   sendAcks();
@@ -293,7 +293,7 @@ final class PublishAcks {
               });
       return;
     }
-    boolean known = openIds.get(packetId);
+    boolean known = openIds.contains(packetId);
     closeId(packetId);
     if (waiting.isEmpty()) {
       int code = v5 && !known ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND.code() : 0;
@@ -320,8 +320,7 @@ final class PublishAcks {
   }
 
   private void closeId(int packetId) {
-    if (openIds.get(packetId)) {
-      openIds.clear(packetId);
+    if (openIds.remove(packetId)) {
       unreleased = Math.max(0, unreleased - 1);
     }
   }

@@ -1,8 +1,6 @@
 package io.relais.broker.inbound;
 
 import io.relais.broker.BrokerSettings;
-import io.relais.broker.access.ByteBudget;
-import io.relais.broker.client.LongNames;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.limit.MessageLimits;
 import io.relais.broker.rewrite.LiveRewrites;
@@ -20,17 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// Finds the topic and its subscribers (`Route`) for each message that a client publishes. It
 /// resolves topic aliases and applies rewrite rules.
 ///
-/// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. Aliases for long
-/// topics count against the loop's memory budget for long names ([LongNames]), and may use up to
-/// [#LONG_ALIASES_BYTES_MAX] per client.
+/// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. They count
+/// against the client's [ClientMemory], as does the cache of rewritten topics.
 public final class PublishedTopics {
-  private static final long LONG_ALIASES_BYTES_MAX = 64 * 1024;
+  private static final int ALIAS_BYTES = 24;
+
+  /// A longer topic is not remembered as [#last], because that memory is not charged.
+  private static final int LAST_TOPIC_BYTES_MAX = 512;
 
   private final SessionStatus session;
   private final BrokerSettings settings;
   private final LiveRewrites rewrites;
   private final RouteCache routes;
-  private final LongNames longAliases;
   private byte @Nullable [] @Nullable [] aliases;
   private @Nullable Route last;
   private @Nullable Rewriter rewriter; // null if no topics need rewriting
@@ -38,29 +37,26 @@ public final class PublishedTopics {
   private @Nullable String refusal;
 
   public PublishedTopics(
-      SessionStatus session,
-      BrokerSettings settings,
-      LiveRewrites rewrites,
-      RouteCache routes,
-      ByteBudget longNames) {
+      SessionStatus session, BrokerSettings settings, LiveRewrites rewrites, RouteCache routes) {
     this.session = session;
     this.settings = settings;
     this.rewrites = rewrites;
     this.routes = routes;
-    this.longAliases = new LongNames(longNames, LONG_ALIASES_BYTES_MAX);
     onRewrites();
   }
 
   /// Called when the connection has ended.
   void end() {
     aliases = null;
-    longAliases.giveBackAll();
   }
 
   /// Called when the topic rewrite rules have changed, or the client's user name may have changed.
   /// The rules can insert that name into topics.
   void onRewrites() {
     Rewrites rules = rewrites.now();
+    if (rewriter != null) {
+      session.memory().charge(-rewriter.cachedBytes());
+    }
     rewriter =
         rules.isEmpty() && session.client().mount() == null
             ? null
@@ -114,7 +110,7 @@ public final class PublishedTopics {
       checkLevels(topic);
       route = routes.of(topic, bytes);
     }
-    last = route;
+    last = end - start <= LAST_TOPIC_BYTES_MAX ? route : null;
     return route;
   }
 
@@ -128,10 +124,17 @@ public final class PublishedTopics {
         view.checkTopic();
       }
       known = activeRewriter.of(array, start, end);
+      cache(activeRewriter, known);
     }
     rewritten = known.to() != null;
     refusal = known.refused();
     return known.to();
+  }
+
+  private void cache(Rewriter in, Rewriter.Known known) {
+    if (known.isWorthCaching() && session.memory().take(known.heapBytes())) {
+      session.memory().charge(-in.cache(known));
+    }
   }
 
   /// @return the topic of the alias, or null if the PUBLISH contains the topic
@@ -146,17 +149,19 @@ public final class PublishedTopics {
     byte @Nullable [] @Nullable [] table = aliases;
     if (table == null) {
       table = new byte[maxAlias + 1][];
+      session.memory().charge((long) Integer.BYTES * maxAlias);
       aliases = table;
     }
     if (end > start) {
       view.checkTopic();
       byte[] before = table[alias];
-      longAliases.giveBack(before == null ? 0 : LongNames.bytesOf(before.length));
-      table[alias] = null;
-      if (!longAliases.take(LongNames.bytesOf(end - start))) {
+      int growth = end - start - (before == null ? -ALIAS_BYTES : before.length);
+      if (growth <= 0) {
+        session.memory().charge(growth);
+      } else if (!session.memory().take(growth)) {
         throw new MalformedPacket(
             ReasonCode.QUOTA_EXCEEDED,
-            "There is no memory for more aliases of long topics; use shorter topics, or no alias");
+            "There is no memory for more topic aliases; use shorter topics, or no alias");
       }
       table[alias] = Arrays.copyOfRange(array, start, end);
       return null;

@@ -63,12 +63,6 @@ public final class LoopBudgets {
     return unfinished;
   }
 
-  /// Memory for topic aliases and for the filters of non-persistent sessions. Only unusually long
-  /// topics and filters are charged, see `LongNames`.
-  public ByteBudget longNames() {
-    return node.longNames;
-  }
-
   /// Memory for retained QoS 0 messages that have overtaken older waiting messages. `RetainedOrder`
   /// keeps them so that it can send the newer value again.
   public ByteBudget newerRetained() {

@@ -113,7 +113,7 @@ public final class MessageMemory {
   }
 
   private static int unsharedBytes(Message message) {
-    return message.bytes() - (isLarge(message) ? message.payload().length : 0);
+    return message.heapBytes() - (isLarge(message) ? message.payload().length : 0);
   }
 
   /// Decides whether a message that was just passed to [#hold] may be kept, and starts eviction if

@@ -14,7 +14,6 @@ public final class NodeBudgets {
   // Minimum budgets, for an embedded broker with very little memory.
   private static final long STRANGERS_BYTES_MIN = 1 << 20;
   private static final long UNFINISHED_BYTES_MIN = 4 << 20;
-  private static final long LONG_NAMES_BYTES_MIN = 1 << 20;
 
   /// The upper bound of [#transitBytesMax]. Letting more bytes wait between threads would only add
   /// latency.
@@ -24,7 +23,6 @@ public final class NodeBudgets {
 
   final HeldMemory.Budget strangers;
   final HeldMemory.Budget unfinished;
-  final ByteBudget longNames;
   final ByteBudget newerRetained;
   final SharedBudget messages;
   final SharedBudget windows;
@@ -44,7 +42,6 @@ public final class NodeBudgets {
   public NodeBudgets(long heapBytes) {
     strangers = new HeldMemory.Budget(Math.max(heapBytes / 8, STRANGERS_BYTES_MIN));
     unfinished = new HeldMemory.Budget(Math.max(heapBytes / 8, UNFINISHED_BYTES_MIN));
-    longNames = new ByteBudget(Math.max(heapBytes / 16, LONG_NAMES_BYTES_MIN));
     newerRetained = new ByteBudget(Math.max(heapBytes / 32, 1));
     messages = new SharedBudget(heapBytes / 4);
     windows = new SharedBudget(heapBytes / 16);

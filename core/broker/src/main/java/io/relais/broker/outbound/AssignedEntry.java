@@ -91,7 +91,7 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
 
     /// Returns the size of the message that this ticket holds, or 0 if it holds none.
     int heldBytes() {
-      return message == null ? 0 : message.bytes();
+      return message == null ? 0 : message.heapBytes();
     }
 
     /// Deletes the queue entry, because the subscriber has finished with it.

@@ -150,7 +150,7 @@ final class Dispatcher {
   private final Map<GroupMember, Departure> leaving = new HashMap<>();
 
   /// The subscribers that had no room for a waiting entry, and whose next turn may be used.
-  private final Set<Subscription> awaitingTurn = new HashSet<>();
+  private final Set<GroupMember> awaitingTurn = new HashSet<>();
 
   private long putBackDeadlineMillis; // 0 unless more parts of a `Command.PutBack` will follow
 
@@ -250,7 +250,7 @@ final class Dispatcher {
   /// behind.
   void onOffered(List<QueueEntry> entries, LoopBackpressure inflow) {
     tasks.add(() -> entries.forEach(this::acceptEntry));
-    inflow.execute(loop, entries.stream().mapToLong(QueueEntry::bytes).sum(), this::run);
+    inflow.execute(loop, entries.stream().mapToLong(QueueEntry::heapBytes).sum(), this::run);
   }
 
   void onAcknowledged(long sequence) {
@@ -284,6 +284,16 @@ final class Dispatcher {
     post(() -> leaving.computeIfPresent(member, (unused, departure) -> departure.released()));
   }
 
+  /// Forgets a member that cannot be chosen any more, because it has unsubscribed or its session
+  /// has ended.
+  void onLeft(GroupMember member) {
+    post(
+        () -> {
+          served.remove(member);
+          awaitingTurn.remove(member);
+        });
+  }
+
   // ---- on the dispatcher's loop
 
   private void run() {
@@ -315,7 +325,6 @@ final class Dispatcher {
   }
 
   private void awaitEntriesOf(GroupMember member) {
-    awaitingTurn.removeIf(waiting -> GroupMember.of(waiting) == member);
     Subscription subscription = served.remove(member);
     if (subscription != null) {
       loop.updateTime();
@@ -396,7 +405,7 @@ final class Dispatcher {
 
   private void addToCache(QueueEntry entry) {
     if (cache.put(entry.sequence(), entry) == null) {
-      cachedBytes += entry.bytes();
+      cachedBytes += entry.heapBytes();
     }
   }
 
@@ -410,7 +419,7 @@ final class Dispatcher {
 
   private void evictFrom(long sequence) {
     Collection<QueueEntry> affectedEntries = cache.tailMap(sequence, true).values();
-    affectedEntries.forEach(entry -> cachedBytes -= entry.bytes());
+    affectedEntries.forEach(entry -> cachedBytes -= entry.heapBytes());
     affectedEntries.clear();
     next = sequence;
     behind = true;
@@ -464,7 +473,7 @@ final class Dispatcher {
                 message.topic(),
                 remembering(skipped, canTake(scarceBytes)));
         if (member != null) {
-          awaitingTurn.remove(member);
+          awaitingTurn.remove(GroupMember.of(member));
         } else if (scarceBytes == 0) {
           member = chooseByTurn(group, eligible, message, withoutTurn);
         }
@@ -484,7 +493,7 @@ final class Dispatcher {
         }
       }
       waiting.remove();
-      cachedBytes -= entry.bytes();
+      cachedBytes -= entry.heapBytes();
     }
     if (evictedPayloadBytes != NOT_EVICTED) {
       checkEvicted(group);
@@ -507,11 +516,15 @@ final class Dispatcher {
   /// Returns the member's turn if it has room for another entry. A turn from before the entries had
   /// to wait does not count, because the member may have hung since.
   private Turns.@Nullable Turn turnOf(Subscription member) {
-    Turns.Place place = GroupMember.of(member).placeOf(filter);
-    if (member.isAnswered && awaitingTurn.add(member)) {
+    GroupMember receiver = GroupMember.of(member);
+    Turns.Place place = receiver.placeOf(filter);
+    if (place == null || !member.isAnswered) {
+      return null;
+    }
+    if (awaitingTurn.add(receiver)) {
       place.discardTurn();
     }
-    Turns.Turn turn = member.isAnswered ? place.turn() : null;
+    Turns.Turn turn = place.turn();
     return turn != null && turn.hasRoom() ? turn : null;
   }
 
@@ -527,7 +540,7 @@ final class Dispatcher {
     Turns.Turn turn = member == null ? null : turnOf(member);
     if (turn != null) {
       // Take only this member's share, because another member may have room sooner.
-      turn.take(group.size(), message.bytes());
+      turn.take(group.size(), message.heapBytes());
     }
     return member;
   }
@@ -833,7 +846,7 @@ final class Dispatcher {
       } else {
         takeNext(entry);
       }
-      bytes += entry.bytes();
+      bytes += entry.heapBytes();
     }
     // The store has more entries if the page is full, or if `onOffered` has already announced an
     // entry that was added after the page was read.

@@ -130,6 +130,14 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
+  /// See [Dispatcher#onLeft]. May be called from any loop.
+  void onLeft(SubscriptionFilter filter, GroupMember member) {
+    Dispatcher dispatcher = byFilter.get(filter);
+    if (dispatcher != null) {
+      dispatcher.onLeft(member);
+    }
+  }
+
   /// Called when the load (in-flight and waiting messages) of a client in this shared subscription
   /// has changed. May be called from any loop.
   void onLoad(SubscriptionFilter filter) {

@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A session in its role as a member of shared subscriptions. It receives their messages, and
@@ -38,9 +38,6 @@ public final class GroupMember {
 
   private static final long WAITING_BYTES_MAX = 1 << 20;
 
-  /// @param place the place of the shared subscription's queue in this client's line
-  private record Group(SubscriptionFilter filter, Turns.Place place) {}
-
   private final Outbound outbound;
   private final ConnectionControl connection;
   private final Loop loop;
@@ -52,8 +49,8 @@ public final class GroupMember {
   private volatile int load;
   private volatile int credit;
   private volatile boolean isBusy;
-  // the shared subscriptions that the session has joined, including those that it has since left
-  private volatile List<Group> groups = List.of();
+  // the session's shared subscriptions, each with the place of its queue in this client's line
+  private volatile Map<SubscriptionFilter, Turns.Place> places = Map.of();
   private boolean hasEnded;
   private int pendingPutBacks;
   private @Nullable Runnable afterPutBacks;
@@ -235,7 +232,7 @@ public final class GroupMember {
     // Set `credit` to 0 first, because a dispatcher on another loop can still find this client in
     // the shared subscription, and must not assign it more messages.
     credit = 0;
-    groups.forEach(group -> dispatchers.onLeaving(group.filter, this));
+    places.keySet().forEach(filter -> dispatchers.onLeaving(filter, this));
     if (returning != null) {
       returning
           .values()
@@ -254,7 +251,8 @@ public final class GroupMember {
   /// Called when the session has ended and the store has returned the session's messages to the
   /// queues of their shared subscriptions.
   public void onReleased() {
-    groups.forEach(group -> dispatchers.onReleased(group.filter, this));
+    places.keySet().forEach(filter -> dispatchers.onReleased(filter, this));
+    places = Map.of();
   }
 
   /// Gives a message to another member of a shared subscription, if that subscription no longer has
@@ -311,41 +309,51 @@ public final class GroupMember {
     return !isBusy && connection.outbox().socketRoomBytes() >= payloadBytes;
   }
 
-  /// Keeps [#load()] up to date from now on, because the session has joined a shared subscription.
-  public void startReportingLoad(SubscriptionFilter filter) {
-    if (groups.stream().noneMatch(group -> group.filter.equals(filter))) {
-      groups =
-          Stream.concat(groups.stream(), Stream.of(new Group(filter, outbound.turns().newPlace())))
-              .toList();
+  /// Called when the session subscribes to a shared subscription. [#load()] is up to date while the
+  /// session has one.
+  public void join(SubscriptionFilter filter) {
+    if (places.isEmpty()) {
+      places = new ConcurrentHashMap<>(1);
     }
-    updateLoad();
+    measureLoad();
+    reportLoad(filter, places.computeIfAbsent(filter, unused -> outbound.turns().newPlace()));
   }
 
-  /// Returns the place of a shared subscription that the session has joined. May be called from any
-  /// thread.
-  Turns.Place placeOf(SubscriptionFilter filter) {
-    for (Group group : groups) {
-      if (group.filter.equals(filter)) {
-        return group.place;
-      }
+  /// Called after the session's subscription has left its `SharedGroup` for good. The client can
+  /// still acknowledge the messages that it has received.
+  public void leave(SubscriptionFilter filter) {
+    dispatchers.onLeft(filter, this);
+    if (!hasEnded) { // otherwise, `onReleased` still needs the filter
+      requireNonNull(places.remove(filter)).close();
     }
-    throw new IllegalStateException("The session has not joined " + filter.text());
+  }
+
+  /// Returns the place of a shared subscription, or null if the session has left it. May be called
+  /// from any thread.
+  Turns.@Nullable Place placeOf(SubscriptionFilter filter) {
+    return places.get(filter);
   }
 
   /// Moves the place of a shared subscription's queue behind the messages that it has just added.
   void onAdded(SubscriptionFilter filter) {
     Turns.Place place = placeOf(filter);
-    place.leave();
-    if (isBusy) {
-      place.await(1);
+    if (place != null) {
+      place.leave();
+      if (isBusy) {
+        place.await(1);
+      }
     }
   }
 
   void updateLoad() {
-    List<Group> joined = groups;
-    if (joined.isEmpty() || hasEnded) {
-      return;
+    Map<SubscriptionFilter, Turns.Place> joined = places;
+    if (!joined.isEmpty() && !hasEnded) {
+      measureLoad();
+      joined.forEach(this::reportLoad);
     }
+  }
+
+  private void measureLoad() {
     int inFlight = outbound.flow().inFlightMessages();
     isBusy = !outbound.isReadyFor(1);
     load = (int) Math.min(Integer.MAX_VALUE, inFlight + outbound.laggingMessages());
@@ -355,11 +363,12 @@ public final class GroupMember {
         isBusy && outbound.waitingBytes() >= waitingBytesMax
             ? 0
             : Math.min(outbound.flow().windowMax() - load, WAITING_MAX - waiting);
-    for (int i = 0; i < joined.size(); i++) {
-      if (isBusy) {
-        joined.get(i).place.await(1);
-      }
-      dispatchers.onLoad(joined.get(i).filter);
+  }
+
+  private void reportLoad(SubscriptionFilter filter, Turns.Place place) {
+    if (isBusy) {
+      place.await(1);
     }
+    dispatchers.onLoad(filter);
   }
 }

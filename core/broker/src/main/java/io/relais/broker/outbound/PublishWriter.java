@@ -1,6 +1,7 @@
 package io.relais.broker.outbound;
 
 import io.relais.broker.BrokerSettings;
+import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
@@ -28,6 +29,8 @@ final class PublishWriter {
   /// buffer.
   private static final int ALIAS_BYTES_MAX = 64;
 
+  private static final int ALIAS_HEAP_BYTES = 100;
+
   /// The maximum number of subscription identifiers for which [#sendToFurtherIds] sends separate
   /// copies.
   private static final int FURTHER_COPIES_MAX = 16;
@@ -35,6 +38,7 @@ final class PublishWriter {
   private final ConnectionControl connection;
   private final Loop loop;
   private final Outbox out;
+  private final ClientMemory.Account memory;
   private final String clientId;
   private final @Nullable Tenant tenant;
   private final boolean v5;
@@ -54,6 +58,7 @@ final class PublishWriter {
     this.loop = session.loop();
     this.tenant = session.tenant();
     this.out = connection.outbox();
+    this.memory = session.memory();
     this.clientId = session.clientId();
     this.v5 = session.client().version().isV5();
     this.separateCopies = separateCopies;
@@ -109,6 +114,7 @@ final class PublishWriter {
       if (written < 0 && alias < 0 && aliases != null) {
         // the PUBLISH was too large to send, so the client has not learned the new alias
         aliases.remove(delivery.topic());
+        memory.charge(-ALIAS_HEAP_BYTES);
       }
       if (written < 0 && alias != 0) { // the alias takes three bytes
         written =
@@ -169,7 +175,7 @@ final class PublishWriter {
     if (known != null) {
       return known;
     }
-    if (table.size() >= aliasesMax) {
+    if (table.size() >= aliasesMax || !memory.take(ALIAS_HEAP_BYTES)) {
       return 0;
     }
     int newAlias = table.size() + 1;

@@ -235,9 +235,9 @@ public final class Replay {
       StreamBlock.Entry entry = entries.get(seen++);
       if (isWanted(entry.message())) {
         Message message = labelled(entry);
-        bytes += message.bytes();
+        bytes += message.heapBytes();
         if (turn != null) {
-          turn.take(1, message.bytes());
+          turn.take(1, message.heapBytes());
         }
         if (session.isPersistent() && subscriber.qos > 0) {
           forQueue.add(new Command.Replayed(entry.offset(), message));

@@ -194,7 +194,7 @@ public final class Replays {
           new StreamBlock.Entry(
               last.offset(), last.arrivalMillis(), last.message().withPayload(shared)));
     }
-    long bytes = entries.stream().mapToLong(entry -> entry.message().bytes()).sum();
+    long bytes = entries.stream().mapToLong(entry -> entry.message().heapBytes()).sum();
     shrinkTo(BYTES_MAX - bytes);
     if (pages.size() == PAGES_MAX) {
       removeOldest();
@@ -220,7 +220,7 @@ public final class Replays {
 
   void submit(Command.AdvanceReplay command, Consumer<Outcome> done) {
     long bytes =
-        command.messages().stream().mapToLong(replayed -> replayed.message().bytes()).sum();
+        command.messages().stream().mapToLong(replayed -> replayed.message().heapBytes()).sum();
     storingBytes += bytes;
     loop.lane()
         .submit(

@@ -30,7 +30,7 @@ final class RetainedOrder {
   /// @param end one past the position of the last waiting message that it has overtaken
   private record Newer(Message message, long end) {
     long bytes() {
-      return (long) ENTRY_BYTES + message.bytes();
+      return (long) ENTRY_BYTES + message.heapBytes();
     }
   }
 

@@ -190,8 +190,8 @@ final class HandOff {
         || trace != null) {
       Message message = delivery.message();
       batch.objects[i] = trace == null ? message : new TracedMessage(message, trace);
-      batch.charged += message.bytes();
-      return message.bytes();
+      batch.charged += message.heapBytes();
+      return message.heapBytes();
     }
     if (batch.used + length > batch.bytes.length) {
       batch.bytes =

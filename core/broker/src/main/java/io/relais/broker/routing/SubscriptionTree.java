@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// Owner: changes require the lock of this object. Any thread may read the tree without a lock.
 public final class SubscriptionTree {
   static final Tap[] NO_TAPS = {};
+  // a `Leaf` with its arrays, and a list or a group
+  private static final int LEAF_BYTES = 150;
   private static final TopicMeter[] NO_METERS = {};
   private static final SharedGroup[] NO_GROUPS = {};
   static final RemoteSubscriber[] NO_NODES = {};
@@ -135,6 +137,17 @@ public final class SubscriptionTree {
 
   public SharedPolicy policy() {
     return policy;
+  }
+
+  /// Estimates the heap that the filters need, including those of other nodes, but without their
+  /// subscribers.
+  public long heapBytes() {
+    return tree.heapBytes() + (long) LEAF_BYTES * tree.size();
+  }
+
+  /// Returns the most that one filter can add to [#heapBytes()].
+  public static long heapBytesOf(String filter) {
+    return TopicTree.heapBytesOf(filter) + LEAF_BYTES;
   }
 
   long version() {

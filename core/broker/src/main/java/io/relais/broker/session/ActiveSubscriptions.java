@@ -37,6 +37,7 @@ final class ActiveSubscriptions {
   private final Replays replaysOfLoop;
   private final SessionStatus session;
   private final Loop loop;
+  private final SubscriptionMemory memory;
   private final Map<SubscriptionFilter, Subscription> byFilter = new LinkedHashMap<>();
   private Map<SubscriptionFilter, Replay> replays = Map.of();
 
@@ -53,6 +54,11 @@ final class ActiveSubscriptions {
     this.replaysOfLoop = replaysOfLoop;
     this.session = outbound.session();
     this.loop = session.loop();
+    this.memory = new SubscriptionMemory(session);
+  }
+
+  SubscriptionMemory memory() {
+    return memory;
   }
 
   int count() {
@@ -107,6 +113,7 @@ final class ActiveSubscriptions {
     Subscription before = byFilter.put(filter, subscriber);
     boolean shared = filter.isShared();
     if (before == null) {
+      memory.onAttached(filter, byFilter.size());
       loop.counters().increment(Counter.SUBSCRIPTIONS_MADE);
       if (shared) {
         loop.counters().increment(Counter.SHARED_SUBSCRIPTIONS_MADE);
@@ -126,7 +133,7 @@ final class ActiveSubscriptions {
       return;
     }
     if (shared) {
-      outbound.groupMember().startReportingLoad(filter);
+      outbound.groupMember().join(filter);
       joinOrLeave(subscriber);
       if (before != null) {
         tree.leave(before);
@@ -194,6 +201,7 @@ final class ActiveSubscriptions {
 
   private void detach(Subscription subscriber) {
     SubscriptionFilter filter = subscriber.stored.filter();
+    memory.onDetached(filter);
     loop.counters().increment(Counter.SUBSCRIPTIONS_ENDED);
     if (filter.kind() == SubscriptionFilter.Kind.REPLAY) {
       replaysOfLoop.remove(requireNonNull(replays.remove(filter)));
@@ -205,6 +213,7 @@ final class ActiveSubscriptions {
     if (filter.isShared()) {
       loop.counters().increment(Counter.SHARED_SUBSCRIPTIONS_ENDED);
       tree.leave(subscriber);
+      outbound.groupMember().leave(filter);
       dispatchers.onMembers(filter);
       return;
     }

@@ -4,6 +4,7 @@ import io.relais.broker.BrokerSettings;
 import io.relais.broker.FilterCheck;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Policy;
+import io.relais.broker.client.ClientMemory;
 import io.relais.broker.events.ClientEvents;
 import io.relais.broker.events.ConnectionReports;
 import io.relais.broker.events.SystemTopics;
@@ -35,6 +36,7 @@ public record Services(
     ClientEvents events,
     ConnectionReports reports,
     HugePackets hugePackets,
+    ClientMemory clientMemory,
     ConfiguredQueues configuredQueues,
     SystemTopics system,
     Watches watches) {
@@ -65,6 +67,7 @@ public record Services(
         events,
         reports,
         hugePackets,
+        clientMemory,
         configuredQueues,
         system,
         watches);

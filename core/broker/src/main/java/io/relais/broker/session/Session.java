@@ -3,6 +3,7 @@ package io.relais.broker.session;
 import io.relais.broker.AckLevel;
 import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Client;
+import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceFacts;
@@ -93,7 +94,12 @@ public final class Session {
       long expirySeconds) {
     this.status =
         new SessionStatus(
-            parts.distributor().loop(), client, tenant, persistent, services.rules().policy());
+            parts.distributor().loop(),
+            client,
+            tenant,
+            persistent,
+            services.rules().policy(),
+            services.clientMemory().newAccount());
     this.distributor = parts.distributor();
     this.connection = connection;
     this.address = client.address();
@@ -109,12 +115,7 @@ public final class Session {
     RemoteNodes remote = services.remote();
     LoopBudgets budgets = parts.budgets();
     var topics =
-        new PublishedTopics(
-            status,
-            settings,
-            services.rules().rewrites(),
-            distributor.routes(),
-            budgets.longNames());
+        new PublishedTopics(status, settings, services.rules().rewrites(), distributor.routes());
     PublishPaths paths =
         store.isShared()
             ? new ClusterPaths(connection, distributor, store, remote, services.applied())
@@ -150,8 +151,7 @@ public final class Session {
             services.dispatchers(),
             parts.replays(),
             services.events(),
-            services.system(),
-            budgets.longNames());
+            services.system());
   }
 
   SessionStatus status() {
@@ -168,6 +168,10 @@ public final class Session {
 
   public SessionConnection connection() {
     return connection;
+  }
+
+  public ClientMemory.Account memory() {
+    return status.memory();
   }
 
   public Inbound inbound() {

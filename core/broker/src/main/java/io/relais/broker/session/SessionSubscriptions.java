@@ -1,9 +1,7 @@
 package io.relais.broker.session;
 
 import io.relais.broker.BrokerSettings;
-import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.Policy;
-import io.relais.broker.client.LongNames;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.events.ClientEvents;
 import io.relais.broker.events.SystemTopics;
@@ -36,11 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// Adds and removes the subscriptions of a connected client. A persistent session's subscriptions
 /// change in the store first, and then in [ActiveSubscriptions].
 ///
-/// Owner: the session's loop. Limits: the subscription count in [BrokerSettings]. The long filters
-/// of a non-persistent session may use at most [#LONG_FILTERS_BYTES_MAX] bytes in total.
+/// Owner: the session's loop. Limits: the subscription count in [BrokerSettings], and
+/// [SubscriptionMemory].
 public final class SessionSubscriptions {
-  private static final long LONG_FILTERS_BYTES_MAX = 4 << 20;
-
   private final Outbound outbound;
   private final BrokerSettings settings;
   private final Store store;
@@ -50,8 +46,6 @@ public final class SessionSubscriptions {
   private final SessionStatus session;
   private final Loop loop;
   private final ActiveSubscriptions active;
-  // accounts for the memory of unusually long filters; used only for non-persistent sessions
-  private final LongNames longFilters;
   // the `$exclusive` filters that a non-persistent session holds or has requested
   private Set<String> exclusives = Set.of();
 
@@ -64,8 +58,7 @@ public final class SessionSubscriptions {
       Dispatchers dispatchers,
       Replays replaysOfLoop,
       ClientEvents events,
-      SystemTopics system,
-      ByteBudget longNames) {
+      SystemTopics system) {
     this.outbound = outbound;
     this.settings = settings;
     this.store = store;
@@ -75,11 +68,22 @@ public final class SessionSubscriptions {
     this.session = outbound.session();
     this.loop = session.loop();
     this.active = new ActiveSubscriptions(outbound, store, tree, dispatchers, replaysOfLoop);
-    this.longFilters = new LongNames(longNames, LONG_FILTERS_BYTES_MAX);
   }
 
   public int count() {
     return active.count();
+  }
+
+  public SubscriptionMemory memory() {
+    return active.memory();
+  }
+
+  /// Reserves memory for a subscription that the session does not have yet.
+  ///
+  /// @return false if there is no room
+  boolean reserve(SubscriptionFilter filter) {
+    boolean isStored = session.isPersistent() || filter.kind() == SubscriptionFilter.Kind.EXCLUSIVE;
+    return (!isStored || store.hasHeapForSessions()) && memory().reserve(filter);
   }
 
   boolean has(SubscriptionFilter filter) {
@@ -113,7 +117,6 @@ public final class SessionSubscriptions {
 
   void end() {
     active.end();
-    longFilters.giveBackAll();
   }
 
   /// Releases the exclusive subscriptions of a non-persistent session.
@@ -333,10 +336,6 @@ public final class SessionSubscriptions {
       if (reasons.get(i).isError()) {
         continue;
       }
-      if (!session.isPersistent() && !hasRoom(subscription.filter())) {
-        reasons.set(i, ReasonCode.QUOTA_EXCEEDED);
-        continue;
-      }
       outbound.rights().onSubscribed(subscription.filter(), !has(subscription.filter()));
       active.attach(subscription);
       events.subscribed(loop, session.client(), subscription);
@@ -492,23 +491,8 @@ public final class SessionSubscriptions {
       return false;
     }
     outbound.rights().onUnsubscribed(filter);
-    if (isCounted(filter)) {
-      longFilters.giveBack(LongNames.bytesOf(filter));
-    }
     events.unsubscribed(loop, session.client(), subscriber.stored);
     outbound.retained().stop(filter);
     return true;
-  }
-
-  // ---- memory for filters
-
-  /// Reserves memory for a filter of a non-persistent session, and returns whether the filter fits.
-  /// For persistent sessions, the store does this accounting.
-  private boolean hasRoom(SubscriptionFilter filter) {
-    return !isCounted(filter) || has(filter) || longFilters.take(LongNames.bytesOf(filter));
-  }
-
-  private boolean isCounted(SubscriptionFilter filter) {
-    return !session.isPersistent() && filter.kind() != SubscriptionFilter.Kind.EXCLUSIVE;
   }
 }

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class SubscribeRequest {
   private static final int REPLAYS_MAX = 16;
   private static final int JOINED_FILTERS_MAX = 1_000;
+  private static final String NO_MEMORY = "there is not enough memory for more subscriptions";
 
   /// The response for one filter.
   private static final class Result {
@@ -106,6 +107,7 @@ public final class SubscribeRequest {
 
   /// @throws MalformedPacket if the standard requires closing the connection
   public void add(Packet.Subscribe subscribe) throws MalformedPacket {
+    requireRoom(session, subscribe.subscriptions().size());
     packets.add(subscribe);
     int id = subscribe.properties().intValue(Property.SUBSCRIPTION_IDENTIFIER, 0);
     for (Packet.Subscription requested : subscribe.subscriptions()) {
@@ -139,6 +141,11 @@ public final class SubscribeRequest {
         refuse(result, ReasonCode.QUOTA_EXCEEDED, "the client subscribes too fast (limits.rates)");
         continue;
       }
+      if (!session.subscriptions().has(filter) && !session.subscriptions().reserve(filter)) {
+        session.loop().counters().increment(Counter.STORE_REFUSED_SUBSCRIBES);
+        refuse(result, ReasonCode.QUOTA_EXCEEDED, NO_MEMORY);
+        continue;
+      }
       candidateResults.add(result);
       boolean bridged = session.isBridge() && !filter.isShared();
       candidates.add(
@@ -149,6 +156,16 @@ public final class SubscribeRequest {
               requested.retainAsPublished() || bridged,
               requested.retainHandling(),
               id));
+    }
+  }
+
+  /// @throws MalformedPacket if there is no memory for a request with so many filters
+  static void requireRoom(Session session, int filters) throws MalformedPacket {
+    if (!session.subscriptions().memory().reserveRequest(filters)) {
+      throw new MalformedPacket(
+          ReasonCode.QUOTA_EXCEEDED,
+          "There is no memory for %d filters in one packet; send fewer at a time"
+              .formatted(filters));
     }
   }
 
@@ -270,7 +287,7 @@ public final class SubscribeRequest {
     if (filter.kind() == SubscriptionFilter.Kind.QUEUE && !durable.hasQueue(filter)) {
       return "this queue does not exist, and there is no room for another one (limits.queues)";
     }
-    return "there is not enough memory for more subscriptions";
+    return NO_MEMORY;
   }
 
   /// Applies the authorization decision to the next filter.
@@ -317,6 +334,7 @@ public final class SubscribeRequest {
   }
 
   private List<Packet> subacks() {
+    session.subscriptions().memory().endRequest();
     List<Packet> subacks = new ArrayList<>(packets.size());
     int start = 0;
     for (Packet.Subscribe packet : packets) {

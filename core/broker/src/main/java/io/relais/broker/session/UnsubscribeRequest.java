@@ -32,6 +32,7 @@ public final class UnsubscribeRequest {
       Rewrites rewrites,
       ConfiguredQueues queues)
       throws MalformedPacket {
+    SubscribeRequest.requireRoom(session, unsubscribe.filters().size());
     this.session = session;
     this.remote = remote;
     this.packetId = unsubscribe.packetId();
@@ -76,6 +77,7 @@ public final class UnsubscribeRequest {
         session.loop(),
         () -> {
           if (session.isOpen()) {
+            session.subscriptions().memory().endRequest();
             done.accept(unsuback(existed));
           }
         });

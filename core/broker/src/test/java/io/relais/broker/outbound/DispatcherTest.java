@@ -432,6 +432,24 @@ class DispatcherTest {
   }
 
   @Test
+  void a_member_that_has_left_still_returns_its_unacknowledged_entry() throws MalformedPacket {
+    var former = node.connect("former");
+    Subscription subscription = former.subscribe(GROUP, 1);
+    enqueue(1, "a");
+    begin(GROUP);
+    var other = node.connect("other");
+    other.subscribe(GROUP, 1);
+
+    former.leaveGroup(subscription);
+    former.outbound.groupMember().leave(subscription.stored.filter());
+    former.outbound.end();
+    settle();
+
+    assertThat(former.outbound.groupMember().placeOf(subscription.stored.filter())).isNull();
+    assertThat(other.payloads()).containsExactly("a");
+  }
+
+  @Test
   void the_store_moves_an_entry_to_a_persistent_member() throws MalformedPacket {
     var member = node.connect("member", ProtocolVersion.MQTT_5, true, Properties.NONE);
     member.subscribe(GROUP, 1);

@@ -359,7 +359,7 @@ public final class Requests {
   private static long bytesOf(List<Message> messages) {
     long bytes = 0;
     for (Message message : messages) {
-      bytes += message.bytes();
+      bytes += message.heapBytes();
     }
     return bytes;
   }
@@ -367,7 +367,7 @@ public final class Requests {
   private static long bytesOfEntries(List<QueueEntry> entries) {
     long bytes = 0;
     for (QueueEntry entry : entries) {
-      bytes += entry.bytes();
+      bytes += entry.heapBytes();
     }
     return bytes;
   }
@@ -423,7 +423,7 @@ public final class Requests {
       if (offeredBytes.get() + offeredInTurn > OFFERED_BYTES_MAX) {
         return false;
       }
-      offeredInTurn += command.message().bytes();
+      offeredInTurn += command.message().heapBytes();
       submitLater(command, outcome);
       return true;
     }

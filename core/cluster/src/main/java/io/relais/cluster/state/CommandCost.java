@@ -30,9 +30,9 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
     // The cases are tested in order, so the frequent commands come first.
     return switch (command) {
       case Command.Append c ->
-          new CommandCost(c.message().bytes(), OnFullDisk.REFUSED, c.message().qos() == 0);
+          new CommandCost(c.message().heapBytes(), OnFullDisk.REFUSED, c.message().qos() == 0);
       case Command.RecordMessage c ->
-          new CommandCost(c.message().bytes(), OnFullDisk.REFUSED, true);
+          new CommandCost(c.message().heapBytes(), OnFullDisk.REFUSED, true);
       case Command.Acknowledge unused -> SMALL;
       case Command.RemoveShared unused -> SMALL;
       case Command.AssignShared unused -> SMALL;
@@ -42,14 +42,15 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
       case Command.TrimStreams unused -> BOOKKEEPING;
       case Command.TrimReplayStreams unused -> BOOKKEEPING;
       case Command.AdvanceReplay c ->
-          ofMessages(c.messages().stream().mapToLong(replayed -> replayed.message().bytes()).sum());
+          ofMessages(
+              c.messages().stream().mapToLong(replayed -> replayed.message().heapBytes()).sum());
       case Command.Republish c -> ofMessages(bytesOf(c.messages()));
-      case Command.AddToStream c -> ofMessages(c.message().bytes());
-      case Command.QueueFor c -> ofMessages(c.message().bytes());
-      case Command.Delay c -> ofMessages(c.message().bytes());
+      case Command.AddToStream c -> ofMessages(c.message().heapBytes());
+      case Command.QueueFor c -> ofMessages(c.message().heapBytes());
+      case Command.Delay c -> ofMessages(c.message().heapBytes());
       case Command.PutBack c -> new CommandCost(bytesOf(c.messages()), OnFullDisk.ACCEPTED, false);
       case Command.KeepBirth c -> ofWill((long) c.certificate().bytes() + c.metrics().length());
-      case Command.Claim c -> c.will() == null ? SMALL : ofWill(c.will().message().bytes());
+      case Command.Claim c -> c.will() == null ? SMALL : ofWill(c.will().message().heapBytes());
       case Command.ClaimAs c -> of(c.claim());
       case Command.BeginBatch unused -> SMALL;
       case Command.NodeUp unused -> SMALL;
@@ -95,6 +96,6 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
   }
 
   private static long bytesOf(List<Message> messages) {
-    return messages.stream().mapToLong(Message::bytes).sum();
+    return messages.stream().mapToLong(Message::heapBytes).sum();
   }
 }

@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +48,6 @@ public final class NodeBroker implements Broker {
   private static final int PUBLISH_BYTES = 300;
 
   private final Administration broker;
-  private final Supplier<MessageLimits> limits;
   private final int bytesMax;
   private final Semaphore inFlightPermits;
   private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
@@ -67,14 +65,8 @@ public final class NodeBroker implements Broker {
   private volatile boolean isClosed;
 
   /// Must be created before the first MQTT listener opens, because it registers for client events.
-  public NodeBroker(io.relais.broker.Broker of, IntSupplier payloadBytesMax, long memoryBytes) {
+  public NodeBroker(io.relais.broker.Broker of, long memoryBytes) {
     broker = of.administration();
-    limits =
-        () ->
-            broker
-                .messages()
-                .limits()
-                .withPayload(payloadBytesMax.getAsInt(), MessageLimits.PAYLOAD_SETTING);
     bytesMax = (int) Math.min(Integer.MAX_VALUE, memoryBytes / 8);
     inFlightPermits = new Semaphore(bytesMax, true);
     of.observe(events);
@@ -142,7 +134,7 @@ public final class NodeBroker implements Broker {
   }
 
   MessageLimits limits() {
-    return limits.get();
+    return broker.messages().limits();
   }
 
   static void require(MessageLimits.@Nullable Violation violation) {

@@ -14,6 +14,7 @@ import io.relais.server.config.DiscoveryConfiguration;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.StoreKind;
 import io.relais.storage.DataDirectory;
+import io.relais.storage.StoreLimits;
 import io.relais.storage.table.HeapTables;
 import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
@@ -41,12 +42,14 @@ public final class Stores {
   private Stores() {}
 
   /// @param log a log that several nodes share, supplied by an embedding program
+  /// @param memoryBytes how much of the heap the node may use
   /// @param closedAfter collects the resources that must be closed after the store
   /// @throws IOException if the store cannot be opened. The message says why
   public static Store open(
       Configuration configuration,
       Plugins plugins,
       ReplicatedLog.@Nullable Source log,
+      long memoryBytes,
       List<AutoCloseable> closedAfter,
       Consumer<Throwable> failed)
       throws IOException {
@@ -64,7 +67,7 @@ public final class Stores {
                     "A store on disk needs io.relais:relais-rocksdb on the class path"))
             : null;
     try {
-      Store store = open(configuration, directory, consensus, log, failed);
+      Store store = open(configuration, directory, consensus, log, memoryBytes, failed);
       if (directory != null) {
         closedAfter.add(directory);
       }
@@ -92,6 +95,7 @@ public final class Stores {
       @Nullable DataDirectory directory,
       @Nullable Consensus consensus,
       ReplicatedLog.@Nullable Source log,
+      long memoryBytes,
       Consumer<Throwable> failed)
       throws IOException, InterruptedException {
     String node = configuration.node().id();
@@ -119,7 +123,10 @@ public final class Stores {
     if (directory != null) {
       ClusterNode.requireSingle(directory.path(), directory.engine());
     }
-    Tables tables = directory == null ? new HeapTables() : directory.openTables(cacheBytes);
+    long heapBytesMax =
+        log == null ? StoreLimits.defaults(memoryBytes).totalBytes() : Long.MAX_VALUE;
+    Tables tables =
+        directory == null ? new HeapTables(heapBytesMax) : directory.openTables(cacheBytes);
     try {
       if (directory != null) {
         // Raise the data directory's format version only after opening the tables, because the

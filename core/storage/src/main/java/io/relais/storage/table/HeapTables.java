@@ -9,7 +9,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Tables on the heap, for tests and for `store: memory`.
 public final class HeapTables implements Tables {
+  // an entry of the map, and the headers and padding of two arrays
+  private static final int RECORD_BYTES = 72;
+
   private final NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
+  private final long heapBytesMax;
+  private long heapBytes;
+
+  /// Creates tables without a limit.
+  public HeapTables() {
+    this(Long.MAX_VALUE);
+  }
+
+  /// @param heapBytesMax see [#heapBytesMax()]. The size of the records depends on where batches
+  ///   end, so the replicas of a cluster must not have a limit
+  public HeapTables(long heapBytesMax) {
+    this.heapBytesMax = heapBytesMax;
+  }
 
   @Override
   public boolean isDurable() {
@@ -32,13 +48,25 @@ public final class HeapTables implements Tables {
     while (!records.isAtEnd()) {
       int tag = records.u1();
       byte[] key = records.sized();
-      if (tag == Writes.PUT) {
-        entries.put(key, records.sized());
-      } else {
-        entries.remove(key);
-      }
+      byte[] value = tag == Writes.PUT ? records.sized() : null;
+      byte[] before = value == null ? entries.remove(key) : entries.put(key, value);
+      heapBytes += bytesOf(key, value) - bytesOf(key, before);
     }
     writes.clear();
+  }
+
+  private static long bytesOf(byte[] key, byte @Nullable [] value) {
+    return value == null ? 0 : (long) RECORD_BYTES + key.length + value.length;
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  @Override
+  public long heapBytesMax() {
+    return heapBytesMax;
   }
 
   @Override

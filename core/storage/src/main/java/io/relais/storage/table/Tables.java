@@ -28,6 +28,16 @@ public interface Tables extends AutoCloseable {
   /// How many bytes can still be written. Does not include the space that is needed to merge files.
   long usableBytes();
 
+  /// The heap that the written records need, or 0 if they are in files.
+  default long heapBytes() {
+    return 0;
+  }
+
+  /// The value of [#heapBytes] from which the store refuses new messages.
+  default long heapBytesMax() {
+    return Long.MAX_VALUE;
+  }
+
   /// Frees the disk space of deleted data in the background.
   void reclaim();
 

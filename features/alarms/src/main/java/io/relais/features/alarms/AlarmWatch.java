@@ -165,6 +165,13 @@ final class AlarmWatch {
     StoreLimits limits = broker.store().limits();
     thresholds.onStored(sizes.sessions(), limits.sessions(), "sessions", "limits.sessions");
     thresholds.onStored(sizes.heapBytes(), limits.heapBytes(), "bytes", "heap for sessions");
+    thresholds.onStored(
+        broker.measurements().clientBytes(),
+        broker.measurements().clientBytesMax(),
+        "bytes",
+        "heap for connected clients");
+    thresholds.onStored(
+        sizes.tablesHeapBytes(), sizes.tablesHeapBytesMax(), "bytes", "heap for the store");
     thresholds.onStored(sizes.bytes(), limits.totalBytes(), "bytes", "limits.store-bytes");
     thresholds.onStored(
         sizes.retainedMessages(),

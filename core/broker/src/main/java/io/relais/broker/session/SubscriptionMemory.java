@@ -1,0 +1,88 @@
+package io.relais.broker.session;
+
+import io.relais.broker.client.ClientMemory;
+import io.relais.broker.client.SessionStatus;
+import io.relais.broker.routing.SubscriptionTree;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.Topics;
+
+/// Charges the subscriptions of a connected client to its [ClientMemory].
+///
+/// A request may have to wait for the store. So the request first reserves the most that its
+/// subscriptions can need, and gives that back when it is answered. In between, each subscription
+/// is charged as it is attached.
+///
+/// Owner: the session's loop.
+public final class SubscriptionMemory {
+  private static final int SUBSCRIPTION_BYTES = 200;
+  // what a subscription with a group, a queue or a replay needs in addition
+  private static final int GROUP_BYTES = 300;
+
+  /// What stays of a subscription in the session's hash tables, which never shrink.
+  private static final int SLOT_BYTES = 24;
+
+  /// The heap of one filter in a request that has not been answered.
+  private static final int REQUESTED_BYTES = 300;
+
+  /// A request with fewer filters is not charged, so a client can always unsubscribe.
+  private static final int CHARGED_FILTERS_MIN = 100;
+
+  private final ClientMemory.Account account;
+  // Each stored subscription has the client ID in its key, which is copied on its way to the disk.
+  private final long keyBytes;
+  private long reservedBytes;
+  private int slots;
+
+  SubscriptionMemory(SessionStatus session) {
+    this.account = session.memory();
+    this.keyBytes = session.isPersistent() ? 4L * Topics.heapBytes(session.clientId()) : 0;
+  }
+
+  /// Reserves memory for a SUBSCRIBE or UNSUBSCRIBE until [#endRequest].
+  ///
+  /// @return false if there is no room
+  public boolean reserveRequest(int filters) {
+    return filters < CHARGED_FILTERS_MIN || reserve((long) REQUESTED_BYTES * filters);
+  }
+
+  /// Reserves memory for a new subscription until [#endRequest].
+  ///
+  /// @return false if there is no room
+  boolean reserve(SubscriptionFilter filter) {
+    return reserve(ownBytes(filter) + sharedBytes(filter));
+  }
+
+  private boolean reserve(long bytes) {
+    boolean fits = account.take(bytes);
+    reservedBytes += fits ? bytes : 0;
+    return fits;
+  }
+
+  public void endRequest() {
+    account.charge(-reservedBytes);
+    reservedBytes = 0;
+  }
+
+  /// @param count the number of subscriptions, including the new one
+  void onAttached(SubscriptionFilter filter, int count) {
+    account.charge(ownBytes(filter) + (count > slots ? SLOT_BYTES : 0));
+    account.share(sharedBytes(filter));
+    slots = Math.max(slots, count);
+  }
+
+  void onDetached(SubscriptionFilter filter) {
+    account.charge(-ownBytes(filter));
+    account.share(-sharedBytes(filter));
+  }
+
+  private static long ownBytes(SubscriptionFilter filter) {
+    String group = filter.group();
+    return SUBSCRIPTION_BYTES
+        + Topics.heapBytes(filter.filter())
+        + (group == null ? 0 : GROUP_BYTES + Topics.heapBytes(group));
+  }
+
+  private long sharedBytes(SubscriptionFilter filter) {
+    return SubscriptionTree.heapBytesOf(filter.filter()) + keyBytes;
+  }
+}

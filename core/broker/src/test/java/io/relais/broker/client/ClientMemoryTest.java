@@ -1,0 +1,66 @@
+package io.relais.broker.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.client.ClientMemory.Account;
+import org.junit.jupiter.api.Test;
+
+class ClientMemoryTest {
+  private static final long EIGHTH = 8 << 20;
+
+  private long filterBytes;
+  private long sessionBytes;
+  private final ClientMemory memory =
+      new ClientMemory(8 * EIGHTH, false, () -> filterBytes, () -> sessionBytes);
+
+  @Test
+  void one_client_gets_a_quarter_of_the_heap_including_its_part_of_the_tree() {
+    Account account = memory.newAccount();
+    account.share(EIGHTH);
+
+    assertThat(account.take(EIGHTH)).isTrue();
+    assertThat(account.take(1)).isFalse();
+    assertThat(memory.usedBytes()).isEqualTo(EIGHTH);
+  }
+
+  @Test
+  void large_clients_leave_an_eighth_of_the_heap_for_usual_ones() {
+    filterBytes = EIGHTH;
+    sessionBytes = EIGHTH;
+    assertThat(memory.newAccount().take(2 * EIGHTH)).isTrue();
+
+    assertThat(memory.newAccount().take(ClientMemory.USUAL_BYTES + 1)).isFalse();
+    for (long left = EIGHTH; left > 0; left -= ClientMemory.USUAL_BYTES) {
+      assertThat(memory.newAccount().take(ClientMemory.USUAL_BYTES)).isTrue();
+    }
+    assertThat(memory.newAccount().take(1)).isFalse();
+  }
+
+  @Test
+  void a_store_in_memory_leaves_less_for_clients() {
+    var besideStore = new ClientMemory(8 * EIGHTH, true, () -> 0, () -> EIGHTH);
+
+    assertThat(besideStore.bytesMax()).isEqualTo(2 * EIGHTH);
+  }
+
+  @Test
+  void a_resumed_session_overdraws_only_what_no_client_could_take() {
+    Account account = memory.newAccount();
+
+    account.charge(5 * EIGHTH);
+    assertThat(account.isOverdrawn()).isFalse();
+    filterBytes = 1;
+    assertThat(account.isOverdrawn()).isTrue();
+  }
+
+  @Test
+  void a_closed_account_has_given_everything_back_and_ignores_late_changes() {
+    Account account = memory.newAccount();
+    account.charge(100);
+
+    account.close();
+    account.charge(-100);
+
+    assertThat(memory.usedBytes()).isZero();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.broker.client;
+
+import org.jspecify.annotations.NullMarked;
