@@ -454,13 +454,13 @@ public final class Broker implements AutoCloseable {
   /// The heap of the stored sessions. What exceeds their own budget is left out, so that stored
   /// sessions cannot keep all clients from connecting.
   private long sessionBytes() {
-    long bytes = Math.min(store.sizes().heapBytes(), store.limits().heapBytes());
+    long bytes = Math.min(store.sizes().wholeHeapBytes(), store.limits().heapBytes());
     return store.isDurable() ? bytes : 2 * bytes; // the tables have another copy
   }
 
   private long storeAndBufferBytes() {
     StateSizes sizes = store.sizes();
-    long storeBytes = sizes.heapBytes() + sizes.tablesHeapBytes();
+    long storeBytes = sizes.wholeHeapBytes() + sizes.tablesHeapBytes();
     return storeBytes + parts.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum();
   }
 

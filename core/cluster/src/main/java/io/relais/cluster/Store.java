@@ -204,7 +204,7 @@ public final class Store implements AutoCloseable {
   /// Whether the heap for sessions has room for more sessions and subscriptions. Commands check
   /// only a part of that heap. May be called from any thread.
   public boolean hasHeapForSessions() {
-    return sizes().heapBytes() < limits().heapBytes();
+    return sizes().wholeHeapBytes() < limits().heapBytes();
   }
 
   /// Announces to the other cluster nodes that this node's configured limits have changed. May be

@@ -367,6 +367,7 @@ public final class State implements KeptState, AutoCloseable {
     sizes.sessions = usage.persistentSessions();
     sizes.subscriptions = subscriptions.count();
     sizes.heapBytes = usage.heapBytes();
+    sizes.deliveryBytes = usage.deliveryBytes();
     sizes.tablesHeapBytes = tables.heapBytes();
     sizes.tablesHeapBytesMax = tables.heapBytesMax();
     sizes.queuedMessages = queues.count();

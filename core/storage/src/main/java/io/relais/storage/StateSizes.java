@@ -5,6 +5,7 @@ public final class StateSizes {
   volatile int sessions;
   volatile int subscriptions;
   volatile long heapBytes;
+  volatile long deliveryBytes;
   volatile long tablesHeapBytes;
   volatile long tablesHeapBytesMax = Long.MAX_VALUE;
   volatile long queuedMessages;
@@ -22,9 +23,15 @@ public final class StateSizes {
     return subscriptions;
   }
 
-  /// The estimated heap usage of sessions, subscriptions, shared queues and unfinished deliveries.
+  /// The estimated heap usage of sessions, subscriptions and shared queues.
   public long heapBytes() {
     return heapBytes;
+  }
+
+  /// Like [#heapBytes], plus the state of unfinished deliveries. That part can differ between
+  /// replicas, and after a restart.
+  public long wholeHeapBytes() {
+    return heapBytes + deliveryBytes;
   }
 
   /// The heap that the records of a store in memory need, or 0 for a store on disk.

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// the strings.
 ///
 /// Commands decide by the part of the heap size that is the same on all nodes and in all cluster
-/// formats. The node that receives a request checks the whole size, see [StateSizes#heapBytes].
+/// formats. The node that receives a request checks the whole size, see
+/// [StateSizes#wholeHeapBytes].
 ///
 /// Owner: the applier.
 final class Usage {
@@ -39,7 +40,9 @@ final class Usage {
   private boolean limited; // whether a command has ever set the limits
   private long messageBytes;
   private long heapBytes;
-  private long localHeapBytes; // shared queues and unfinished deliveries; no command depends on it
+  // No command depends on these two sizes.
+  private long sharedQueueBytes;
+  private long deliveryBytes;
   private int persistentSessions;
 
   Usage(Batch batch) {
@@ -116,7 +119,11 @@ final class Usage {
   // ---- sessions and subscriptions
 
   long heapBytes() {
-    return heapBytes + localHeapBytes;
+    return heapBytes + sharedQueueBytes;
+  }
+
+  long deliveryBytes() {
+    return deliveryBytes;
   }
 
   int persistentSessions() {
@@ -146,7 +153,7 @@ final class Usage {
 
   void removeSession(StoredSession session) {
     heapBytes -= sessionBytes(session.clientId);
-    localHeapBytes -= session.countedDeliveryBytes;
+    deliveryBytes -= session.countedDeliveryBytes;
     session.countedDeliveryBytes = 0;
     persistentSessions -= session.persistent ? 1 : 0;
   }
@@ -164,16 +171,16 @@ final class Usage {
   /// Counts the current state of a session's unfinished deliveries.
   void recount(StoredSession session) {
     long bytes = session.deliveryBytes();
-    localHeapBytes += bytes - session.countedDeliveryBytes;
+    deliveryBytes += bytes - session.countedDeliveryBytes;
     session.countedDeliveryBytes = bytes;
   }
 
   void addSharedQueue() {
-    localHeapBytes += SHARED_QUEUE_BYTES;
+    sharedQueueBytes += SHARED_QUEUE_BYTES;
   }
 
   void removeSharedQueue() {
-    localHeapBytes -= SHARED_QUEUE_BYTES;
+    sharedQueueBytes -= SHARED_QUEUE_BYTES;
   }
 
   void addSubscription(SubscriptionFilter filter) {

@@ -74,15 +74,16 @@ class StoreHeapTest {
       throws MalformedPacket {
     IntStream.range(0, 100).forEach(n -> publish("r/" + n, true));
     long epoch = subscribe("c", "$share/g/t");
-    long before = state.sizes().heapBytes();
+    long before = state.sizes().wholeHeapBytes();
 
     apply(new Command.QueueRetained("c", epoch, subscription("r/#"), null));
 
     assertThat(before).isGreaterThan(2_000);
-    assertThat(state.sizes().heapBytes() - before).isEqualTo(99L * StoredSession.MAP_ENTRY_BYTES);
-    assertThat(open().sizes().heapBytes()).isEqualTo(state.sizes().heapBytes());
+    assertThat(state.sizes().wholeHeapBytes() - before)
+        .isEqualTo(99L * StoredSession.MAP_ENTRY_BYTES);
+    assertThat(open().sizes().wholeHeapBytes()).isEqualTo(state.sizes().wholeHeapBytes());
     apply(new Command.LeaveSession("c", epoch, Command.Parting.GOODBYE, 0, 0));
-    assertThat(state.sizes().heapBytes()).isZero();
+    assertThat(state.sizes().wholeHeapBytes()).isZero();
   }
 
   @ParameterizedTest

@@ -54,7 +54,7 @@ final class MemoryReturn {
 
   private long clientBytes() {
     BudgetUsage held = broker.measurements().budgetUsage();
-    return broker.store().sizes().heapBytes()
+    return broker.store().sizes().wholeHeapBytes()
         + broker.measurements().clientBytes()
         + held.messages()
         + held.windows();

@@ -72,7 +72,7 @@ public final class Metrics {
         "sessions.heap.bytes",
         "Estimated heap used by stored sessions and their subscriptions",
         broker,
-        b -> b.store().sizes().heapBytes());
+        b -> b.store().sizes().wholeHeapBytes());
     gauge(
         "clients.heap.bytes",
         "Estimated heap used by connected clients and their subscriptions",

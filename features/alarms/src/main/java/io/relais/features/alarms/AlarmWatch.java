@@ -164,7 +164,7 @@ final class AlarmWatch {
     StateSizes sizes = broker.store().sizes();
     StoreLimits limits = broker.store().limits();
     thresholds.onStored(sizes.sessions(), limits.sessions(), "sessions", "limits.sessions");
-    thresholds.onStored(sizes.heapBytes(), limits.heapBytes(), "bytes", "heap for sessions");
+    thresholds.onStored(sizes.wholeHeapBytes(), limits.heapBytes(), "bytes", "heap for sessions");
     thresholds.onStored(
         broker.measurements().clientBytes(),
         broker.measurements().clientBytesMax(),
