@@ -157,7 +157,7 @@ public final class AuthenticationSources implements AutoCloseable {
     if (recorded == null) {
       return;
     }
-    if (users().hasUsers() || !opened.following.isEmpty()) {
+    if (users().hasUsers() || !opened.files.isEmpty() || !opened.following.isEmpty()) {
       recorded.record();
     }
     // A listener with a further source checks credentials anyway, and the API should not report

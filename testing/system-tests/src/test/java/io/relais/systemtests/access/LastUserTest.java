@@ -67,10 +67,11 @@ class LastUserTest {
     assertThat(logIn()).isEqualTo(SUCCESS);
   }
 
-  @Test
-  void an_emptied_or_removed_password_file_admits_nobody() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"authentication.password-file", "listeners.0.password-file"})
+  void an_emptied_or_removed_password_file_admits_nobody(String setting) throws IOException {
     Path file = Files.writeString(folder.resolve("users"), "");
-    relais = EmbeddedRelais.start(onDisk("authentication.password-file=" + file));
+    relais = EmbeddedRelais.start(onDisk(setting + "=" + file));
     assertThat(logIn()).isEqualTo(BAD_USER_NAME_OR_PASSWORD);
 
     relais.restart(onDisk());
