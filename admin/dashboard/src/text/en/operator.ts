@@ -1,6 +1,7 @@
 /** What the operator role can delete or overwrite. OperatorRoleTest compares this list with the API's routes. */
 const destroys = {
   sessions: "sessions and their queued messages",
+  owners: "the owners of sessions",
   subscriptions: "subscriptions",
   queues: "queues and their messages",
   retained: "retained messages",

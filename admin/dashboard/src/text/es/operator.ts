@@ -2,6 +2,7 @@ import type { Destroys } from "../en/operator";
 
 const destroys: Destroys = {
   sessions: "sesiones y sus mensajes en cola",
+  owners: "propietarios de las sesiones",
   subscriptions: "suscripciones",
   queues: "colas y sus mensajes",
   retained: "mensajes retenidos",

@@ -2,6 +2,7 @@ import type { Destroys } from "../en/operator";
 
 const destroys: Destroys = {
   sessions: "sessions et leurs messages en attente",
+  owners: "propriétaires des sessions",
   subscriptions: "abonnements",
   queues: "files et leurs messages",
   retained: "messages retenus",

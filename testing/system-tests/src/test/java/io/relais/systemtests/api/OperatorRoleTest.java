@@ -65,8 +65,6 @@ class OperatorRoleTest {
       DELETE session
       DELETE session/others
       PUT session/password
-      POST sessions/release
-      DELETE sessions/{clientId}/owner
       GET sinks/{name}/failures
       POST sinks/{name}/test
       GET sources/{name}/failures
