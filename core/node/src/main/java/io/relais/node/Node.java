@@ -54,6 +54,7 @@ import io.relais.node.settings.Settings;
 import io.relais.node.store.Backups;
 import io.relais.node.store.Stores;
 import io.relais.node.tenant.MissingListeners;
+import io.relais.node.tenant.MovedMounts;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.AuditLog;
 import io.relais.rest.CatchUp;
@@ -405,6 +406,12 @@ public final class Node implements FeatureHost, AutoCloseable {
     if (!rules.areConfigured()) {
       MissingListeners.warnings(rules.asWritten().rules(), configuration).forEach(LOG::warn);
     }
+    var bans = new Bans(administration);
+    MovedMounts.checkAtStart(
+        configuration,
+        tenantMembers,
+        rules.asWritten().rules(),
+        bans.ids().stream().map(bans::get).filter(Objects::nonNull).toList());
     var rewrites =
         RewriteRules.begin(
             administration,
@@ -414,7 +421,7 @@ public final class Node implements FeatureHost, AutoCloseable {
         new Controls(
             rules,
             rewrites,
-            new Bans(administration),
+            bans,
             new Explainer(administration, rules, users(), this::describeListeners));
     administration.measurements().setSlowLimits(Settings.slow(configuration));
   }

@@ -8,8 +8,13 @@ import io.relais.broker.access.Rule;
 import io.relais.broker.tenant.TenantSettings;
 import io.relais.protocol.Mount;
 import io.relais.runtime.problem.ApiException;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.Origin;
+import io.relais.server.config.Problem;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Refuses a change that would free a tenant's clients from a deny rule or a ban. Rules and bans
@@ -32,6 +37,36 @@ public final class MovedMounts {
           checkBans(before.mount(), after, bans);
         }
       }
+    }
+  }
+
+  /// Checks the configuration with which a node starts, because the file may have been edited while
+  /// the node was down. The store records the names of tenants, but not their mount points, so this
+  /// finds only a tenant that was renamed and has the default mount point.
+  ///
+  /// @param members must not have recorded `configuration` yet
+  /// @throws InvalidConfiguration where [#check] would refuse the change
+  public static void checkAtStart(
+      Configuration configuration, TenantMembers members, List<Rule> rules, List<Ban> bans) {
+    List<TenantSettings> tenants =
+        configuration.tenants().entrySet().stream()
+            .map(entry -> entry.getValue().settings(entry.getKey()))
+            .toList();
+    Set<Mount> remaining = tenants.stream().map(TenantSettings::mount).collect(toSet());
+    Map<String, Set<String>> previousNames = members.previousNames(configuration);
+    try {
+      for (TenantSettings tenant : tenants) {
+        for (String name : previousNames.getOrDefault(tenant.name(), Set.of())) {
+          var old = new Mount(name + "/");
+          if (tenant.mount().prefix().equals(tenant.name() + "/") && !remaining.contains(old)) {
+            checkRules(old, tenant, rules);
+            checkBans(old, tenant, bans);
+          }
+        }
+      }
+    } catch (ApiException e) {
+      throw new InvalidConfiguration(
+          List.of(new Problem(new Origin.Standard(), String.valueOf(e.getMessage()))));
     }
   }
 

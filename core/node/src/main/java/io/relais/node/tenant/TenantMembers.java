@@ -175,6 +175,22 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return entries.change(id(member), new Entry(tenant));
   }
 
+  /// Finds the tenants that `configuration` has renamed since their members were recorded.
+  ///
+  /// @return the previous names, keyed by the name in `configuration`
+  Map<String, Set<String>> previousNames(Configuration configuration) {
+    Map<String, Set<String>> previous = new HashMap<>();
+    membersIn(configuration)
+        .forEach(
+            (member, tenant) -> {
+              String recorded = tenantOf(member);
+              if (recorded != null && !configuration.tenants().containsKey(recorded)) {
+                previous.computeIfAbsent(tenant, unused -> new HashSet<>()).add(recorded);
+              }
+            });
+    return previous;
+  }
+
   // ---- changes
 
   /// Checks a change to tenants, users, or both.

@@ -3,7 +3,9 @@ package io.relais.systemtests.access;
 import static io.relais.systemtests.access.HostingNode.CONFIGURATION;
 import static io.relais.systemtests.access.HostingNode.LISTENER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.server.config.InvalidConfiguration;
 import io.relais.systemtests.api.Api;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,5 +78,32 @@ class OrphanedDenialsTest {
     assertThat(node.apply("", "", renamed).is(400).body()).contains("$tenant/acme2/pump");
     api.post("/api/v1/bans", Api.json(ban.formatted("acme2"))).is(201);
     node.apply("", "", renamed).is(200);
+  }
+
+  @Test
+  void a_tenant_that_is_renamed_before_a_restart_keeps_its_deny_rules_and_bans()
+      throws IOException {
+    String original = LISTENER + "tenants: { acme: { groups: [acme] } }";
+    String renamed = LISTENER + "tenants: { acme2: { groups: [acme] } }";
+    node.write(original);
+    node.restart(Map.of());
+    node.api().put(RULES, Api.json("[{'effect': 'deny', 'filter': 'acme/firmware/#'}]")).is(204);
+    node.api()
+        .post("/api/v1/bans", Api.json("{'kind': 'client', 'value': '$tenant/acme/pump'}"))
+        .is(201);
+
+    node.write(renamed);
+    assertThatThrownBy(() -> node.restart(Map.of()))
+        .isInstanceOf(InvalidConfiguration.class)
+        .hasMessageContainingAll("tenants.acme2", "acme2/firmware/#", "mount-point: acme/");
+    node.write(original);
+    node.restart(Map.of());
+    node.api().put(RULES, "[]").is(204);
+    node.write(renamed);
+    assertThatThrownBy(() -> node.restart(Map.of())).hasMessageContaining("$tenant/acme2/pump");
+
+    node.write(LISTENER + "tenants: { acme2: { groups: [acme], mount-point: acme/ } }");
+    node.restart(Map.of());
+    assertThat(node.readBy("token-acme")).containsExactly("acme");
   }
 }
