@@ -1,6 +1,7 @@
 package io.relais.storage;
 
 import io.relais.protocol.SubscriptionFilter;
+import org.jspecify.annotations.Nullable;
 
 /// A subscription with its options, as it is stored.
 ///
@@ -11,4 +12,16 @@ public record StoredSubscription(
     boolean noLocal,
     boolean retainAsPublished,
     int retainHandling,
-    int id) {}
+    int id) {
+
+  /// Returns this subscription with the filter object of the subscription that it replaces. Maps
+  /// keep their old key, so the filter would otherwise be in memory twice.
+  ///
+  /// @param before the subscription with an equal filter, or null if there is none
+  public StoredSubscription replacing(@Nullable StoredSubscription before) {
+    return before == null
+        ? this
+        : new StoredSubscription(
+            before.filter, qos, noLocal, retainAsPublished, retainHandling, id);
+  }
+}

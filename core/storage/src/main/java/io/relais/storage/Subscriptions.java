@@ -98,10 +98,11 @@ final class Subscriptions {
     List<ReasonCode> reasons = new ArrayList<>(c.subscriptions().size());
     List<Boolean> existed = new ArrayList<>(c.subscriptions().size());
     for (StoredSubscription subscription : c.subscriptions()) {
-      boolean isNew = !session.subscriptions().containsKey(subscription.filter());
+      StoredSubscription before = session.subscriptions().get(subscription.filter());
+      boolean isNew = before == null;
       boolean isGranted = hasRoomFor(session, subscription.filter(), isNew);
       if (isGranted) {
-        put(session, subscription, isNew);
+        put(session, subscription.replacing(before), isNew);
       }
       reasons.add(isGranted ? ReasonCode.granted(subscription.qos()) : ReasonCode.QUOTA_EXCEEDED);
       existed.add(isGranted && !isNew);

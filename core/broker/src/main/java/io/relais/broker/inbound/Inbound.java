@@ -340,7 +340,8 @@ public final class Inbound {
   }
 
   private void rememberAllowed(Delivery delivery, Route route) {
-    if (session.policy().isStable()) {
+    if (session.policy().isStable()
+        && route.topicBytes().length <= PublishedTopics.LAST_TOPIC_BYTES_MAX) {
       allowed = route;
       allowedQos = delivery.qos();
       allowedRetain = delivery.retain();

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class PublishedTopics {
   private static final int ALIAS_BYTES = 24;
 
-  /// A longer topic is not remembered as [#last], because that memory is not charged.
-  private static final int LAST_TOPIC_BYTES_MAX = 512;
+  /// A longer topic is not remembered for the next PUBLISH, because that memory is not charged.
+  static final int LAST_TOPIC_BYTES_MAX = 512;
 
   private final SessionStatus session;
   private final BrokerSettings settings;

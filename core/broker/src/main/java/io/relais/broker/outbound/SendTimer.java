@@ -1,6 +1,7 @@
 package io.relais.broker.outbound;
 
 import io.relais.broker.loop.Loop;
+import io.relais.broker.trace.Timeline;
 
 /// Measures how long a client takes to acknowledge messages, and reports slow messages to
 /// [SlowSubscribers]. Only one QoS 1 or 2 message is measured at a time, until that message or a
@@ -17,7 +18,7 @@ final class SendTimer {
   private long sinceMillis;
   // the waiting time at which the measured message is next reported as slow
   private long nextReportMillis;
-  private String topic = "";
+  private String topic = ""; // shortened, because no budget counts it
   // messages are waiting for the client, and `SlowSubscribers` has been notified
   private boolean lags;
 
@@ -37,7 +38,7 @@ final class SendTimer {
       sequence = sentSequence;
       sinceMillis = sentSinceMillis;
       nextReportMillis = slow.thresholdMillis();
-      topic = sentTopic;
+      topic = Timeline.shortened(sentTopic);
       return;
     }
     long took = loop.nowMillis() - sinceMillis;

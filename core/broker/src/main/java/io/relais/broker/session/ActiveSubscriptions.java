@@ -108,9 +108,11 @@ final class ActiveSubscriptions {
   }
 
   void attach(StoredSubscription subscription) {
-    var subscriber = new Subscription(outbound, subscription);
-    SubscriptionFilter filter = subscription.filter();
-    Subscription before = byFilter.put(filter, subscriber);
+    Subscription before = byFilter.get(subscription.filter());
+    var subscriber =
+        new Subscription(outbound, subscription.replacing(before == null ? null : before.stored));
+    SubscriptionFilter filter = subscriber.stored.filter();
+    byFilter.put(filter, subscriber);
     boolean shared = filter.isShared();
     if (before == null) {
       memory.onAttached(filter, byFilter.size());

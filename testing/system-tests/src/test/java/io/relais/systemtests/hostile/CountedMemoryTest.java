@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Searches for memory that clients hold without being charged for it. In each case, the growth of
 /// the memory budgets must be within a factor of two of the growth of the live heap.
@@ -36,7 +37,11 @@ class CountedMemoryTest {
     OFFLINE
   }
 
-  private record Case(String name, Consumer<MeasuredNode> acquire) {
+  private record Case(String name, Consumer<MeasuredNode> acquire, List<String> settings) {
+    Case(String name, Consumer<MeasuredNode> acquire) {
+      this(name, acquire, List.of("limits.queues=10000"));
+    }
+
     @Override
     public String toString() {
       return name;
@@ -57,8 +62,27 @@ class CountedMemoryTest {
     check(tested, folder);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replacing_a_subscription_keeps_no_second_copy_of_its_filter(
+      boolean isPersistent, @TempDir Path folder) {
+    try (var node = new MeasuredNode(folder)) {
+      String filter = Names.LONG.of(0);
+      List<MqttSocket> clients =
+          IntStream.range(0, 100)
+              .mapToObj(n -> node.connect("c" + n, isPersistent ? PERSISTENT : CLEAN))
+              .map(client -> client.subscribe("other", 0).subscribe(filter, 0))
+              .toList();
+      long heldBefore = node.liveHeap().bytes();
+
+      clients.forEach(client -> client.subscribe(filter, 1));
+
+      assertThat(node.liveHeap().bytes() - heldBefore).isLessThan(3L * NOISE_BYTES);
+    }
+  }
+
   private static void check(Case tested, Path folder) {
-    try (var node = new MeasuredNode(folder, "limits.queues=10000")) {
+    try (var node = new MeasuredNode(folder, tested.settings.toArray(String[]::new))) {
       node.connect("first", PERSISTENT).subscribe("first", 1).publish("second", "", 1);
       long countedBefore = node.countedBytes();
       long heldBefore = node.liveHeap().bytes();
@@ -96,6 +120,14 @@ class CountedMemoryTest {
         new Case("connections with long names", CountedMemoryTest::longNames),
         new Case("aliases", CountedMemoryTest::aliases),
         new Case("connections, some of which used a long topic", CountedMemoryTest::longTopics),
+        new Case(
+            "connections, some of which passed access rules with a long topic",
+            CountedMemoryTest::longTopics,
+            List.of(
+                "authorization.rules.0.effect=allow",
+                "authorization.rules.0.action=all",
+                "authorization.rules.0.filter=#")),
+        new Case("connections, some of which got a long topic", CountedMemoryTest::receivedTopics),
         new Case("queue entries that share a message", CountedMemoryTest::sharedMessages),
         new Case("stored messages of long client IDs", node -> longPublishers(node, PERSISTENT)),
         new Case("waiting messages of long client IDs", node -> longPublishers(node, CLEAN)));
@@ -173,6 +205,16 @@ class CountedMemoryTest {
     IntStream.range(0, 2_000)
         .forEach(
             n -> node.connect("c" + n, CLEAN).publish(n < 200 ? Names.LONG.of(n) : "t", "", 1));
+  }
+
+  private static void receivedTopics(MeasuredNode node) {
+    IntStream.range(0, 1_000).forEach(n -> node.connect("idle" + n, CLEAN));
+    MqttSocket publisher = node.connect("publisher", CLEAN);
+    for (int n = 0; n < 200; n++) {
+      MqttSocket subscriber = node.connect("c" + n, CLEAN).subscribe("n" + n + "/+", 1);
+      publisher.publish(Names.LONG.of(n), "", 1);
+      subscriber.receive();
+    }
   }
 
   private static void sharedMessages(MeasuredNode node) {
