@@ -441,7 +441,7 @@ final class ConnectHandler {
   }
 
   /// Estimates the heap that the connection keeps after CONNACK.
-  private long connectedBytes() {
+  private int connectedBytes() {
     Packet.Will will = connect.will();
     return CONNECTION_BYTES
         + heapBytesOf(client().clientId())

@@ -100,6 +100,7 @@ class LongListsTest {
     long[] sequences = new long[ENTRY_BYTES_MAX];
     return List.of(
         new Command.Disown("n2", 1, names),
+        new Command.ReleaseSessionsOf(names),
         new Command.Subscribe(
             "c", 1, nCopies(COUNT, new StoredSubscription(queue, 1, false, false, 0, 0))),
         new Command.Unsubscribe("c", 1, nCopies(COUNT, queue)),

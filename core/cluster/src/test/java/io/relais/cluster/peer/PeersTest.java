@@ -319,7 +319,7 @@ class PeersTest {
 
       try (Socket accepted = server.accept()) {
         assertThat(HexFormat.of().formatHex(accepted.getInputStream().readAllBytes()))
-            .isEqualTo("524c4333" + "020108" + "00026e31" + "0000" + "00");
+            .isEqualTo("524c4333" + "020109" + "00026e31" + "0000" + "00");
       }
     }
     assertThat(Peers.Request.values())
