@@ -75,7 +75,7 @@ public final class SubscriptionMemory {
     account.share(-sharedBytes(filter));
   }
 
-  private static long ownBytes(SubscriptionFilter filter) {
+  private static int ownBytes(SubscriptionFilter filter) {
     String group = filter.group();
     return SUBSCRIPTION_BYTES
         + Topics.heapBytes(filter.filter())

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// is removed.
 class LastUserTest {
   @TempDir private Path folder;
-  @AutoClose private EmbeddedRelais relais;
+
+  @SuppressWarnings("NullAway.Init") // each test starts its own node
+  @AutoClose
+  private EmbeddedRelais relais;
 
   private String[] onDisk(String... settings) {
     return Stream.concat(
@@ -84,11 +87,12 @@ class LastUserTest {
     Path secret = Files.writeString(folder.resolve("secret"), "0123456789abcdef".repeat(2));
     relais = EmbeddedRelais.start();
     Api api = relais.closing(Api.ready(relais));
-    String tokens = "{'changes': {'authentication.jwt.hmac-secret-file': '%s'}}";
     api.send(
             "PATCH",
             HostingNode.CONFIGURATION,
-            Api.json(tokens.formatted(secret.toString().replace('\\', '/'))))
+            Api.json(
+                "{'changes': {'authentication.jwt.hmac-secret-file': '%s'}}"
+                    .formatted(secret.toString().replace('\\', '/'))))
         .is(200);
 
     api.post(HostingNode.CONFIGURATION + "/revisions/0/revert", "").is(200);

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,17 +44,27 @@ import org.junit.jupiter.api.io.TempDir;
 class OwnedSessionsTest {
   private static final String PASSWORD = "a long password";
   private static final String SECRET = "a secret of more than thirty-two bytes";
-  private static final UnaryOperator<Connecting> RESUME = c -> c.persistent().resuming();
-  private static final UnaryOperator<Connecting> CLEAN = c -> c;
+  private static final UnaryOperator<Connecting> CLEAN = UnaryOperator.identity();
 
   @TempDir private static Path folder;
   private static FakeHttpServer service;
   private static EmbeddedRelais relais;
   private static Api api;
 
-  private final Clients clients = new Clients(relais);
-  private final String id = clients.id();
-  private final String topic = clients.topic();
+  private Clients clients;
+  private String id;
+  private String topic;
+
+  private static Connecting resume(Connecting options) {
+    return options.persistent().resuming();
+  }
+
+  @BeforeEach
+  void chooseNames() {
+    clients = new Clients(relais);
+    id = clients.id();
+    topic = clients.topic();
+  }
 
   @BeforeAll
   static void start() throws IOException {
@@ -113,15 +124,19 @@ class OwnedSessionsTest {
 
   @EachVersion
   void others_can_neither_take_nor_delete_an_offline_session(ProtocolVersion version) {
-    queueCommand(id, as("ann", RESUME));
+    queueCommand(id, as("ann", OwnedSessionsTest::resume));
 
     for (UnaryOperator<Connecting> other :
-        List.of(as("bob", RESUME), as("bob", CLEAN), RESUME, CLEAN)) {
+        List.of(
+            as("bob", OwnedSessionsTest::resume),
+            as("bob", CLEAN),
+            OwnedSessionsTest::resume,
+            CLEAN)) {
       assertThat(clients.open(version).sendConnect(id, other).expectRefused(NOT_AUTHORIZED))
           .isEqualTo(NOT_AUTHORIZED);
     }
 
-    assertGetsCommand(id, as("ann", RESUME));
+    assertGetsCommand(id, as("ann", OwnedSessionsTest::resume));
   }
 
   @Test
@@ -129,7 +144,7 @@ class OwnedSessionsTest {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     MqttSocket owner = connect(id, as("ann", c -> c.persistent().will(topic, "will", 1, false)));
 
-    assertRefused(id, as("bob", RESUME));
+    assertRefused(id, as("bob", OwnedSessionsTest::resume));
     assertRefused(id, as("bob", CLEAN));
     assertRefused(id, CLEAN);
 
@@ -139,9 +154,9 @@ class OwnedSessionsTest {
 
   @Test
   void operators_see_why_the_login_was_refused() {
-    queueCommand(id, as("ann", RESUME));
+    queueCommand(id, as("ann", OwnedSessionsTest::resume));
 
-    assertRefused(id, as("bob", RESUME));
+    assertRefused(id, as("bob", OwnedSessionsTest::resume));
 
     assertThat(ownerOf(id)).isEqualTo("ann");
     assertThat(api.get("/api/v1/devices/" + id).get("refusedLogin").get("detail").asString())
@@ -155,19 +170,19 @@ class OwnedSessionsTest {
 
   @Test
   void a_session_without_an_owner_gets_one_at_the_next_login() {
-    queueCommand(id, RESUME);
+    queueCommand(id, OwnedSessionsTest::resume);
     assertThat(ownerOf(id)).isNull();
 
-    assertGetsCommand(id, as("ann", RESUME));
+    assertGetsCommand(id, as("ann", OwnedSessionsTest::resume));
 
-    assertRefused(id, RESUME);
+    assertRefused(id, OwnedSessionsTest::resume);
   }
 
   @Test
   void only_a_clean_login_displaces_the_clean_client_of_another_user() {
     MqttSocket device = connect(id, as("ann", CLEAN));
 
-    assertRefused(id, as("bob", RESUME));
+    assertRefused(id, as("bob", OwnedSessionsTest::resume));
     device.publish(topic, "alive", 1);
 
     connect(id, as("bob", CLEAN));
@@ -183,23 +198,28 @@ class OwnedSessionsTest {
 
       first.send(new Packet.Disconnect(SUCCESS, Properties.NONE));
 
-      second.connect(clientId, as("bob", RESUME));
+      second.connect(clientId, as("bob", OwnedSessionsTest::resume));
     }
   }
 
   @Test
   void an_operator_releases_one_session_or_all_of_a_user() {
-    queueCommand(id + "a", as("cy", RESUME));
-    connect(id + "b", as("cy", RESUME)).disconnect();
-    connect(id + "c", as("cy", RESUME)).disconnect();
+    queueCommand(id + "a", as("cy", OwnedSessionsTest::resume));
+    connect(id + "b", as("cy", OwnedSessionsTest::resume)).disconnect();
+    connect(id + "c", as("cy", OwnedSessionsTest::resume)).disconnect();
 
     api.delete("/api/v1/sessions/" + id + "a/owner").is(204);
-    assertGetsCommand(id + "a", as("bob", RESUME));
-    assertRefused(id + "b", as("bob", RESUME));
+    assertGetsCommand(id + "a", as("bob", OwnedSessionsTest::resume));
+    assertRefused(id + "b", as("bob", OwnedSessionsTest::resume));
     Api.Answer all = api.post("/api/v1/sessions/release", json("{'owner':'cy'}")).is(200);
 
     assertThat(all.get("sessions").asInt()).isEqualTo(2);
-    assertThat(clients.open(MQTT_5).connect(id + "b", as("bob", RESUME)).sessionPresent()).isTrue();
+    assertThat(
+            clients
+                .open(MQTT_5)
+                .connect(id + "b", as("bob", OwnedSessionsTest::resume))
+                .sessionPresent())
+        .isTrue();
     api.delete("/api/v1/sessions/nobody/owner").is(404);
   }
 
@@ -207,11 +227,11 @@ class OwnedSessionsTest {
   void removing_a_stored_user_releases_the_session() {
     api.post("/api/v1/users", json("{'username':'dee','password':'%s'}").formatted(PASSWORD))
         .is(201);
-    queueCommand(id, as("dee", RESUME));
+    queueCommand(id, as("dee", OwnedSessionsTest::resume));
 
     api.delete("/api/v1/users/dee").is(204);
 
-    assertGetsCommand(id, as("bob", RESUME));
+    assertGetsCommand(id, as("bob", OwnedSessionsTest::resume));
   }
 
   @Test
@@ -219,19 +239,19 @@ class OwnedSessionsTest {
     String hash = Passwords.hash(PASSWORD);
     Files.writeString(folder.resolve("users"), "eve:%s\nfay:%s\n".formatted(hash, hash));
     await().until(() -> api.get("/api/v1/users").body().contains("fay"));
-    queueCommand(id + "e", as("eve", RESUME));
-    connect(id + "f", as("fay", RESUME)).disconnect();
+    queueCommand(id + "e", as("eve", OwnedSessionsTest::resume));
+    connect(id + "f", as("fay", OwnedSessionsTest::resume)).disconnect();
 
     Files.writeString(folder.resolve("users"), "fay:%s\n".formatted(hash));
 
     await().until(() -> ownerOf(id + "e") == null);
-    assertGetsCommand(id + "e", as("bob", RESUME));
+    assertGetsCommand(id + "e", as("bob", OwnedSessionsTest::resume));
     assertThat(ownerOf(id + "f")).isEqualTo("fay");
   }
 
   @Test
   void a_connect_rule_that_binds_the_client_id_overrides_the_owner() {
-    MqttSocket squatter = connect("gil", as("bob", RESUME));
+    MqttSocket squatter = connect("gil", as("bob", OwnedSessionsTest::resume));
     String rules = "/api/v1/authorization/rules";
     try {
       api.put(
@@ -240,10 +260,10 @@ class OwnedSessionsTest {
                   "[{'effect':'allow','action':'connect','clientId':'%u'},{'effect':'allow','action':'connect'}]"))
           .is(204);
 
-      connect("gil", as("gil", RESUME));
+      connect("gil", as("gil", OwnedSessionsTest::resume));
 
       squatter.expectRefused(SESSION_TAKEN_OVER);
-      assertRefused("gil", as("bob", RESUME));
+      assertRefused("gil", as("bob", OwnedSessionsTest::resume));
     } finally {
       api.put(rules, "[]").is(204);
     }
@@ -251,25 +271,25 @@ class OwnedSessionsTest {
 
   @Test
   void a_token_overrides_the_owner_only_if_it_binds_the_client_id() throws Exception {
-    connect(id, as("bob", RESUME)).disconnect();
+    connect(id, as("bob", OwnedSessionsTest::resume)).disconnect();
     String anyId = token("{\"sub\":\"ann\",\"exp\":4000000000,\"ids\":\"*\"}");
     String thisId = token("{\"sub\":\"ann\",\"exp\":4000000000,\"ids\":[\"" + id + "\"]}");
 
-    assertRefused(id, c -> RESUME.apply(c).username("x").password(anyId));
-    connect(id, c -> RESUME.apply(c).username("y").password(thisId)).disconnect();
+    assertRefused(id, c -> resume(c).username("x").password(anyId));
+    connect(id, c -> resume(c).username("y").password(thisId)).disconnect();
 
     assertThat(ownerOf(id)).isEqualTo("ann");
-    connect(id, c -> RESUME.apply(c).username("z").password(anyId));
+    connect(id, c -> resume(c).username("z").password(anyId));
   }
 
   @Test
   void a_device_whose_user_name_is_a_changing_token_keeps_its_session() {
-    queueCommand(id, c -> RESUME.apply(c).username("token-1"));
+    queueCommand(id, c -> resume(c).username("token-1"));
 
-    assertGetsCommand(id, c -> RESUME.apply(c).username("token-2"));
-    connect(id, c -> RESUME.apply(c).username("token-3").password("token-3"));
-    connect(id, c -> RESUME.apply(c).username("eyJhIjoxfQ.one.x").password("unused"));
-    connect(id, c -> RESUME.apply(c).username("eyJhIjoxfQ.two.x").password("unused"));
+    assertGetsCommand(id, c -> resume(c).username("token-2"));
+    connect(id, c -> resume(c).username("token-3").password("token-3"));
+    connect(id, c -> resume(c).username("eyJhIjoxfQ.one.x").password("unused"));
+    connect(id, c -> resume(c).username("eyJhIjoxfQ.two.x").password("unused"));
 
     assertThat(ownerOf(id)).isNull();
   }
@@ -278,9 +298,14 @@ class OwnedSessionsTest {
   void a_user_name_that_is_not_verified_owns_nothing() {
     try (EmbeddedRelais open = EmbeddedRelais.start();
         Clients others = new Clients(open)) {
-      others.open(MQTT_5).connect("c", as("ann", RESUME));
+      others.open(MQTT_5).connect("c", as("ann", OwnedSessionsTest::resume));
 
-      assertThat(others.open(MQTT_5).connect("c", as("bob", RESUME)).sessionPresent()).isTrue();
+      assertThat(
+              others
+                  .open(MQTT_5)
+                  .connect("c", as("bob", OwnedSessionsTest::resume))
+                  .sessionPresent())
+          .isTrue();
     }
   }
 

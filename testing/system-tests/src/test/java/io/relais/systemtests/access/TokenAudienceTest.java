@@ -84,13 +84,15 @@ class TokenAudienceTest {
   @Test
   void a_node_starts_with_the_key_set_of_an_earlier_release_and_says_that_it_refuses_tokens() {
     String[] onDisk = {"store=disk", "data=" + folder.resolve("earlier")};
-    String revision =
-        "{'number': 1, 'at': '2026-01-01T00:00:00Z', 'by': 'admin', 'address': '', 'changes': [],"
-            + " 'values': {'authentication.jwt.jwks': '%s'}}";
     try (var relais = EmbeddedRelais.start(onDisk)) {
       var put =
           new Command.PutDocument(
-              Revisions.COLLECTION, "%019d".formatted(1), true, Api.json(revision.formatted(keys)));
+              Revisions.COLLECTION,
+              "%019d".formatted(1),
+              true,
+              Api.json(
+                  "{'number': 1, 'at': '2026-01-01T00:00:00Z', 'by': 'admin', 'address': '', 'changes': [], 'values': {'authentication.jwt.jwks': '%s'}}"
+                      .formatted(keys)));
       relais.administration().submit(put).join();
 
       relais.restart(onDisk);

@@ -32,8 +32,12 @@ class KeyCopyTest {
         .administration()
         .submit(new Command.PutDocument("secrets", "key", false, "{\"place\":\"STORE\"}"))
         .join();
-    String channel = "{'type': 'ntfy', 'url': '%s', 'to': 'a', 'secret': 'token'}";
-    api.put("/api/v1/channels/phone", json(channel.formatted(services.url()))).is(204);
+    api.put(
+            "/api/v1/channels/phone",
+            json(
+                "{'type': 'ntfy', 'url': '%s', 'to': 'a', 'secret': 'token'}"
+                    .formatted(services.url())))
+        .is(204);
     soon(() -> assertThat(api.get("/api/v1/alarms").body()).contains(ALARM));
 
     try (Visitor visitor = Visitor.of(relais).signedIn().switchTo("/alarms")) {

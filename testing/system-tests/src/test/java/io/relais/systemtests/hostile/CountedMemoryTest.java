@@ -37,7 +37,7 @@ class CountedMemoryTest {
     OFFLINE
   }
 
-  private record Case(String name, Consumer<MeasuredNode> acquire, List<String> settings) {
+  record Case(String name, Consumer<MeasuredNode> acquire, List<String> settings) {
     Case(String name, Consumer<MeasuredNode> acquire) {
       this(name, acquire, List.of("limits.queues=10000"));
     }

@@ -52,7 +52,7 @@ class ReleasedMemoryTest {
 
   /// @param cacheBytes the stated bound of the caches that the cycles fill
   /// @param prepare returns the cycle, which gets a new number each time
-  private record Case(
+  record Case(
       String name,
       Names names,
       int cycles,
@@ -138,8 +138,7 @@ class ReleasedMemoryTest {
   }
 
   private static Case connections(String name, Names names, int cycles, Consumer<String> visit) {
-    return new Case(
-        name, names, cycles, DEVICES_BYTES, (id, unused) -> n -> visit.accept(names.of(n)));
+    return new Case(name, names, cycles, DEVICES_BYTES, (_, _) -> n -> visit.accept(names.of(n)));
   }
 
   private static MqttSocket visit(String clientId, UnaryOperator<Connecting> options) {
@@ -160,7 +159,7 @@ class ReleasedMemoryTest {
                 names,
                 cycles,
                 0,
-                (id, unused) -> {
+                (id, _) -> {
                   MqttSocket client = node.connect(id, session);
                   return n -> subscribeAndLeave(client, prefix + names.of(n));
                 }));
@@ -171,7 +170,7 @@ class ReleasedMemoryTest {
               names,
               2 * cycles,
               0,
-              (id, unused) -> repeatedSubscribe(id, names, session)));
+              (id, _) -> repeatedSubscribe(id, names, session)));
     }
     all.add(
         new Case(
@@ -276,6 +275,6 @@ class ReleasedMemoryTest {
 
   private static Case requests(String name, int cycles, Requests requests) {
     return new Case(
-        name, Names.SHORT, cycles, AUDIT_BYTES, (id, unused) -> n -> requests.run(node.api(), n));
+        name, Names.SHORT, cycles, AUDIT_BYTES, (_, _) -> n -> requests.run(node.api(), n));
   }
 }

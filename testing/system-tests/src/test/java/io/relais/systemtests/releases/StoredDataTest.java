@@ -80,11 +80,14 @@ class StoredDataTest {
     sample.unpack(cluster.home());
     cluster.embed();
     sample.start(cluster);
-    String channel = "{'type': 'ntfy', 'url': '%s', 'to': 'a', 'secret': 'token'}";
     try (var services = new StandIns()) {
       cluster
           .api("n1")
-          .put("/api/v1/channels/phone", Api.json(channel.formatted(services.url())))
+          .put(
+              "/api/v1/channels/phone",
+              Api.json(
+                  "{'type': 'ntfy', 'url': '%s', 'to': 'a', 'secret': 'token'}"
+                      .formatted(services.url())))
           .is(204);
       assertThat(data.resolve(DataDirectory.SECRET_KEY)).doesNotExist();
 
