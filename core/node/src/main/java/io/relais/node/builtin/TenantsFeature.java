@@ -86,6 +86,7 @@ public final class TenantsFeature implements Feature {
             && ChangedDefaults.TENANT_EVICTION.resolve(limits.tenantEviction(), store)
             && store.format() >= ClusterFormats.FIFTH;
     Tenancy.Settings desired = TenancySettings.of(configuration, evicts, members);
+    members.recordMounts(desired.tenants());
     return desired.equals(access.tenancy().settings())
         ? CompletableFuture.completedFuture(true)
         : access.setTenancy(desired);

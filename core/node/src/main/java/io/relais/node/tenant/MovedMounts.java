@@ -12,9 +12,11 @@ import io.relais.server.config.Configuration;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.Origin;
 import io.relais.server.config.Problem;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// Refuses a change that would free a tenant's clients from a deny rule or a ban. Rules and bans
@@ -41,8 +43,7 @@ public final class MovedMounts {
   }
 
   /// Checks the configuration with which a node starts, because the file may have been edited while
-  /// the node was down. The store records the names of tenants, but not their mount points, so this
-  /// finds only a tenant that was renamed and has the default mount point.
+  /// the node was down.
   ///
   /// @param members must not have recorded `configuration` yet
   /// @throws InvalidConfiguration where [#check] would refuse the change
@@ -56,12 +57,20 @@ public final class MovedMounts {
     Map<String, Set<String>> previousNames = members.previousNames(configuration);
     try {
       for (TenantSettings tenant : tenants) {
+        List<Mount> earlier = new ArrayList<>();
         for (String name : previousNames.getOrDefault(tenant.name(), Set.of())) {
-          var old = new Mount(name + "/");
-          if (tenant.mount().prefix().equals(tenant.name() + "/") && !remaining.contains(old)) {
-            checkRules(old, tenant, rules);
-            checkBans(old, tenant, bans);
+          Mount recorded = members.recordedMount(name);
+          if (recorded != null) {
+            earlier.add(recorded);
+          } else if (tenant.mount().prefix().equals(tenant.name() + "/")) {
+            earlier.add(new Mount(name + "/")); // releases before 2.0.0 record no mount points
           }
+        }
+        Optional.ofNullable(members.recordedMount(tenant.name())).ifPresent(earlier::add);
+        earlier.removeAll(remaining);
+        for (Mount old : earlier) {
+          checkRules(old, tenant, rules);
+          checkBans(old, tenant, bans);
         }
       }
     } catch (ApiException e) {

@@ -8,6 +8,8 @@ import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantMember;
+import io.relais.broker.tenant.TenantSettings;
+import io.relais.protocol.Mount;
 import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.RecordedTenants;
@@ -67,13 +69,17 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
 
   private record Entry(String tenant) {}
 
+  private record MountPoint(String prefix) {}
+
   private final DocumentStore store;
   private final DocumentCollection<Entry> entries;
+  private final DocumentCollection<MountPoint> mountPoints; // by the name of the tenant
   private final KnownUsers users;
 
   public TenantMembers(DocumentStore store, KnownUsers users) {
     this.store = store;
     this.entries = new DocumentCollection<>(store, COLLECTION, Entry.class);
+    this.mountPoints = new DocumentCollection<>(store, "tenant-mounts", MountPoint.class);
     this.users = users;
   }
 
@@ -173,6 +179,24 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
 
   private Command recordOf(TenantMember member, String tenant) {
     return entries.change(id(member), new Entry(tenant));
+  }
+
+  /// Records the mount points, so that the next start can tell whether they have changed. Does not
+  /// block.
+  public void recordMounts(List<TenantSettings> tenants) {
+    Set<String> removed = new HashSet<>(mountPoints.ids());
+    for (TenantSettings tenant : tenants) {
+      removed.remove(tenant.name());
+      if (!tenant.mount().equals(recordedMount(tenant.name()))) {
+        mountPoints.putLater(tenant.name(), new MountPoint(tenant.mount().prefix()));
+      }
+    }
+    removed.forEach(mountPoints::dropLater);
+  }
+
+  @Nullable Mount recordedMount(String tenant) {
+    MountPoint recorded = mountPoints.get(tenant);
+    return recorded == null ? null : new Mount(recorded.prefix);
   }
 
   /// Finds the tenants that `configuration` has renamed since their members were recorded.

@@ -81,6 +81,25 @@ class OrphanedDenialsTest {
   }
 
   @Test
+  void a_mount_point_that_changes_before_a_restart_keeps_its_deny_rules() throws IOException {
+    String original = LISTENER + "tenants: { acme: { groups: [acme], mount-point: old/ } }";
+    node.write(original);
+    node.restart(Map.of());
+    node.api().put(RULES, Api.json("[{'effect': 'deny', 'filter': 'old/firmware/#'}]")).is(204);
+
+    for (String tenant : List.of("acme: { groups: [acme] }", "b: { groups: [acme] }")) {
+      node.write(LISTENER + "tenants: { " + tenant + " }");
+      assertThatThrownBy(() -> node.restart(Map.of()))
+          .isInstanceOf(InvalidConfiguration.class)
+          .hasMessageContaining("mount-point: old/");
+    }
+
+    node.write(original);
+    node.restart(Map.of());
+    assertThat(node.api().get(RULES).is(200).body()).contains("old/firmware/#");
+  }
+
+  @Test
   void a_tenant_that_is_renamed_before_a_restart_keeps_its_deny_rules_and_bans()
       throws IOException {
     String original = LISTENER + "tenants: { acme: { groups: [acme] } }";
