@@ -195,6 +195,8 @@ public final class Broker implements AutoCloseable {
     var reports =
         new ConnectionReports(
             refusals, new ConnectionLog(settings.logsConnections()), events, flapping);
+    var clientMemory = new ClientMemory(node.memoryBytes(), tree::heapBytes, this::storeBytes);
+    store.shareHeapWith(clientMemory::usedBytes);
     services =
         new Services(
             settings,
@@ -214,8 +216,7 @@ public final class Broker implements AutoCloseable {
                 store.isShared(),
                 budgets,
                 this::storeAndBufferBytes),
-            new ClientMemory(
-                node.memoryBytes(), !store.isDurable(), tree::heapBytes, this::sessionBytes),
+            clientMemory,
             new ConfiguredQueues(),
             system,
             new Watches());
@@ -451,11 +452,11 @@ public final class Broker implements AutoCloseable {
     system.setInterval((int) settings.mqtt().sysInterval().toSeconds());
   }
 
-  /// The heap of the stored sessions. What exceeds their own budget is left out, so that stored
-  /// sessions cannot keep all clients from connecting.
-  private long sessionBytes() {
-    long bytes = Math.min(store.sizes().wholeHeapBytes(), store.limits().heapBytes());
-    return store.isDurable() ? bytes : 2 * bytes; // the tables have another copy
+  /// The heap of the stored sessions, and of a store in memory. What exceeds the sessions' own
+  /// budget is left out, so that stored sessions cannot keep all clients from connecting.
+  private long storeBytes() {
+    StateSizes sizes = store.sizes();
+    return Math.min(sizes.wholeHeapBytes(), store.limits().heapBytes()) + sizes.tablesHeapBytes();
   }
 
   private long storeAndBufferBytes() {

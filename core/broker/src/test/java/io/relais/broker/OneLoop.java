@@ -209,7 +209,7 @@ public final class OneLoop implements AutoCloseable {
     dispatchers.start(remote);
   }
 
-  public final ClientMemory clientMemory = new ClientMemory(1 << 30, false, () -> 0, () -> 0);
+  public final ClientMemory clientMemory = new ClientMemory(1 << 30, () -> 0, () -> 0);
 
   /// A client with an open session.
   public final class Connected {

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -199,6 +200,11 @@ public final class Store implements AutoCloseable {
   /// configuration. May be called from any thread.
   public StoreLimits limits() {
     return local.state.limits();
+  }
+
+  /// See [State#shareHeapWith].
+  public void shareHeapWith(LongSupplier clientBytes) {
+    local.state.shareHeapWith(clientBytes);
   }
 
   /// Whether the heap for sessions has room for more sessions and subscriptions. Commands check

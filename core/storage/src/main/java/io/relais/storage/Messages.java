@@ -148,7 +148,7 @@ final class Messages {
     List<Match> matches = subscriptions.match(message, sessions);
     List<SharedQueue> groups =
         message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
-    if (usage.areTablesFull() && needsRecord(message, matches, groups)) {
+    if (usage.areTablesFull() && needsRoom(message, matches, groups)) {
       return Usage.TABLES_FULL;
     }
     if (!usage.hasRoomFor(message)) {
@@ -202,11 +202,16 @@ final class Messages {
     return new Outcome.Appended(queued, false, filters(groups));
   }
 
-  private static boolean needsRecord(
-      Message message, List<Match> matches, List<SharedQueue> groups) {
-    return (message.retain() && message.payload().length > 0)
-        || !groups.isEmpty()
-        || (message.qos() > 0 && matches.stream().anyMatch(match -> match.qos > 0));
+  /// Whether full tables must refuse a message. The deletion of a retained message may use their
+  /// reserve.
+  private boolean needsRoom(Message message, List<Match> matches, List<SharedQueue> groups) {
+    if (message.retain() && message.payload().length > 0) {
+      return true;
+    }
+    boolean isQueued =
+        !groups.isEmpty()
+            || (message.qos() > 0 && matches.stream().anyMatch(match -> match.qos > 0));
+    return isQueued && !(message.retain() && usage.haveTablesReserve());
   }
 
   /// Adds a message to the matching streams, the message logs for data rules and `$replay`
@@ -266,7 +271,7 @@ final class Messages {
       int qos,
       int[] ids) {
     Message message = found.message();
-    if (usage.areTablesFull()) {
+    if (!usage.haveTablesReserve()) {
       effects.dropped(session.clientId, message, DropReason.STORE_FULL);
       return;
     }

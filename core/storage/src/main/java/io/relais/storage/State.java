@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// All data that survives a restart. Only commands change this state, one after the other. The
@@ -156,6 +157,12 @@ public final class State implements KeptState, AutoCloseable {
     sharedQueues.restore(from, found);
     subscriptions.restore(from);
     sharedQueues.onRestored();
+  }
+
+  /// Makes a store in memory leave room for the heap that connected clients use. May be called from
+  /// any thread.
+  public void shareHeapWith(LongSupplier clientBytes) {
+    usage.shareHeapWith(clientBytes);
   }
 
   // ---- commands
@@ -369,7 +376,7 @@ public final class State implements KeptState, AutoCloseable {
     sizes.heapBytes = usage.heapBytes();
     sizes.deliveryBytes = usage.deliveryBytes();
     sizes.tablesHeapBytes = tables.heapBytes();
-    sizes.tablesHeapBytesMax = tables.heapBytesMax();
+    sizes.tablesHeapBytesMax = usage.tablesHeapBytesMax();
     sizes.queuedMessages = queues.count();
     sizes.bytes = usage.messageBytes();
     sizes.retainedMessages = retained.count();

@@ -3,6 +3,7 @@ package io.relais.storage;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The limits of the store, and the total usage of all clients. Two sizes are tracked: the bytes of
@@ -31,12 +32,13 @@ final class Usage {
       new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.STORE_FULL,
-          "The store has filled its half of the heap (store: memory)");
+          "The store has filled its part of the heap (store: memory)");
 
   final MountUsages mounts = new MountUsages();
   final QueueCaches queueCaches = new QueueCaches(StoreLimits.defaults().queueCacheBytes());
   private final Batch batch;
   private volatile StoreLimits limits = StoreLimits.defaults();
+  private volatile LongSupplier clientBytes = () -> 0;
   private boolean limited; // whether a command has ever set the limits
   private long messageBytes;
   private long heapBytes;
@@ -94,13 +96,27 @@ final class Usage {
   /// help at once, because their records stay until the batch is written. So the store refuses new
   /// messages.
   boolean areTablesFull() {
-    return batch.tablesHeapBytes() >= batch.tablesHeapBytesMax();
+    return batch.tablesHeapBytes() >= tablesHeapBytesMax();
   }
 
-  /// Sessions, subscriptions and wills may exceed the heap of the tables by an eighth, so that
-  /// clients can still come and receive their messages.
-  private boolean haveTablesReserve() {
-    return batch.tablesHeapBytes() / 9 * 8 < batch.tablesHeapBytesMax();
+  /// A store in memory shares its part of the heap with sessions and connected clients, but always
+  /// gets an eighth of that part.
+  long tablesHeapBytesMax() {
+    long max = batch.tablesHeapBytesMax();
+    return max == Long.MAX_VALUE
+        ? max
+        : Math.max(max / 8, max - heapBytes() - clientBytes.getAsLong());
+  }
+
+  void shareHeapWith(LongSupplier connectedClientBytes) {
+    clientBytes = connectedClientBytes;
+  }
+
+  /// Sessions, subscriptions with their retained messages, wills, and deletions of retained
+  /// messages may exceed the heap of the tables by an eighth, so that clients can still empty the
+  /// store.
+  boolean haveTablesReserve() {
+    return batch.tablesHeapBytes() / 9 * 8 < tablesHeapBytesMax();
   }
 
   boolean hasRoomFor(Message message) {

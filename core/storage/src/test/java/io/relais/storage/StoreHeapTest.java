@@ -70,6 +70,23 @@ class StoreHeapTest {
   }
 
   @Test
+  void clients_take_from_the_heap_of_a_store_whose_retained_messages_can_still_be_read_and_deleted()
+      throws MalformedPacket {
+    tables = new HeapTables(200_000);
+    state = open();
+    state.shareHeapWith(() -> 150_000);
+    long epoch = subscribe("c", "r/0");
+
+    IntStream.range(0, 2_000).forEach(n -> publish("r/" + n, true));
+
+    assertThat(tables.heapBytes()).isBetween(45_000L, 50_000L);
+    apply(new Command.QueueRetained("c", epoch, subscription("r/0"), null));
+    Message deletion = Message.of("r/0", new byte[0], 1, true);
+    apply(new Command.Append(deletion, null, 0, 0, List.of(), 0));
+    assertThat(state.sizes().queuedMessages()).isEqualTo(3);
+  }
+
+  @Test
   void shared_queues_and_unfinished_deliveries_count_also_after_a_restart_and_until_they_end()
       throws MalformedPacket {
     IntStream.range(0, 100).forEach(n -> publish("r/" + n, true));

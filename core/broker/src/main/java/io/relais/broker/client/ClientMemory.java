@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /// The heap that connected clients use for their connections, names, subscriptions and topic
-/// aliases. They share their part of the heap with the stored sessions.
+/// aliases. They share their part of the heap with the store.
 ///
 /// A client that needs more than [#USUAL_BYTES] is refused earlier than the others, so a few such
 /// clients cannot keep ordinary ones from connecting and subscribing.
@@ -20,20 +20,18 @@ public final class ClientMemory {
   private final long unusualMax;
   private final long accountMax;
   private final LongSupplier filterBytes;
-  private final LongSupplier sessionBytes;
+  private final LongSupplier storeBytes;
   private final AtomicLong charged = new AtomicLong();
 
-  /// @param isStoreOnHeap whether stored messages need the heap too
   /// @param filterBytes the size of the subscription tree, in which clients share filters
-  /// @param sessionBytes the heap that stored sessions use
-  public ClientMemory(
-      long heapBytes, boolean isStoreOnHeap, LongSupplier filterBytes, LongSupplier sessionBytes) {
+  /// @param storeBytes the heap of the stored sessions, and of a store in memory
+  public ClientMemory(long heapBytes, LongSupplier filterBytes, LongSupplier storeBytes) {
     long eighth = Math.max(heapBytes, HEAP_BYTES_MIN) / 8;
-    this.unusualMax = (isStoreOnHeap ? 3 : 4) * eighth;
+    this.unusualMax = 4 * eighth;
     this.usualMax = unusualMax + eighth;
     this.accountMax = 2 * eighth;
     this.filterBytes = filterBytes;
-    this.sessionBytes = sessionBytes;
+    this.storeBytes = storeBytes;
   }
 
   /// The heap that connected clients use.
@@ -43,11 +41,11 @@ public final class ClientMemory {
 
   /// The value of [#usedBytes] from which clients are refused that need much memory.
   public long bytesMax() {
-    return Math.max(1, unusualMax - sessionBytes.getAsLong());
+    return Math.max(1, unusualMax - storeBytes.getAsLong());
   }
 
   private boolean isWithin(long max) {
-    return usedBytes() + sessionBytes.getAsLong() <= max;
+    return usedBytes() + storeBytes.getAsLong() <= max;
   }
 
   public Account newAccount() {

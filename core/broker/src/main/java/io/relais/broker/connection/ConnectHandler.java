@@ -445,7 +445,7 @@ final class ConnectHandler {
     Packet.Will will = connect.will();
     return CONNECTION_BYTES
         + heapBytesOf(client().clientId())
-        + heapBytesOf(client().username())
+        + Math.max(heapBytesOf(client().username()), heapBytesOf(connect.username()))
         + heapBytesOf(peer.foreignOrigin())
         + heapBytesOf(will == null ? null : will.topic());
   }

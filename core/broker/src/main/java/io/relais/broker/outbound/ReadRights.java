@@ -72,7 +72,7 @@ public final class ReadRights {
   /// Called when the authorization policies may have changed. If [#review] is still checking
   /// subscriptions, it starts again.
   public void onPolicy() {
-    queriedTopic = null;
+    remember(null);
     if (review != null) {
       review.isOutdated = true;
     }
@@ -144,10 +144,16 @@ public final class ReadRights {
             fail();
             return;
           }
-          queriedTopic = version == session.policyVersion() ? topic : null;
+          remember(version == session.policyVersion() ? topic : null);
           queriedVerdict = verdict;
           onDecided.run();
         });
+  }
+
+  private void remember(@Nullable String topic) {
+    int before = queriedTopic == null ? 0 : queriedTopic.length();
+    session.memory().charge((topic == null ? 0 : topic.length()) - before);
+    queriedTopic = topic;
   }
 
   private void queryOtherPolicies(

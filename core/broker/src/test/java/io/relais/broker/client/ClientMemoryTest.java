@@ -9,9 +9,9 @@ class ClientMemoryTest {
   private static final long EIGHTH = 8 << 20;
 
   private long filterBytes;
-  private long sessionBytes;
+  private long storeBytes;
   private final ClientMemory memory =
-      new ClientMemory(8 * EIGHTH, false, () -> filterBytes, () -> sessionBytes);
+      new ClientMemory(8 * EIGHTH, () -> filterBytes, () -> storeBytes);
 
   @Test
   void one_client_gets_a_quarter_of_the_heap_including_its_part_of_the_tree() {
@@ -26,7 +26,7 @@ class ClientMemoryTest {
   @Test
   void large_clients_leave_an_eighth_of_the_heap_for_usual_ones() {
     filterBytes = EIGHTH;
-    sessionBytes = EIGHTH;
+    storeBytes = EIGHTH;
     assertThat(memory.newAccount().take(2 * EIGHTH)).isTrue();
 
     assertThat(memory.newAccount().take(ClientMemory.USUAL_BYTES + 1)).isFalse();
@@ -37,10 +37,10 @@ class ClientMemoryTest {
   }
 
   @Test
-  void a_store_in_memory_leaves_less_for_clients() {
-    var besideStore = new ClientMemory(8 * EIGHTH, true, () -> 0, () -> EIGHTH);
+  void the_store_leaves_less_for_clients() {
+    storeBytes = EIGHTH;
 
-    assertThat(besideStore.bytesMax()).isEqualTo(2 * EIGHTH);
+    assertThat(memory.bytesMax()).isEqualTo(3 * EIGHTH);
   }
 
   @Test

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Takes memory until the node refuses, after which ordinary clients must still be served.
 @Tag("faults")
@@ -113,6 +114,28 @@ class FullMemoryTest {
                   publisher.sendPublish("all", "small", 1, 1).expect(Packet.Puback.class).reason());
 
       assertThat(node.metric("relais_messages_queued")).isEqualTo(2_000L * accepted);
+      expectService(node);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void clients_and_a_store_in_memory_share_their_part_of_the_heap(boolean isStoreFirst) {
+    try (var node = new MeasuredNode(folder)) {
+      MqttSocket publisher = node.connect("publisher", identity());
+      byte[] payload = new byte[50_000];
+      IntFunction<ReasonCode> retain =
+          n ->
+              publisher
+                  .send(new Packet.Publish(false, 1, true, "r/" + n, 1, Properties.NONE, payload))
+                  .expect(Packet.Puback.class)
+                  .reason();
+      IntFunction<ReasonCode> stay = n -> connect(node, Names.LONG.of(n), identity());
+
+      untilRefused(isStoreFirst ? retain : stay);
+      untilRefused(isStoreFirst ? stay : retain);
+
+      assertThat(node.liveHeap().bytes()).isBetween(128L << 20, 192L << 20);
       expectService(node);
     }
   }
