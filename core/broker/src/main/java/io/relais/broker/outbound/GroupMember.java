@@ -38,6 +38,19 @@ public final class GroupMember {
 
   private static final long WAITING_BYTES_MAX = 1 << 20;
 
+  /// A shared subscription of the session.
+  private static final class Group {
+    final SubscriptionFilter filter;
+    final Turns.Place place; // the place of the group's queue in this client's line
+    int index; // in `groups`
+
+    Group(SubscriptionFilter filter, Turns.Place place, int index) {
+      this.filter = filter;
+      this.place = place;
+      this.index = index;
+    }
+  }
+
   private final Outbound outbound;
   private final ConnectionControl connection;
   private final Loop loop;
@@ -49,8 +62,8 @@ public final class GroupMember {
   private volatile int load;
   private volatile int credit;
   private volatile boolean isBusy;
-  // the session's shared subscriptions, each with the place of its queue in this client's line
-  private volatile Map<SubscriptionFilter, Turns.Place> places = Map.of();
+  private List<Group> groups = List.of();
+  private volatile Map<SubscriptionFilter, Group> byFilter = Map.of(); // `groups`, for other loops
   private boolean hasEnded;
   private int pendingPutBacks;
   private @Nullable Runnable afterPutBacks;
@@ -232,7 +245,7 @@ public final class GroupMember {
     // Set `credit` to 0 first, because a dispatcher on another loop can still find this client in
     // the shared subscription, and must not assign it more messages.
     credit = 0;
-    places.keySet().forEach(filter -> dispatchers.onLeaving(filter, this));
+    groups.forEach(group -> dispatchers.onLeaving(group.filter, this));
     if (returning != null) {
       returning
           .values()
@@ -251,8 +264,9 @@ public final class GroupMember {
   /// Called when the session has ended and the store has returned the session's messages to the
   /// queues of their shared subscriptions.
   public void onReleased() {
-    places.keySet().forEach(filter -> dispatchers.onReleased(filter, this));
-    places = Map.of();
+    groups.forEach(group -> dispatchers.onReleased(group.filter, this));
+    groups = List.of();
+    byFilter = Map.of();
   }
 
   /// Gives a message to another member of a shared subscription, if that subscription no longer has
@@ -312,11 +326,18 @@ public final class GroupMember {
   /// Called when the session subscribes to a shared subscription. [#load()] is up to date while the
   /// session has one.
   public void join(SubscriptionFilter filter) {
-    if (places.isEmpty()) {
-      places = new ConcurrentHashMap<>(1);
+    if (groups.isEmpty()) {
+      groups = new ArrayList<>(1);
+      byFilter = new ConcurrentHashMap<>(1);
+    }
+    Group group = byFilter.get(filter);
+    if (group == null) {
+      group = new Group(filter, outbound.turns().newPlace(), groups.size());
+      groups.add(group);
+      byFilter.put(filter, group);
     }
     measureLoad();
-    reportLoad(filter, places.computeIfAbsent(filter, unused -> outbound.turns().newPlace()));
+    reportLoad(group);
   }
 
   /// Called after the session's subscription has left its `SharedGroup` for good. The client can
@@ -324,14 +345,21 @@ public final class GroupMember {
   public void leave(SubscriptionFilter filter) {
     dispatchers.onLeft(filter, this);
     if (!hasEnded) { // otherwise, `onReleased` still needs the filter
-      requireNonNull(places.remove(filter)).close();
+      Group left = requireNonNull(byFilter.remove(filter));
+      left.place.close();
+      Group last = groups.removeLast();
+      if (last != left) {
+        last.index = left.index;
+        groups.set(last.index, last);
+      }
     }
   }
 
   /// Returns the place of a shared subscription, or null if the session has left it. May be called
   /// from any thread.
   Turns.@Nullable Place placeOf(SubscriptionFilter filter) {
-    return places.get(filter);
+    Group group = byFilter.get(filter);
+    return group == null ? null : group.place;
   }
 
   /// Moves the place of a shared subscription's queue behind the messages that it has just added.
@@ -346,10 +374,12 @@ public final class GroupMember {
   }
 
   void updateLoad() {
-    Map<SubscriptionFilter, Turns.Place> joined = places;
-    if (!joined.isEmpty() && !hasEnded) {
-      measureLoad();
-      joined.forEach(this::reportLoad);
+    if (groups.isEmpty() || hasEnded) {
+      return;
+    }
+    measureLoad();
+    for (int i = 0; i < groups.size(); i++) {
+      reportLoad(groups.get(i));
     }
   }
 
@@ -365,10 +395,10 @@ public final class GroupMember {
             : Math.min(outbound.flow().windowMax() - load, WAITING_MAX - waiting);
   }
 
-  private void reportLoad(SubscriptionFilter filter, Turns.Place place) {
+  private void reportLoad(Group group) {
     if (isBusy) {
-      place.await(1);
+      group.place.await(1);
     }
-    dispatchers.onLoad(filter);
+    dispatchers.onLoad(group.filter);
   }
 }

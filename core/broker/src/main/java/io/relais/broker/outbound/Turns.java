@@ -1,7 +1,7 @@
 package io.relais.broker.outbound;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whose messages a client that is behind gets next. There is one rule for all sources:
@@ -116,7 +116,7 @@ final class Turns {
   }
 
   private final Line line;
-  private Set<Place> places = Set.of();
+  private List<Place> places = List.of();
 
   Turns(Line line) {
     this.line = line;
@@ -137,7 +137,7 @@ final class Turns {
 
   Place newPlace() {
     if (places.isEmpty()) {
-      places = new LinkedHashSet<>(2);
+      places = new ArrayList<>(1);
     }
     var place = new Place();
     places.add(place);
@@ -147,10 +147,8 @@ final class Turns {
   /// Gives a turn to each source whose place the line has reached. Called when the client may have
   /// gained room, before waiting messages use it.
   void grant() {
-    if (places.isEmpty()) {
-      return;
-    }
-    for (Place place : places) {
+    for (int i = 0; i < places.size(); i++) {
+      Place place = places.get(i);
       if (place.isReached()) {
         // Together, the turns take at most a quarter of the limits.
         int parts = 4 * places.size();

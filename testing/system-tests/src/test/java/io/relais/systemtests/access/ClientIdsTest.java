@@ -118,7 +118,7 @@ class ClientIdsTest {
   @Test
   void a_client_that_new_rules_deny_is_disconnected_at_once() {
     relais.administration().access().setPolicy(new Rules(List.of()));
-    MqttSocket thief = connected("alice", "bob");
+    MqttSocket thief = connected("carol", "bob");
     MqttSocket bob = connected("bob", "bob");
 
     relais.administration().access().setPolicy(OWN_ID_RULES);

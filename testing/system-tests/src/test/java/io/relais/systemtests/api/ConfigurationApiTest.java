@@ -398,7 +398,10 @@ class ConfigurationApiTest {
     Files.writeString(file(), ONE_LISTENER);
     api.post(PATH + "/reload", "").is(200);
     api.put("/api/v1/authorization/rules", "[]").is(204);
-    clients.open(MQTT_5).connect("bob", options -> options.username("bob").password("x"));
+    clients
+        .open(MQTT_5)
+        .sendConnect("bob", options -> options.username("bob").password("x"))
+        .expectRefused(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
   }
 
   @Test

@@ -199,6 +199,8 @@ class RightsTest {
       DELETE delayed/{id} | operator | delayed:write
       GET clients/{clientId}/in-flight | operator | clients:read
       GET sessions | viewer | sessions:read
+      DELETE sessions/{clientId}/owner | operator | sessions:write
+      POST sessions/release | operator | sessions:write
       GET alarms | viewer | alarms:read
       GET alarms/history | viewer | alarms:read
       GET metrics | viewer | metrics:read
