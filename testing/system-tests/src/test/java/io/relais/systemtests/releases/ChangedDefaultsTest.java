@@ -116,7 +116,9 @@ class ChangedDefaultsTest {
   void an_explicit_setting_overrides_the_old_default() throws IOException {
     new Sample(LAST_WITH_OLD_DEFAULT, Sample.Kind.NODE).unpack(cluster.home());
 
-    try (var relais = EmbeddedRelais.start("store=disk", "data=" + data, SETTING + "=never");
+    try (var relais =
+            EmbeddedRelais.start(
+                "store=disk", "data=" + data, Sample.BACKENDS, SETTING + "=never");
         var clients = new Clients(relais)) {
       stopWithClient(relais, clients).expectClosed();
     }
@@ -129,7 +131,7 @@ class ChangedDefaultsTest {
   }
 
   private EmbeddedRelais start() {
-    return EmbeddedRelais.start("store=disk", "data=" + data);
+    return EmbeddedRelais.start("store=disk", "data=" + data, Sample.BACKENDS);
   }
 
   private static void assertSendsReasonCode(EmbeddedRelais relais) {

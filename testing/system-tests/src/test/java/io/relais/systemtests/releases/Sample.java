@@ -36,6 +36,9 @@ record Sample(String release, Kind kind) {
   private static final Path RELEASES =
       Commands.inRepository("testing/system-tests/src/test/resources/releases");
 
+  /// The upgrade step of 2.0.0 for installations that have clients with and without a tenant.
+  static final String BACKENDS = "listeners.0.tenants-only=false";
+
   /// The node addresses in the recorded data of every cluster. They are fixed, because the stored
   /// data contains them. No other test uses their ports.
   private static final String MEMBERS =
@@ -126,7 +129,7 @@ record Sample(String release, Kind kind) {
 
   /// Starts the nodes on the data directories in the cluster's home folder.
   void start(ProcessCluster cluster) {
-    cluster.start(kind == Kind.CLUSTER ? List.of(MEMBERS) : List.of(), names());
+    cluster.start(kind == Kind.CLUSTER ? List.of(BACKENDS, MEMBERS) : List.of(BACKENDS), names());
   }
 
   /// Saves the data directories of the nodes.
