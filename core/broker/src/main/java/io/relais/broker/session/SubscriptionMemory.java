@@ -30,12 +30,14 @@ public final class SubscriptionMemory {
   private final ClientMemory.Account account;
   // Each stored subscription has the client ID in its key, which is copied on its way to the disk.
   private final long keyBytes;
+  private final boolean isPersistent;
   private long reservedBytes;
   private int slots;
 
   SubscriptionMemory(SessionStatus session) {
     this.account = session.memory();
-    this.keyBytes = session.isPersistent() ? 4L * Topics.heapBytes(session.clientId()) : 0;
+    this.keyBytes = 4L * Topics.heapBytes(session.clientId());
+    this.isPersistent = session.isPersistent();
   }
 
   /// Reserves memory for a SUBSCRIBE or UNSUBSCRIBE until [#endRequest].
@@ -75,14 +77,20 @@ public final class SubscriptionMemory {
     account.share(-sharedBytes(filter));
   }
 
-  private static int ownBytes(SubscriptionFilter filter) {
-    String group = filter.group();
+  /// The store already counts the strings of a persistent session's filters.
+  private int ownBytes(SubscriptionFilter filter) {
     return SUBSCRIPTION_BYTES
-        + Topics.heapBytes(filter.filter())
-        + (group == null ? 0 : GROUP_BYTES + Topics.heapBytes(group));
+        + (filter.group() == null ? 0 : GROUP_BYTES)
+        + (isPersistent ? 0 : textBytes(filter));
   }
 
   private long sharedBytes(SubscriptionFilter filter) {
-    return SubscriptionTree.heapBytesOf(filter.filter()) + keyBytes;
+    return SubscriptionTree.heapBytesOf(filter.filter())
+        + (isPersistent ? keyBytes + textBytes(filter) : 0);
+  }
+
+  private static int textBytes(SubscriptionFilter filter) {
+    String group = filter.group();
+    return Topics.heapBytes(filter.filter()) + (group == null ? 0 : Topics.heapBytes(group));
   }
 }
