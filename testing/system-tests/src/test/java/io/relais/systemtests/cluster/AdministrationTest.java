@@ -132,11 +132,17 @@ class AdministrationTest {
     return client.expect(Packet.Connack.class).reason();
   }
 
+  private static void awaitOnLastNode(String username) {
+    await()
+        .until(
+            () -> nodes.getLast().administration().store().users().passwordHash(username) != null);
+  }
+
   @Test
   void clients_of_a_removed_user_are_disconnected_wherever_they_are() {
     firstApi.post("/api/v1/users", json("{'username': 'ann', 'password': 'a password'}")).is(201);
     MqttSocket client = lastNodeClients.open(MQTT_5);
-    await().until(() -> nodes.getLast().administration().store().users().groups("ann") != null);
+    awaitOnLastNode("ann");
     client.connect(lastNodeClients.id(), options -> options.username("ann").password("a password"));
 
     firstApi.delete("/api/v1/users/ann").is(204);
@@ -152,6 +158,7 @@ class AdministrationTest {
   void clients_of_a_changed_password_are_disconnected_wherever_they_are() {
     firstApi.post("/api/v1/users", json("{'username': 'eve', 'password': 'a password'}")).is(201);
     MqttSocket client = lastNodeClients.open(MQTT_5);
+    awaitOnLastNode("eve");
     client.connect(lastNodeClients.id(), options -> options.username("eve").password("a password"));
 
     firstApi.put("/api/v1/users/eve", json("{'password': 'another password'}")).is(204);
