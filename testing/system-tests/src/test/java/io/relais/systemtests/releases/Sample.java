@@ -129,7 +129,12 @@ record Sample(String release, Kind kind) {
 
   /// Starts the nodes on the data directories in the cluster's home folder.
   void start(ProcessCluster cluster) {
-    cluster.start(kind == Kind.CLUSTER ? List.of(BACKENDS, MEMBERS) : List.of(BACKENDS), names());
+    // A setting for one listener brings the default WebSocket listener, which needs a free port.
+    List<String> settings = new ArrayList<>(List.of(BACKENDS, "listeners.1.bind=127.0.0.1:0"));
+    if (kind == Kind.CLUSTER) {
+      settings.add(MEMBERS);
+    }
+    cluster.start(settings, names());
   }
 
   /// Saves the data directories of the nodes.
