@@ -155,11 +155,6 @@
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-grpc</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-api</artifactId>
         <version>${ratis.version}</version>
       </dependency>
@@ -935,7 +930,7 @@
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>
               <legacyMode>true</legacyMode>
-              <bottom>Later releases keep the packages io.relais.embedded, spi, junit, spring and api. They also keep the types listed in docs/frozen-types.md, with the members that those have in 1.1.0. All other types and members of Relais are internal.</bottom>
+              <bottom>Later releases keep the packages io.relais.embedded, spi, junit and spring, and the types io.relais.api.Channel and io.relais.server.Relais. All other types of Relais are internal.</bottom>
               <detectOfflineLinks>false</detectOfflineLinks>
               <additionalJOptions>
                 <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
@@ -1045,7 +1040,6 @@
               <java>
                 <includes>
                   <include>src/*/java/**/*.java</include>
-                  <include>src/main/compat/**/*.java</include>
                 </includes>
                 <googleJavaFormat>
                   <version>${google-java-format.version}</version>

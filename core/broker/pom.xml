@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
+      <artifactId>relais-spi</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
       <artifactId>relais-api</artifactId>
     </dependency>
     <dependency>
@@ -135,25 +139,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <!-- The types that exist only for programs of earlier releases. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>add-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>src/main/compat</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

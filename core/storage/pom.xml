@@ -18,6 +18,10 @@
       <groupId>io.relais</groupId>
       <artifactId>relais-protocol</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-formats</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -40,7 +40,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is dropping {{ $value | humanize }} messages per second ({{ $labels.reason }})"
-          description: The reasons are in docs/guarantees.md; relais ctl clients shows which clients have long queues.
+          description: The reasons are in docs/dropped-messages.md; relais ctl queues longest shows the long queues.
       - alert: RelaisQueuesGrow
         expr: deriv(relais_messages_queued[30m]) > 0 and relais_messages_queued > 100000
         for: 30m
@@ -61,13 +61,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is refusing {{ $value | humanize }} logins per second"
       - alert: RelaisAlarm
-        expr: relais_alarm_active{name=~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-diverged|node-gone|node-stalls|node-stepped-aside|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing|store-damaged"} > 0
+        expr: relais_alarm_active{name=~"acme-failing|backlog-full|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-diverged|node-gone|node-stalls|node-stepped-aside|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing|store-damaged"} > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has raised {{ $labels.name }}"
           description: Run relais ctl alarms for details.
       - alert: RelaisAlarm
-        expr: relais_alarm_active{name!~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-diverged|node-gone|node-stalls|node-stepped-aside|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing|store-damaged"} > 0
+        expr: relais_alarm_active{name!~"acme-failing|backlog-full|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-diverged|node-gone|node-stalls|node-stepped-aside|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing|store-damaged"} > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has raised {{ $labels.name }}"

@@ -62,10 +62,13 @@ final class Jars {
   }
 
   /// Returns the target path of a native library, with the file name that its loader looks for.
-  /// Returns empty unless the library is for Linux on amd64 or arm64, or for Windows on x64.
+  /// Returns empty unless Relais uses the library, and it is for Linux on amd64 or arm64, or for Windows on x64.
   private Optional<String> nativePlace(String path) {
     String name = Path.of(path).getFileName().toString();
     String place = "/relais/native/" + name.replaceFirst("\\.so_.*", ".so");
+    if (name.contains("ratis_thirdparty")) {
+      return Optional.empty(); // only the transports of Ratis load these, and Relais has its own
+    }
     if (name.matches(".*(linux64\\.so|x86_64\\.so|so_linux_amd64)")
         || path.matches("(?i).*linux/(amd64|x86_64)/[^/]*")) {
       return Optional.of("amd64" + place);

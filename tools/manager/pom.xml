@@ -19,6 +19,10 @@
       <artifactId>relais-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-formats</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>

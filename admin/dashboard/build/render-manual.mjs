@@ -4,12 +4,11 @@ import { join, posix } from "node:path";
 import Slugger from "github-slugger";
 import { Marked, Renderer } from "marked";
 import { manualSources } from "./manual-sources.mjs";
-import { MOVED } from "./moved-sections.mjs";
 
 const CONTENTS = "docs/README.md";
 const SETTINGS = "docs/configuration.md";
 /** The search does not index these pages, because their matches would hide the pages that operators need. */
-const UNINDEXED = /^(docs\/(decisions|internals)\/|docs\/(README|conformance|frozen-types)\.md|CHANGELOG\.md)/;
+const UNINDEXED = /^(docs\/(decisions|internals)\/|docs\/(README|conformance)\.md|CHANGELOG\.md)/;
 /** The search indexes only the headings of these generated pages. */
 const HEADINGS_ONLY = new Set([SETTINGS, "docs/commands.md"]);
 /** A link to the lessons at the default address leads to the lessons of the node that serves the manual. */
@@ -29,7 +28,7 @@ export function renderManual(repository) {
     }
   }
   const groups = navigationGroups(pages.find((page) => page.source === CONTENTS), paths);
-  for (const page of withMovedSections(pages)) {
+  for (const page of pages) {
     files.set(page.path, layout(page, groups));
   }
   files.set("search.json", JSON.stringify(searchIndex(pages)));
@@ -123,20 +122,6 @@ function splitIntoSections(tokens) {
     }
   }
   return sections;
-}
-
-/** Adds a link for each address that has moved, and a page for those links if needed. src/manual/page.ts follows them. */
-function withMovedSections(pages) {
-  const byPath = new Map(pages.map((page) => [page.path, { ...page }]));
-  for (const [from, to] of Object.entries(MOVED)) {
-    const [name, id] = from.split("#");
-    const path = `${name}.html`;
-    const href = relativeUrl(path, to.replace(/(#|$)/, ".html$1"));
-    const page = byPath.get(path) ?? { path, sections: [], title: "Moved", body: "<h1>This page has moved</h1>\n" };
-    page.body += id ? `<a data-moved id="${id}" href="${href}" hidden></a>\n` : `<p><a data-moved href="${href}">Continue</a></p>\n`;
-    byPath.set(path, page);
-  }
-  return byPath.values();
 }
 
 /** Reads the table of contents: a bold cell starts a group, and the links in the first column are its pages. */

@@ -132,7 +132,7 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
       { path: "/explain", name: "explain", icon: Waypoints, role: "operator", manual: "troubleshooting#a-message-does-not-arrive", load: () => import("./pages/explain") },
       { path: "/traces", name: "traces", icon: Activity, role: "operator", manual: "troubleshooting#traces", load: () => import("./pages/traces") },
       { path: "/slow-subscribers", name: "slow", entry: "delivery", icon: Snail, manual: "monitoring#slow-subscribers", load: () => import("./pages/slow-subscribers") },
-      { path: "/drops", name: "drops", beside: "/slow-subscribers", icon: Trash2, manual: "guarantees#when-a-message-is-dropped", load: () => import("./pages/drops") },
+      { path: "/drops", name: "drops", beside: "/slow-subscribers", icon: Trash2, manual: "dropped-messages", load: () => import("./pages/drops") },
     ],
   },
   {

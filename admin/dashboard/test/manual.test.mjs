@@ -1,6 +1,6 @@
 // The manual as the build renders it, and the links that lead into it.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -69,17 +69,6 @@ test("every page of the dashboard and every search result leads to an existing s
   const dead = [...targets, ...[...sections, ...settings].map(({ target }) => target)].filter((target) => !exists(manualUrl(target)));
 
   assert.deepEqual(dead, []);
-});
-
-test("every address of a released manual still works", () => {
-  const folder = new URL("released-manuals/", import.meta.url);
-  const addresses = readdirSync(folder)
-    .flatMap((name) => readFileSync(new URL(name, folder), "utf8").trim().split("\n"))
-    .map((line) => line.split(" "))
-    .flatMap(([path, ...anchors]) => [path, ...anchors.map((anchor) => `${path}#${anchor}`)]);
-
-  assert.ok(addresses.length > 1_000);
-  assert.deepEqual(addresses.filter((address) => !exists(`/manual/${address}`)), [], "Add these to build/moved-sections.mjs");
 });
 
 test("decisions and internals are served, but neither the contents nor the search lead to them", () => {

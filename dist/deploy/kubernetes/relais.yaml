@@ -102,7 +102,6 @@ spec:
     app.kubernetes.io/instance: "relais"
   ports:
     - { name: peers, port: 7883, targetPort: peers }
-    - { name: log, port: 7983, targetPort: log }
 ---
 # Source: relais/templates/statefulset.yaml
 apiVersion: apps/v1
@@ -179,7 +178,6 @@ spec:
             - { name: ws, containerPort: 8083 }
             - { name: admin, containerPort: 18083 }
             - { name: peers, containerPort: 7883 }
-            - { name: log, containerPort: 7983 }
           # A node does not answer while it waits for the others or copies their data. It has a day for that.
           startupProbe:
             httpGet: { path: /health/live, port: admin, scheme: HTTP }

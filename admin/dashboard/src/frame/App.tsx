@@ -4,7 +4,6 @@ import { Lock, SearchX } from "lucide";
 import { isExcused, returns } from "../api/live";
 import { may, session } from "../api/session";
 import { SSO_PATH } from "../api/single-sign-on";
-import { movedTo } from "../moved";
 import { type PageOf, PAGES, WALL } from "../pages";
 import { go, match, route } from "../route";
 import { t } from "../text";
@@ -38,14 +37,15 @@ export function App() {
 }
 
 function Routed() {
-  const { path } = route.value;
-  const moved = movedTo(route.value, may("operator"));
+  const { path, query } = route.value;
+  // The subscribed filters are all that a viewer may see of the topics.
+  const showsFilters = path === "/topics" && !may("operator");
   useLayoutEffect(() => {
-    if (moved) {
-      go(moved, "replace");
+    if (showsFilters) {
+      go(`/subscriptions?${new URLSearchParams({ ...Object.fromEntries(query), tab: "filters" })}`, "replace");
     }
-  }, [moved]);
-  if (moved) {
+  }, [showsFilters, query]);
+  if (showsFilters) {
     return null;
   }
   for (const page of PAGES) {

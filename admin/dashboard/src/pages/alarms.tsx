@@ -60,6 +60,7 @@ function measured(name: string, of: number): string {
     case "store-nearly-full":
     case "cpu-high":
     case "backlog-high":
+    case "history-fills-memory":
       return percent(of);
     case "disk-nearly-full":
       return bytes(of);
@@ -85,6 +86,7 @@ function isMeasured(of: Alarm): boolean {
   }
   return ![
     "listener-down",
+    "queue-full",
     "configuration-differs",
     "node-gone",
     "no-quorum",
@@ -100,9 +102,13 @@ function isMeasured(of: Alarm): boolean {
     "plugin-failing",
     "control-characters",
     "sink-failing",
+    "backlog-paused",
+    "backlog-stalled",
+    "backlog-full",
     "bridge-failing",
     "source-failing",
     "webhook-failing",
+    "webhook-dropping",
     "permissions-failing",
     "reload-failed",
     "client-without-tenant",
@@ -117,6 +123,7 @@ function isMeasured(of: Alarm): boolean {
     "limit-reached",
     "history-damaged",
     "history-incomplete",
+    "history-fills-disk",
     "history-deletion-pending",
   ].includes(of.name);
 }
@@ -135,7 +142,11 @@ function Client({ id }: { id: string }) {
 
 function Active() {
   const words = t().system;
-  const alarms = usePaged((page, signal) => call("GET /alarms", { query: page, signal }), [], 5_000);
+  // The API lists the oldest alarms first, so a small page could lack the critical ones.
+  const alarms = usePaged((page, signal) => call("GET /alarms", { query: { ...page, limit: 1_000 }, signal }), [], 5_000);
+  const criticalFirst = alarms.items.toSorted(
+    (first, second) => Number(second.severity === "critical") - Number(first.severity === "critical"),
+  );
   return (
     <Card flush>
       <Unanswered of={alarms} known={alarms.known} />
@@ -145,7 +156,7 @@ function Active() {
         </Empty>
       )}
       <ul>
-        {alarms.items.map((one) => (
+        {criticalFirst.map((one) => (
           <li class="alarm" key={one.id}>
             <span class={`dot dot-${one.severity === "critical" ? "bad" : "warn"}`} aria-hidden="true" />
             <div class="alarm-text">
@@ -162,6 +173,16 @@ function Active() {
               {!one.watch && <p lang="en">{visible(one.message)}</p>}
               {isMeasured(one) && !one.watch?.binary && (
                 <p class="quiet small num">{words.against(measured(one.name, one.value), measured(one.name, one.threshold))}</p>
+              )}
+              {one.name.startsWith("queue-") && (
+                <p>
+                  <A href="/queues">{t().queues.longest}</A>
+                </p>
+              )}
+              {one.name === "backlog-paused" && (
+                <p>
+                  <A href="/queues">{t().queues.paused}</A>
+                </p>
               )}
               <AlarmActions of={one} onChange={alarms.refresh} />
             </div>

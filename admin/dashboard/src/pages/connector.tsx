@@ -12,6 +12,7 @@ import { DeclaredBadge } from "./declared";
 import type { Editor } from "./entry/editor";
 import { useTest } from "./entry/test";
 import { FailureActions } from "./failures";
+import { PausedBacklogs } from "./paused-backlogs";
 import { Snippet } from "./snippet";
 import "./connector.css";
 
@@ -84,6 +85,7 @@ export function Connectors({
       actions={editor?.add || (may("operator") && <Button href={`/configuration?q=${section}`}>{t().system.webhooksChange}</Button>)}
     >
       <Unanswered of={of} known={of.known} />
+      {kind === "bridges" && <PausedBacklogs kind="bridge" />}
       {of.items.toSorted((one, other) => Number(other.failing) - Number(one.failing)).map((one) => (
         <Connector key={one.name} kind={kind} of={one} editor={editor} />
       ))}

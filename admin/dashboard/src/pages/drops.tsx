@@ -64,8 +64,8 @@ function Refused() {
 }
 
 /** What the reason is called, and what it means. One that is newer than this page is called as the node has it. */
-function said(reason: string): readonly [name: string, about: string] {
-  return t().messages.reason[reason] ?? [reason, ""];
+function said(reason: string): readonly [name: string, about: string, loss: string] {
+  return t().messages.reason[reason] ?? [reason, "", ""];
 }
 
 /** The reasons, the most frequent first; each chooses the records of its kind. */
@@ -80,7 +80,7 @@ function Reasons({ of, total }: { of: readonly DropReason[]; total: number }) {
     <>
       <div class="drop-reasons">
         {shown.map((one) => {
-          const [name, about] = said(one.reason);
+          const [name, about, loss] = said(one.reason);
           return (
             <button
               type="button"
@@ -101,6 +101,7 @@ function Reasons({ of, total }: { of: readonly DropReason[]; total: number }) {
                 </span>
               )}
               <span class="drop-about">{about}</span>
+              <strong class="drop-about">{loss}</strong>
             </button>
           );
         })}

@@ -57,15 +57,15 @@ export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
     <>
       <Table label={t().frame.pages.nodes} columns={columns} rows={nodes} rowKey={(one) => one.id} />
       {ownNode.value !== null && nodes.some((one) => one.history) && (
-        <p>
-          {words.history}
+        <div class="table-foot" style={{ columnGap: "var(--s5)" }}>
+          <strong>{words.history}</strong>
           {nodes.map((one) => (
-            <span key={one.id}>
-              {` · ${one.id} `}
+            <span class="row" key={one.id}>
+              <Name of={one.id} />
               <HistoryState of={one} />
             </span>
           ))}
-        </p>
+        </div>
       )}
     </>
   );

@@ -10,6 +10,8 @@ import { bytes, num } from "../text/format";
 import { Button, Card, type Column, Command, confirm, cut, Dialog, Empty, Facts, List, Name, Notice, Page } from "../ui";
 import { DeclaredBadge } from "./declared";
 import { useEditor } from "./entry/editor";
+import { PausedBacklogs } from "./paused-backlogs";
+import { LongestQueues } from "./longest-queues";
 import { Snippet } from "./snippet";
 
 const REFRESH_MILLIS = 2_000;
@@ -28,6 +30,8 @@ export default function Queues() {
       about={words.about}
       actions={may("operator") && <Button href="/configuration?q=streams">{t().system.webhooksChange}</Button>}
     >
+      <PausedBacklogs />
+      <LongestQueues />
       <NamedQueues />
       <Streams />
     </Page>

@@ -13,6 +13,7 @@ import { type Editor, useEditor } from "./entry/editor";
 import { useTest } from "./entry/test";
 import { FailureActions } from "./failures";
 import { here } from "./here";
+import { PausedBacklogs } from "./paused-backlogs";
 import { Snippet } from "./snippet";
 
 const YAML = `webhooks:
@@ -42,6 +43,7 @@ export default function Webhooks() {
       about={words.webhooksAbout}
       actions={editor.add || (may("operator") && <Button href="/configuration?q=webhooks">{words.webhooksChange}</Button>)}
     >
+      <PausedBacklogs kind="webhook" />
       <Card flush>
         <List
           of={webhooks}
@@ -52,7 +54,7 @@ export default function Webhooks() {
             {
               key: "name",
               title: t().common.name,
-              width: "10rem",
+              width: "7.5rem",
               cell: (one) => (
                 <>
                   <A href={here("webhook", keyOf(one))}>
@@ -62,28 +64,30 @@ export default function Webhooks() {
                 </>
               ),
             },
-            { key: "state", title: t().common.state, width: "8rem", cell: (one) => <HowIs of={one} /> },
-            { key: "url", title: words.url, wide: true, cell: (one) => <Name of={one.url} mono /> },
+            { key: "state", title: t().common.state, width: "8.5rem", cell: (one) => <span class="wrapped"><HowIs of={one} /></span> },
             {
-              key: "events",
-              title: words.events,
+              key: "url",
+              title: words.url,
               wide: true,
-              cell: (one) => <span class="mono">{one.events.join(", ")}</span>,
+              cell: (one) => (
+                <div class="wrapped">
+                  <Name of={one.url} mono />
+                  <div class="quiet small">{cut(one.events.join(", "), 60)}</div>
+                </div>
+              ),
             },
             { key: "queued", title: words.queued, width: "6rem", end: true, wide: true, cell: (one) => num(one.queuedEvents) },
             { key: "sent", title: words.sent, width: "6rem", end: true, cell: (one) => num(one.sentEvents) },
-            { key: "retries", title: words.retries, width: "6rem", end: true, wide: true, cell: (one) => num(one.retries) },
             { key: "dropped", title: words.dropped, width: "6.5rem", end: true, wide: true, cell: (one) => num(dropped(one)) },
             {
               key: "error",
               title: words.lastError,
-              width: "14rem",
               wide: true,
               cell: (one) => (
-                <>
+                <span class="wrapped small">
                   <Ago of={one.lastErrorAt} />
                   {one.lastError && <span lang="en">: {cut(one.lastError, 120)}</span>}
-                </>
+                </span>
               ),
             },
           ]}

@@ -30,7 +30,7 @@ async function subjectOfField({ measurement, field, tags }: Choice): Promise<Ala
   const binary = !unit && (value === 0 || value === 1);
   return {
     owner: [measurement, ...tags.map((tag) => tag.slice(tag.indexOf(":") + 1))].join(" "),
-    entity: { name: field, value, unit, binary, deviceClass: "", history },
+    entity: { name: field, nameTerms: [], value, unit, binary, deviceClass: "", history },
     mayBeNumber: binary,
     stored: () => Promise.resolve(history),
   };

@@ -64,7 +64,7 @@ export function ChannelDialog({ of, taken, onSaved, onClose }: Props): JSX.Eleme
           <TextField
             key={field}
             label={labels[field] ?? ""}
-            hint={of?.type === body.type && (field === "secret" || body.type === "slack") && words.keepsSecret}
+            hint={of?.type === body.type && (field === "secret" || (field === "url" && !of.url)) && words.keepsSecret}
             type={field === "secret" ? "password" : "text"}
             autocomplete={field === "secret" ? "new-password" : "off"}
             value={body[field] ?? ""}

@@ -4,14 +4,16 @@ import { call } from "../../api/call";
 import type { RuleDefinition } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
-import { CheckField, Dialog, FormActions, Loading, Problem, SelectField, TextField, toast } from "../../ui";
+import { num } from "../../text/format";
+import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField, TextField, toast } from "../../ui";
 import { DeclaredWarning } from "../declared";
+import { usePausedBacklogs } from "../paused-backlogs";
 import { type AlarmDraft, definitionOf, type Draft, draftOf, secondsOf } from "./draft";
 import { DurationField, Entries, ListField, More, NumberField, type Part } from "./form-parts";
 import { ComputedFields, Conditions, PayloadLayout } from "./payload-form";
 import { namesIn, Preview, type Sample, usePreview } from "./preview";
 import { Republishing } from "./republish-form";
-import { allRules, allSinks, HISTORY, UnknownFields, useRetention, useStoredFields } from "./shared";
+import { allRules, allSinks, destinations, HISTORY, UnknownFields, useRetention, useStoredFields } from "./shared";
 import { ConditionFields } from "../home/alarm-form";
 import { ChannelChoice } from "../home/channels";
 
@@ -168,6 +170,7 @@ export function RuleEditor({
           )}
           <Alarms {...part} fields={[...new Set([...stored, ...earlier])]} />
         </div>
+        {!isNew && <PausedDestinations rule={name} saved={destinations(definition)} chosen={draft.to} />}
         {saving.failure && <Problem of={saving.failure} />}
         <FormActions
           onCancel={onClose}
@@ -216,6 +219,25 @@ function Destinations({ draft: { to, retention, summaryRetention, republish }, c
         />
       </div>
     </More>
+  );
+}
+
+/** Explains what happens to the messages of destinations that are not selected. */
+function PausedDestinations({ rule, saved, chosen }: { rule: string; saved: string[]; chosen: readonly string[] }) {
+  const words = t().telemetry;
+  const paused = usePausedBacklogs({ kind: "rule", name: rule }).data ?? [];
+  const notes = [
+    ...saved.filter((sink) => !chosen.includes(sink)).map(words.destinationRemoved),
+    ...paused.flatMap(({ destination, messages }) =>
+      destination && !chosen.includes(destination) ? words.destinationPaused(destination, num(messages)) : [],
+    ),
+  ];
+  return notes.length === 0 ? null : (
+    <Notice tone="warn">
+      {notes.map((note) => (
+        <p>{note}</p>
+      ))}
+    </Notice>
   );
 }
 

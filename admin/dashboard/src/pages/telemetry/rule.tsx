@@ -25,6 +25,7 @@ import {
   visible,
 } from "../../ui";
 import { DeclaredBadge, DeclaredWarning } from "../declared";
+import { PausedBacklogs } from "../paused-backlogs";
 import { useRates } from "../rates";
 import { FailedMessages, reasonName } from "../failures";
 import { PendingDeletions } from "./deletions";
@@ -82,6 +83,7 @@ export default function Rule({ name = "" }: Record<string, string>) {
   return (
     <Page title={cut(name)} back={{ href: "/rules", text: t().frame.pages.rules }} actions={actions}>
       <Unanswered of={rules} known={!!rules.data} />
+      <PausedBacklogs kind="rule" name={name} />
       {rules.data && !rule && <Empty icon={SearchX} title={words.noSuchRule} />}
       {rule && (
         <>

@@ -9,6 +9,7 @@ import { t } from "../../text";
 import { num, pace } from "../../text/format";
 import { A, Ago, Button, Card, cut, List, Name, Page, State } from "../../ui";
 import { DeclaredBadge } from "../declared";
+import { PausedBacklogs } from "../paused-backlogs";
 import { useRates } from "../rates";
 import { NEVER } from "./draft";
 import { RuleEditor } from "./editor";
@@ -44,6 +45,7 @@ export default function Rules() {
         )
       }
     >
+      <PausedBacklogs kind="rule" />
       <Card flush>
         <List
           of={rules}

@@ -7,7 +7,7 @@ import type { TelemetrySink } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { at } from "../../route";
 import { t } from "../../text";
-import { num, pace } from "../../text/format";
+import { bytes, calendarPeriod, num, pace } from "../../text/format";
 import {
   A,
   Badge,
@@ -23,6 +23,7 @@ import {
   Unanswered,
 } from "../../ui";
 import { DeclaredBadge, DeclaredWarning } from "../declared";
+import { PausedBacklogs } from "../paused-backlogs";
 import { useRates } from "../rates";
 import { BROKERS, Figures, LastError, TYPES } from "../connector";
 import { useTest } from "../entry/test";
@@ -54,6 +55,7 @@ export default function Sinks() {
       }
     >
       <Unanswered of={sinks} known={!!sinks.data} />
+      <PausedBacklogs kind="rule" />
       {sinks.data?.toSorted((one, other) => Number(other.failing) - Number(one.failing)).map((one) => (
         <Sink key={keyOf(one)} of={one} rate={pace(rateOf(one))} isNew={one.name === added} onChanged={sinks.refresh} />
       ))}
@@ -102,11 +104,14 @@ function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string;
     [words.rejected, num(of.failed)],
     [words.lost, num(of.lost)],
   ];
-  const [tone, state] = of.failing
-    ? (["bad", "failing"] as const)
-    : of.written > 0
-      ? (["good", "working"] as const)
-      : ([undefined, of.rules.length > 0 ? "waiting" : "unused"] as const);
+  const isPaused = of.rules.length === 0 && of.backlog > 0;
+  const [tone, state] = isPaused
+    ? (["warn", "paused"] as const)
+    : of.failing
+      ? (["bad", "failing"] as const)
+      : of.written > 0
+        ? (["good", "working"] as const)
+        : ([undefined, of.rules.length > 0 ? "waiting" : "unused"] as const);
   return (
     <Card
       title={
@@ -142,10 +147,13 @@ function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string;
                   {of.rules.map((rule) => (
                     <A href={at("/rules/:name", { name: rule })}>{rule}</A>
                   ))}
-                  {of.rules.length === 0 && words.unused}
-                  {of.rules.length === 0 && may("administrator") && <A href="/rules">{words.useSink}</A>}
+                  {of.rules.length === 0 && (isPaused ? words.sinkPaused : words.unused)}
+                  {of.rules.length === 0 && !isPaused && may("administrator") && <A href="/rules">{words.useSink}</A>}
                 </span>,
               ],
+              of.sizeBytes != null && [words.sizeOnDisk, bytes(of.sizeBytes)],
+              of.growthBytesPerDay != null && [words.growth, words.sizePerDay(bytes(of.growthBytesPerDay))],
+              !!of.diskFullAt && [words.diskFullAt, calendarPeriod(Date.parse(of.diskFullAt), "day")],
               isOutside && !!of.setIn && [words.setIn, <Name of={of.setIn} mono />],
             ]}
           />

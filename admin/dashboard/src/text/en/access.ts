@@ -336,6 +336,7 @@ export const access = {
       "PUT /users/{username}": "Updated a user",
       "DELETE /users/{username}": "Removed a user",
       "POST /bans": "Added a ban",
+      "DELETE /backlogs/{kind}/{name}": "Deleted a paused backlog",
       "DELETE /queues/{name}": "Deleted a queue",
       "PUT /boards/{name}": "Saved a board",
       "DELETE /boards/{name}": "Removed a board",

@@ -27,7 +27,7 @@ export const entries = {
   bridges: {
     add: "Add bridge",
     editText: "The bridge reconnects when you save.",
-    removeText: "The bridge disconnects, and its queued messages are deleted.",
+    removeText: "The bridge disconnects. Its queued messages are kept as a paused backlog.",
     hints: {
       url: "URL of the remote broker: mqtt://, mqtts://, ws:// or wss://.",
       topics: "“out” sends messages to the remote broker, and “in” receives messages from it.",
@@ -36,7 +36,8 @@ export const entries = {
   queues: {
     add: "Add queue",
     editText: "Changing the topic filter creates a new queue. The old queue remains until you delete it.",
-    removeText: "The queue is removed from the configuration. Its messages are kept until you delete the queue.",
+    removeText:
+      "The queue keeps its messages. Without consumers, it becomes a paused backlog and collects no new messages.",
     hints: {
       filter: "The queue stores QoS 1 and QoS 2 messages that match this filter.",
     },
@@ -44,15 +45,17 @@ export const entries = {
   streams: {
     add: "Add stream",
     editText: "Shortening the retention deletes older messages.",
-    removeText: "The stream and its messages are deleted.",
+    removeText: "The stream stops recording. Its messages are kept as a paused backlog.",
     hints: {
       retention: "How long messages remain available for replay.",
     },
   },
   webhooks: {
     add: "Add webhook",
-    editText: "Queued events are kept unless you rename the webhook.",
-    removeText: "Relais stops sending events to this service and discards queued events.",
+    editText:
+      "Waiting events are kept. If you rename the webhook, its QoS 1 and 2 messages stay in a paused backlog, and its other events are dropped.",
+    removeText:
+      "Relais stops sending to this service. Waiting QoS 1 and 2 messages are kept as a paused backlog. Other waiting events are dropped.",
     hints: {
       url: "“Test” sends a POST request with an empty event list.",
       topics: "Topic filters. They apply only to message.published events.",

@@ -74,48 +74,90 @@ export const messages = {
   reason: {
     "queue-full": [
       "Queue full",
-      "The queue of an offline or slow client was full. Relais dropped the oldest message, or refused the new one (limits.queue-messages, limits.queue-bytes, limits.queue-full).",
+      "A queue reached limits.queue-messages or limits.queue-bytes.",
+      "By default, a stored queue loses nothing acknowledged, because the publisher is refused. Acknowledged messages are lost for a clean session that falls too far behind, and with limits.queue-full: drop-oldest.",
+    ],
+    "no-room": [
+      "No room",
+      "A queue, a backlog or a stream holds four times the room that is left. Drain or delete it, or make room on the disk or in limits.store-bytes.",
+      "Nothing acknowledged was lost: Relais refused the new message.",
     ],
     "store-full": [
       "Store full",
       "The store has reached its limit: limits.store-bytes, or the limit of retained or delayed messages.",
+      "By default, Relais refuses the new message, and nothing acknowledged is lost. With limits.queue-full: drop-oldest, acknowledged messages are lost.",
     ],
-    "queue-deleted": ["Queue deleted", "An operator deleted a queue that still contained these messages."],
+    "queue-deleted": [
+      "Queue deleted",
+      "An operator deleted a queue that still contained these messages.",
+      "The messages were acknowledged, and are lost.",
+    ],
     "replay-behind": [
       "Replay too slow",
       "A stream deleted these messages before a replay reached them. Increase the stream’s retention or limits.stream-bytes.",
+      "The messages were acknowledged, and this replay missed them.",
     ],
     "tenant-full": [
       "Tenant quota exceeded",
-      "A tenant reached its stored-bytes limit. Relais dropped the oldest messages of an offline session, or refused the new message.",
+      "A tenant reached its stored-bytes limit.",
+      "By default, Relais refuses the new message or will, and nothing acknowledged is lost. With limits.tenant-eviction, offline sessions lose acknowledged messages.",
     ],
     "will-outdated": [
       "Outdated will",
       "After a node stopped, Relais delayed a retained will message so that its client could reconnect. Meanwhile, a newer retained message was published to the same topic.",
+      "Relais dropped only the will, and kept the newer message.",
     ],
     "not-recorded": [
       "Not recorded",
-      "QoS 0 messages arrived faster than the store could record them for a data rule. Subscribers still received them. Use QoS 1 if every point matters.",
+      "A data rule’s backlog was full, or the store could not record QoS 0 messages for a rule or a stream. Subscribers still received them. Use QoS 1 if every point matters.",
+      "Nothing acknowledged was lost: this affects only QoS 0.",
     ],
     "disk-full": [
       "Disk full",
       "The disk is nearly full (limits.disk-reserve-bytes). Relais stores no new messages until you free up space.",
+      "Nothing acknowledged was lost.",
     ],
-    expired: ["Expired", "The message expiry interval set by the publisher elapsed before delivery."],
-    "too-large": ["Too large", "The message is larger than the client accepts (its Maximum Packet Size)."],
+    expired: [
+      "Expired",
+      "The message expiry interval set by the publisher elapsed before delivery.",
+      "At QoS 1 and 2, the message was acknowledged, and is lost for this recipient.",
+    ],
+    "too-large": [
+      "Too large",
+      "The message exceeds the subscriber’s Maximum Packet Size, or the size of a cluster log entry.",
+      "In the first case, that subscriber missed a message that may have been acknowledged. In the second, the publisher was refused.",
+    ],
     "slow-consumer": [
       "Slow consumer",
       "QoS 0 messages arrived faster than the client could read them. Relais dropped the oldest message queued in memory.",
+      "QoS 1 and 2 deliveries are not affected.",
     ],
-    "not-authorized": ["Not authorized", "An access rule does not allow the subscriber to receive this message."],
-    "no-member": ["No group member", "The shared subscription had no remaining member that could receive the message."],
-    "node-behind": ["Node lagging", "Another cluster node was unreachable, or too slow to accept the message."],
+    "not-authorized": [
+      "Not authorized",
+      "An access rule does not allow the subscriber to receive this message.",
+      "At QoS 1 and 2, the message was acknowledged, and is lost for this recipient.",
+    ],
+    "no-member": [
+      "No group member",
+      "The shared subscription had no remaining member that could receive the message.",
+      "At QoS 1 and 2, the message was acknowledged, and is lost for this recipient.",
+    ],
+    "node-behind": [
+      "Node lagging",
+      "Another cluster node was unreachable, or too slow to accept the message.",
+      "Nothing acknowledged was lost: this affects only QoS 0.",
+    ],
     "session-ended": [
       "Session ended",
-      "The subscriber’s session ended, or the client reconnected, while the message was in flight.",
+      "The subscriber’s session expired, was deleted or was replaced while the message was waiting.",
+      "At QoS 1 and 2, the message was acknowledged, and is lost for this recipient.",
     ],
-    events: ["Events", "Client events ($events/…) occurred faster than Relais could publish them."],
-  } as Record<string, readonly [name: string, about: string]>,
+    events: [
+      "Events",
+      "Client events ($events/…) occurred faster than Relais could publish them.",
+      "No message from a client was lost.",
+    ],
+  } as Record<string, readonly [name: string, about: string, loss: string]>,
   records: "Records",
   recordsAbout:
     "A sample of up to 10 records per second for each reason. The node keeps the newest 256. The counts above include every message.",

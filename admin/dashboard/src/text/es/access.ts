@@ -333,6 +333,7 @@ export const access: typeof English = {
       "PUT /users/{username}": "Modificó un usuario",
       "DELETE /users/{username}": "Eliminó un usuario",
       "POST /bans": "Añadió un bloqueo",
+      "DELETE /backlogs/{kind}/{name}": "Eliminó una cola en pausa",
       "DELETE /queues/{name}": "Eliminó una cola",
       "PUT /boards/{name}": "Guardó un tablero",
       "DELETE /boards/{name}": "Eliminó un tablero",

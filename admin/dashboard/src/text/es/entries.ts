@@ -29,7 +29,7 @@ export const entries: typeof English = {
   bridges: {
     add: "Añadir puente",
     editText: "El puente se vuelve a conectar al guardar un cambio.",
-    removeText: "El puente se desconecta y se eliminan sus mensajes en espera.",
+    removeText: "El puente se desconecta. Sus mensajes en espera se conservan en una cola en pausa.",
     hints: {
       url: "URL del broker remoto: mqtt://, mqtts://, ws:// o wss://.",
       topics: "«out» envía mensajes al broker remoto; «in» los recibe de él.",
@@ -39,7 +39,8 @@ export const entries: typeof English = {
     add: "Añadir cola",
     editText:
       "Al cambiar el filtro de topic se crea una cola nueva. La cola anterior se conserva hasta que la elimine.",
-    removeText: "La cola se quita de la configuración. Sus mensajes se conservan hasta que elimine la cola.",
+    removeText:
+      "La cola conserva sus mensajes. Sin consumidores, queda en pausa y no recibe mensajes nuevos.",
     hints: {
       filter: "La cola guarda los mensajes QoS 1 y 2 que coinciden con este filtro.",
     },
@@ -47,15 +48,17 @@ export const entries: typeof English = {
   streams: {
     add: "Añadir flujo",
     editText: "Al reducir la retención se eliminan los mensajes más antiguos.",
-    removeText: "Se eliminan el flujo y sus mensajes.",
+    removeText: "El flujo deja de grabar. Sus mensajes se conservan en una cola en pausa.",
     hints: {
       retention: "Cuánto tiempo se puede volver a leer un mensaje.",
     },
   },
   webhooks: {
     add: "Añadir webhook",
-    editText: "Los eventos en cola se conservan, salvo que cambie el nombre del webhook.",
-    removeText: "Relais deja de enviar eventos a este servicio y descarta los que están en cola.",
+    editText:
+      "Los eventos en espera se conservan. Si cambia el nombre del webhook, sus mensajes QoS 1 y 2 quedan en una cola en pausa, y los demás eventos se descartan.",
+    removeText:
+      "Relais deja de enviar a este servicio. Los mensajes QoS 1 y 2 en espera se conservan en una cola en pausa. Los demás eventos en espera se descartan.",
     hints: {
       url: "«Probar» envía una petición POST con una lista de eventos vacía.",
       topics: "Filtros de topic. Solo se aplican a los eventos message.published.",

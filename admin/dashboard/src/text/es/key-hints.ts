@@ -46,7 +46,7 @@ export const keyHints: typeof French = {
     tenant: "Limita el webhook a los clientes y mensajes de este inquilino. Los filtros y las peticiones usan entonces sus propios nombres, sin el punto de montaje.",
     "batch-events": "Eventos por petición, de 1 a 10000.",
     "batch-time": "Tiempo de espera de más eventos antes de enviar un lote, hasta 1 minuto.",
-    "queue-events": "Eventos que pueden esperar, de 1 a 1000000, hasta 64 MiB. Relais descarta los demás y los cuenta.",
+    "queue-events": "Eventos en memoria, de 1 a 1000000, hasta 64 MiB. Los mensajes QoS 1 y 2 se guardan y no cuentan.",
     timeout: "Tiempo de espera de una respuesta, de 10 ms a 1 minuto.",
     attempts: "Intentos de enviar un lote antes de descartar sus eventos, hasta 100. 0: hasta lograrlo.",
     "retry-wait": "Espera antes del segundo intento, de 1 ms a 1 minuto. Se duplica con cada intento, hasta un minuto.",

@@ -74,52 +74,88 @@ export const messages: typeof English = {
   reason: {
     "queue-full": [
       "Cola llena",
-      "La cola de un cliente desconectado o lento estaba llena. Relais descartó el mensaje más antiguo o rechazó el nuevo (limits.queue-messages, limits.queue-bytes, limits.queue-full).",
+      "Una cola alcanzó limits.queue-messages o limits.queue-bytes.",
+      "Por defecto, una cola almacenada no pierde nada confirmado, porque se rechaza a quien publica. Se pierden mensajes confirmados en una sesión no persistente que se retrasa demasiado, y con limits.queue-full: drop-oldest.",
+    ],
+    "no-room": [
+      "Sin espacio",
+      "Una cola, unos mensajes pendientes o un flujo ocupan cuatro veces el espacio restante. Vacíelos o elimínelos, o libere espacio en el disco o en limits.store-bytes.",
+      "No se perdió nada confirmado: Relais rechazó el mensaje nuevo.",
     ],
     "store-full": [
       "Almacén lleno",
       "El almacén ha alcanzado su límite: limits.store-bytes, o el límite de mensajes retenidos o aplazados.",
+      "Por defecto, Relais rechaza el mensaje nuevo y no se pierde nada confirmado. Con limits.queue-full: drop-oldest, se pierden mensajes confirmados.",
     ],
-    "queue-deleted": ["Cola eliminada", "Un operador eliminó una cola en la que esperaban estos mensajes."],
+    "queue-deleted": [
+      "Cola eliminada",
+      "Un operador eliminó una cola en la que esperaban estos mensajes.",
+      "Los mensajes estaban confirmados y se han perdido.",
+    ],
     "replay-behind": [
       "Relectura demasiado lenta",
       "Un flujo eliminó estos mensajes antes de que una relectura los alcanzara. Aumente su retención o limits.stream-bytes.",
+      "Los mensajes estaban confirmados, y esta relectura no los recibió.",
     ],
     "tenant-full": [
       "Cuota del inquilino agotada",
-      "Un inquilino alcanzó su límite stored-bytes. Relais descartó los mensajes más antiguos de una sesión desconectada o rechazó el mensaje nuevo.",
+      "Un inquilino alcanzó su límite stored-bytes.",
+      "Por defecto, Relais rechaza el nuevo mensaje o testamento y no se pierde nada confirmado. Con limits.tenant-eviction, las sesiones desconectadas pierden mensajes confirmados.",
     ],
     "will-outdated": [
       "Testamento obsoleto",
       "Tras la parada de un nodo, Relais aplazó un testamento retenido para que su cliente pudiera reconectarse. Mientras tanto, se publicó un mensaje retenido más reciente en el mismo topic.",
+      "Relais solo descartó el testamento, y conservó el mensaje más reciente.",
     ],
     "not-recorded": [
       "No registrado",
-      "Llegaron mensajes QoS 0 demasiado rápido para que una regla de datos los registrara. Los suscriptores sí los recibieron. Use QoS 1 si cada punto importa.",
+      "La cola de una regla de datos estaba llena, o el almacén no pudo registrar mensajes QoS 0 para una regla o un flujo. Los suscriptores sí los recibieron. Use QoS 1 si cada punto importa.",
+      "No se perdió nada confirmado: solo afecta a QoS 0.",
     ],
     "disk-full": [
       "Disco lleno",
       "El disco está casi lleno (limits.disk-reserve-bytes). Relais no guarda más mensajes hasta que haya espacio.",
+      "No se perdió nada confirmado.",
     ],
     expired: [
       "Caducado",
       "El mensaje caducó antes de que el suscriptor lo recibiera. El plazo lo fijó quien lo publicó.",
+      "Con QoS 1 y 2, el mensaje estaba confirmado y se ha perdido para este destinatario.",
     ],
-    "too-large": ["Demasiado grande", "El mensaje es mayor de lo que acepta el cliente (su Maximum Packet Size)."],
+    "too-large": [
+      "Demasiado grande",
+      "El mensaje supera el Maximum Packet Size del suscriptor, o el tamaño de una entrada del registro del clúster.",
+      "En el primer caso, ese suscriptor no recibió un mensaje que podía estar confirmado. En el segundo, se rechazó a quien lo publicó.",
+    ],
     "slow-consumer": [
       "Consumidor lento",
       "Los mensajes QoS 0 llegaron más rápido de lo que el cliente los leía. Relais descartó el más antiguo de los que esperaban en memoria.",
+      "No afecta a las entregas con QoS 1 y 2.",
     ],
-    "not-authorized": ["No autorizado", "Una regla de acceso no permite que el suscriptor reciba este mensaje."],
-    "no-member": ["Sin miembros", "En la suscripción compartida no quedaba ningún miembro que pudiera recibir el mensaje."],
-    "node-behind": ["Nodo atrasado", "Otro nodo del clúster estaba inaccesible o era demasiado lento para aceptar el mensaje."],
+    "not-authorized": [
+      "No autorizado",
+      "Una regla de acceso no permite que el suscriptor reciba este mensaje.",
+      "Con QoS 1 y 2, el mensaje estaba confirmado y se ha perdido para este destinatario.",
+    ],
+    "no-member": [
+      "Sin miembros",
+      "En la suscripción compartida no quedaba ningún miembro que pudiera recibir el mensaje.",
+      "Con QoS 1 y 2, el mensaje estaba confirmado y se ha perdido para este destinatario.",
+    ],
+    "node-behind": [
+      "Nodo atrasado",
+      "Otro nodo del clúster estaba inaccesible o era demasiado lento para aceptar el mensaje.",
+      "No se perdió nada confirmado: solo afecta a QoS 0.",
+    ],
     "session-ended": [
       "Sesión terminada",
-      "La sesión del suscriptor terminó, o el cliente se reconectó, mientras el mensaje estaba en camino.",
+      "La sesión del suscriptor caducó, se eliminó o se sustituyó mientras el mensaje esperaba.",
+      "Con QoS 1 y 2, el mensaje estaba confirmado y se ha perdido para este destinatario.",
     ],
     events: [
       "Eventos",
       "Los eventos de clientes ($events/…) ocurrieron más rápido de lo que Relais podía publicarlos.",
+      "No se perdió ningún mensaje de un cliente.",
     ],
   },
   records: "Registros",

@@ -141,7 +141,7 @@ export const access: typeof English = {
       delivered: "Autorisé et distribué",
       queued: "Autorisé et mis en file pour les clients hors ligne",
       "no-subscriber": "Autorisé, mais aucun abonné",
-      dropped: "Autorisé, mais perdu",
+      dropped: "Autorisé, mais écarté",
       denied: "Refusé",
     },
     jsonAbout:
@@ -337,6 +337,7 @@ export const access: typeof English = {
       "PUT /users/{username}": "A modifié un utilisateur",
       "DELETE /users/{username}": "A supprimé un utilisateur",
       "POST /bans": "A ajouté une exclusion",
+      "DELETE /backlogs/{kind}/{name}": "A supprimé une file en pause",
       "DELETE /queues/{name}": "A supprimé une file",
       "PUT /boards/{name}": "A enregistré un tableau",
       "DELETE /boards/{name}": "A supprimé un tableau",

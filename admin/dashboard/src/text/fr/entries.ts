@@ -28,7 +28,7 @@ export const entries: typeof English = {
   bridges: {
     add: "Ajouter un pont",
     editText: "Le pont se reconnecte quand vous enregistrez une modification.",
-    removeText: "Le pont se déconnecte et ses messages en attente sont supprimés.",
+    removeText: "Le pont se déconnecte. Ses messages en attente sont conservés dans une file en pause.",
     hints: {
       url: "URL du broker distant : mqtt://, mqtts://, ws:// ou wss://.",
       topics: "« out » envoie les messages au broker distant, « in » les en reçoit.",
@@ -39,7 +39,7 @@ export const entries: typeof English = {
     editText:
       "Modifier le filtre de topic crée une nouvelle file. L’ancienne file est conservée jusqu’à sa suppression.",
     removeText:
-      "La file est retirée de la configuration. Ses messages sont conservés jusqu’à la suppression de la file.",
+      "La file conserve ses messages. Sans consommateur, elle est mise en pause et ne reçoit plus de nouveaux messages.",
     hints: {
       filter: "La file conserve les messages QoS 1 et 2 qui correspondent à ce filtre.",
     },
@@ -47,15 +47,17 @@ export const entries: typeof English = {
   streams: {
     add: "Ajouter un flux",
     editText: "Réduire la rétention supprime les messages plus anciens.",
-    removeText: "Le flux et ses messages sont supprimés.",
+    removeText: "Le flux cesse d’enregistrer. Ses messages sont conservés dans une file en pause.",
     hints: {
       retention: "Durée pendant laquelle un message peut être relu.",
     },
   },
   webhooks: {
     add: "Ajouter un webhook",
-    editText: "Les événements en attente sont conservés, sauf si vous renommez le webhook.",
-    removeText: "Relais cesse d’envoyer des événements à ce service et supprime ceux en attente.",
+    editText:
+      "Les événements en attente sont conservés. Si vous renommez le webhook, ses messages QoS 1 et 2 restent dans une file en pause, et ses autres événements sont supprimés.",
+    removeText:
+      "Relais cesse d’envoyer à ce service. Les messages QoS 1 et 2 en attente sont conservés dans une file en pause. Les autres événements en attente sont supprimés.",
     hints: {
       url: "« Tester » envoie une requête POST avec une liste d’événements vide.",
       topics: "Filtres de topic. Ils ne concernent que les événements message.published.",

@@ -29,7 +29,7 @@ export const frame: typeof English = {
     delayed: "Messages différés",
     queues: "Files et flux",
     slow: "Abonnés lents",
-    drops: "Messages perdus",
+    drops: "Messages écartés",
     alarms: "Alarmes",
     history: "Historique",
     rules: "Règles de données",

@@ -7,7 +7,7 @@ export const overview: typeof English = {
   healthUnknown: "En attente du nœud",
   messagesIn: "Messages reçus",
   messagesOut: "Messages envoyés",
-  dropped: "Perdus",
+  dropped: "Écartés",
   droppedNote: (total) => `${total} depuis le démarrage`,
   refusedMessages: "Messages refusés",
   refusedLogins: "Connexions refusées",

@@ -37,7 +37,7 @@ export const search: typeof English = {
     explain: "message manquant, qui reçoit, routage, diagnostic",
     traces: "débogage, paquets, tracer",
     slow: "lenteur, latence, retard",
-    drops: "perte, rejetés, file pleine, expirés",
+    drops: "perte, perdus, rejetés, file pleine, expirés",
     listeners: "port, certificat, écouteur, réseau",
     configuration: "paramètres, réglages, limites, recharger, variables d’environnement",
     rewrite: "réécrire, renommer des topics",

@@ -65,4 +65,3 @@ spec:
     {{- include "relais.labels" . | nindent 4 }}
   ports:
     - { name: peers, port: 7883, targetPort: peers }
-    - { name: log, port: 7983, targetPort: log }

@@ -127,7 +127,6 @@ spec:
             {{- end }}
             - { name: admin, containerPort: 18083 }
             - { name: peers, containerPort: 7883 }
-            - { name: log, containerPort: 7983 }
           # A node does not answer while it waits for the others or copies their data. It has a day for that.
           startupProbe:
             httpGet: { path: /health/live, port: admin, scheme: {{ $scheme }} }

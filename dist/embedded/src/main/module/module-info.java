@@ -1,6 +1,5 @@
 // The module is open because relais-rocksdb and the other optional jars use this module's internal
-// packages at run time. There is no `provides` clause for the built-in features, such as alarms,
-// because FeatureFactories loads them from the list in the resource released-features.txt.
+// packages at run time.
 
 /// An MQTT broker that runs inside a Java application.
 open module io.relais.embedded {
@@ -27,12 +26,17 @@ open module io.relais.embedded {
 
   exports io.relais.embedded;
 
-  uses io.relais.broker.MessageCopier;
+  uses io.relais.broker.tenant.MessageCopier;
   uses io.relais.node.FeatureFactory;
   uses io.relais.spi.Plugin;
 
-  provides io.relais.broker.MessageCopier with
+  provides io.relais.broker.tenant.MessageCopier with
       io.relais.features.sparkplug.BirthCertificates;
+  provides io.relais.node.FeatureFactory with
+      io.relais.features.alarms.AlarmsFeature.Factory,
+      io.relais.features.connectors.ConnectorsFeature.Factory,
+      io.relais.features.telemetry.TelemetryFeature.Factory,
+      io.relais.features.webhooks.WebhooksFeature.Factory;
   provides io.relais.spi.toolkit.Toolkit with
       io.relais.node.NodeToolkit;
 }

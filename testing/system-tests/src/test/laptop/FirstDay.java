@@ -78,7 +78,7 @@ final class FirstDay {
   }
 
   private void followTheReadme() throws Exception {
-    expect(0, "--version", "relais 1.");
+    expect(0, "--version", "relais 2.");
     expect(0, "doctor", "port 1883 is free");
     expect(2, "start --set store=nowhere", "store");
     Running node = startNode("--lan");

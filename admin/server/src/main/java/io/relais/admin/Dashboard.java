@@ -3,6 +3,7 @@ package io.relais.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
+import io.relais.formats.Sha256;
 import io.relais.rest.ApiRouter;
 import io.relais.rest.http.Exchange;
 import io.relais.rest.http.WebServer;
@@ -13,8 +14,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -115,12 +114,8 @@ final class Dashboard implements WebServer.Handler {
   /// @param tag the value of `ETag`
   private record FileContent(byte[] bytes, String tag) {
     static FileContent of(byte[] bytes) {
-      try {
-        byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-        return new FileContent(bytes, '"' + HexFormat.of().formatHex(hash, 0, TAG_BYTES) + '"');
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("each JDK has SHA-256", e);
-      }
+      String tag = HexFormat.of().formatHex(Sha256.of(bytes), 0, TAG_BYTES);
+      return new FileContent(bytes, '"' + tag + '"');
     }
   }
 

@@ -2,8 +2,8 @@ package io.relais.admin;
 
 import io.relais.broker.access.AddressRange;
 import io.relais.broker.access.Forwarding;
+import io.relais.node.config.AdminConfiguration;
 import io.relais.rest.http.Exchange;
-import io.relais.server.config.AdminConfiguration;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

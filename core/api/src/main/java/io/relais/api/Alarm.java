@@ -66,23 +66,6 @@ public record Alarm(
         null, null, null);
   }
 
-  /// Creates an alarm with `clientId`, `node`, `watch`, `acknowledgedBy` and `mutedUntil` set to
-  /// null, for programs written for earlier releases.
-  public Alarm(
-      String id,
-      String name,
-      @Nullable String subject,
-      AlarmSeverity severity,
-      String message,
-      double value,
-      double threshold,
-      Instant raisedAt,
-      @Nullable Instant clearedAt) {
-    this(
-        id, name, subject, null, severity, message, value, threshold, raisedAt, clearedAt, null,
-        null, null, null);
-  }
-
   /// The cause of an alarm on recorded values: an alarm condition of a data rule
   /// ([RuleDefinition]), and the time series that meets the condition.
   ///

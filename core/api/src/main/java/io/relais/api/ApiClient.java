@@ -350,21 +350,12 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// Returns the status of the passwords, tokens and private keys that the node stores encrypted. A
-  /// node older than 1.1.0 lacks this endpoint. For such a node, the result lists no secrets, and
-  /// `keyInBackups` is true, because its backups need no separate encryption key.
+  /// Returns the status of the passwords, tokens and private keys that the node stores encrypted.
   ///
   /// @throws ApiFailure If the node responds with an error.
   /// @throws IOException If the node cannot be reached.
   public StoredSecrets storedSecrets() throws IOException {
-    try {
-      return call("GET", "/api/v1/store/secrets", null, StoredSecrets.class);
-    } catch (ApiFailure e) {
-      if (e.problem() == null || e.problem().status() != 404) {
-        throw e;
-      }
-      return new StoredSecrets(false, true, List.of());
-    }
+    return call("GET", "/api/v1/store/secrets", null, StoredSecrets.class);
   }
 
   /// Sends a GET request, and saves the response to a file, like

@@ -32,24 +32,14 @@ public record BoardValues(Board board, List<Tile> tiles) {
   /// @param sparkline The points of the small trend chart on a value tile. They cover up to the
   ///   last day, as `[epochMillis, value]` pairs, oldest first. Null if the tile has no sparkline,
   ///   or the request has `curves=false`.
-  /// @param live The status of the tile's value, and details of its device. Null only in responses
-  ///   from earlier releases.
+  /// @param live The status of the tile's value, and details of its device.
   public record Tile(
       List<LatestValues> latest,
       List<Curves> curves,
       List<String> alarms,
       @Nullable String problem,
       @JsonInclude(NON_NULL) @Nullable List<List<Object>> sparkline,
-      @JsonInclude(NON_NULL) @Nullable Live live) {
-    /// Creates tile data with `sparkline` and `live` set to null.
-    public Tile(
-        List<LatestValues> latest,
-        List<Curves> curves,
-        List<String> alarms,
-        @Nullable String problem) {
-      this(latest, curves, alarms, problem, null, null);
-    }
-  }
+      Live live) {}
 
   /// The current state of a tile on a board. It contains the status of the tile's value. If the
   /// tile shows an entity (a value or control) of a [DiscoveredDevice], it also contains the

@@ -18,9 +18,4 @@ public record Certificate(
     String issuer,
     List<String> names,
     Instant expiresAt,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant validFrom) {
-  /// Creates a certificate whose validity period has already begun.
-  public Certificate(String subject, String issuer, List<String> names, Instant expiresAt) {
-    this(subject, issuer, names, expiresAt, null);
-  }
-}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant validFrom) {}

@@ -64,7 +64,7 @@ public record Channel(
     @JsonInclude(NON_NULL) @Nullable String language,
     @JsonInclude(NON_NULL) @Nullable String dashboardUrl) {
   /// Creates a channel with `ca`, `certificate`, `certificateKey`, `ehloName`, `language` and
-  /// `dashboardUrl` set to null, for programs written for earlier releases.
+  /// `dashboardUrl` set to null.
   public Channel(
       @Nullable String name,
       Kind type,

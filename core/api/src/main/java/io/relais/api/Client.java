@@ -47,40 +47,4 @@ public record Client(
     @Nullable Instant connectedAt,
     boolean persistent,
     double messagesPerSecond,
-    double bytesPerSecond) {
-  /// Creates a client with `messagesPerSecond` and `bytesPerSecond` set to 0, for programs written
-  /// for earlier releases.
-  public Client(
-      String clientId,
-      @Nullable String username,
-      @Nullable String address,
-      @Nullable String protocol,
-      boolean connected,
-      @Nullable String node,
-      int keepAliveSeconds,
-      @Nullable Long sessionExpirySeconds,
-      int subscriptions,
-      long queuedMessages,
-      int inFlightMessages,
-      @Nullable String listener,
-      @Nullable Instant connectedAt,
-      boolean persistent) {
-    this(
-        clientId,
-        username,
-        address,
-        protocol,
-        connected,
-        node,
-        keepAliveSeconds,
-        sessionExpirySeconds,
-        subscriptions,
-        queuedMessages,
-        inFlightMessages,
-        listener,
-        connectedAt,
-        persistent,
-        0,
-        0);
-  }
-}
+    double bytesPerSecond) {}

@@ -58,43 +58,4 @@ public record ConfigurationKey(
     boolean settable,
     @Nullable String whyNot,
     boolean secret,
-    String meaning) {
-  /// Creates a setting whose `setBy` is `administrator` if it is settable and otherwise `file`, for
-  /// programs written for earlier releases.
-  public ConfigurationKey(
-      String key,
-      @Nullable String value,
-      @Nullable String pending,
-      String origin,
-      @Nullable String where,
-      @Nullable String file,
-      @Nullable Integer line,
-      @Nullable String list,
-      String type,
-      @Nullable String unit,
-      @Nullable String standard,
-      String effect,
-      boolean settable,
-      @Nullable String whyNot,
-      boolean secret,
-      String meaning) {
-    this(
-        key,
-        value,
-        pending,
-        origin,
-        where,
-        file,
-        line,
-        list,
-        type,
-        unit,
-        standard,
-        effect,
-        settable ? "administrator" : "file",
-        settable,
-        whyNot,
-        secret,
-        meaning);
-  }
-}
+    String meaning) {}

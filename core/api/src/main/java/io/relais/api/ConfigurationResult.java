@@ -1,7 +1,5 @@
 package io.relais.api;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,24 +22,4 @@ public record ConfigurationResult(
     List<ConfigurationChange> changes,
     List<String> restart,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing,
-    List<String> warnings) {
-  public ConfigurationResult {
-    warnings = requireNonNullElse(warnings, List.of()); // null in responses from earlier releases
-  }
-
-  /// Creates a result without warnings, for programs written for earlier releases.
-  public ConfigurationResult(
-      @Nullable Long revision,
-      List<ConfigurationChange> changes,
-      List<String> restart,
-      @Nullable List<String> missing) {
-    this(revision, changes, restart, missing, List.of());
-  }
-
-  /// Creates a result with `missing` set to null and an empty list of `warnings`, for programs
-  /// written for earlier releases.
-  public ConfigurationResult(
-      @Nullable Long revision, List<ConfigurationChange> changes, List<String> restart) {
-    this(revision, changes, restart, null);
-  }
-}
+    List<String> warnings) {}

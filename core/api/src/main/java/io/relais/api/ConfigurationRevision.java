@@ -12,8 +12,9 @@ import tools.jackson.databind.JsonNode;
 ///
 /// @param number The revision number, counted from 1.
 /// @param at When the change was made.
-/// @param by Who made the change: an account name, or `key NAME` for an API key.
-/// @param address The network address that the request came from.
+/// @param by Who made the change: an account name, `key NAME` for an API key, or `upgrade` if
+///   Relais stored a setting when it was upgraded.
+/// @param address The network address that the request came from. Empty for an upgrade.
 /// @param reverted The number of the revision whose values this revision restored, or 0 if it reset
 ///   all changes made through the API. Null if this revision is not a revert.
 /// @param changes The settings that changed, with their old and new values. After 500 settings, a

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param gaps The periods within the queried time range for which the responding node's history is
 ///   incomplete, because it did not store all messages that arrived then.
 /// @param aggregate The aggregate function of the query: `mean`, `time-weighted-mean`, `min`,
-///   `max`, `last`, `count`, `sum`, `increase`, `p1` to `p99`, `changes` or `none`. Null only in
-///   responses from earlier releases.
+///   `max`, `last`, `count`, `sum`, `increase`, `p1` to `p99`, `changes` or `none`.
 /// @param warning Why points may be missing from this result, for example because the node is still
 ///   copying the history. Null if no such reason is known.
 public record Curves(
@@ -32,32 +31,8 @@ public record Curves(
     Instant upTo,
     boolean truncated,
     List<Gap> gaps,
-    @Nullable String aggregate,
+    String aggregate,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {
-  /// Creates a result without a warning.
-  public Curves(
-      List<Curve> series,
-      Instant from,
-      Instant to,
-      long stepMillis,
-      Instant upTo,
-      boolean truncated,
-      List<Gap> gaps,
-      @Nullable String aggregate) {
-    this(series, from, to, stepMillis, upTo, truncated, gaps, aggregate, null);
-  }
-
-  /// Creates a result with `aggregate` set to null, for programs written for earlier releases.
-  public Curves(
-      List<Curve> series,
-      Instant from,
-      Instant to,
-      long stepMillis,
-      Instant upTo,
-      boolean truncated,
-      List<Gap> gaps) {
-    this(series, from, to, stepMillis, upTo, truncated, gaps, null);
-  }
 
   /// The values of one series over time.
   ///

@@ -25,11 +25,6 @@ public record DeviceControl(
     boolean confirmed,
     List<String> sharedWith,
     @JsonInclude(NON_NULL) @Nullable Input input) {
-  /// Creates a control with `input` set to null, for programs written for earlier releases.
-  public DeviceControl(
-      List<Sent> commands, String fingerprint, boolean confirmed, List<String> sharedWith) {
-    this(commands, fingerprint, confirmed, sharedWith, null);
-  }
 
   /// The values that a control accepts.
   ///
@@ -93,11 +88,5 @@ public record DeviceControl(
       Action action,
       @Nullable Integer level,
       @Nullable String confirm,
-      @JsonInclude(NON_NULL) @Nullable String value) {
-    /// Creates a request with `value` set to null, for programs written for earlier releases.
-    public Request(
-        String entity, Action action, @Nullable Integer level, @Nullable String confirm) {
-      this(entity, action, level, confirm, null);
-    }
-  }
+      @JsonInclude(NON_NULL) @Nullable String value) {}
 }

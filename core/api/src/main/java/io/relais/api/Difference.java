@@ -1,7 +1,5 @@
 package io.relais.api;
 
-import static java.util.Objects.requireNonNullElse;
-
 import java.util.List;
 
 /// The changes that make a node or cluster match a declaration, which is the desired set of users,
@@ -22,15 +20,6 @@ public record Difference(
     List<String> restart,
     String fingerprint,
     List<String> warnings) {
-  public Difference {
-    warnings = requireNonNullElse(warnings, List.of()); // null in responses from earlier releases
-  }
-
-  /// Creates a difference without warnings, for programs written for earlier releases.
-  public Difference(List<Change> changes, int adopted, List<String> restart, String fingerprint) {
-    this(changes, adopted, restart, fingerprint, List.of());
-  }
-
   /// The change to one entry, such as a user or a setting, that is needed to match a declaration
   /// (the desired configuration that `relais ctl apply` reads from YAML files).
   ///

@@ -31,17 +31,14 @@ import tools.jackson.databind.JsonNode;
 /// @param announcedName The name that the device announces. Null if it is the same as `name`.
 /// @param room The room that an operator has chosen, or else the room that the device suggests.
 ///   Null if the device has no room.
-/// @param hidden Whether an operator has hidden the device. Null only in responses from earlier
-///   releases.
+/// @param hidden Whether an operator has hidden the device.
 /// @param status The overall status of the device. This is the most urgent problem among its main
 ///   entities (those that are not `minor`), or a hazard that any entity reports. If there is no
-///   such problem, the status follows from `availability`. Null only in responses from earlier
-///   releases.
+///   such problem, the status follows from `availability`.
 /// @param problem Why the device's availability cannot be read, or which recorded values it no
 ///   longer announces. Null if there is no problem, or the caller lacks the `operator` role or the
 ///   `subscribe:read` scope.
-/// @param batteryLow Whether the device reports a low battery, or a charge of 20% or less. Null
-///   only in responses from earlier releases.
+/// @param batteryLow Whether the device reports a low battery, or a charge of 20% or less.
 public record DiscoveredDevice(
     String id,
     String name,
@@ -55,76 +52,10 @@ public record DiscoveredDevice(
     List<Entity> entities,
     @JsonInclude(NON_NULL) @Nullable String announcedName,
     @JsonInclude(NON_NULL) @Nullable String room,
-    @JsonInclude(NON_NULL) @Nullable Boolean hidden,
-    @JsonInclude(NON_NULL) @Nullable ValueStatus status,
+    boolean hidden,
+    ValueStatus status,
     @JsonInclude(NON_NULL) @Nullable String problem,
-    @JsonInclude(NON_NULL) @Nullable Boolean batteryLow) {
-  /// Creates a device with `batteryLow` set to null, for programs written for earlier releases.
-  public DiscoveredDevice(
-      String id,
-      String name,
-      String model,
-      Availability availability,
-      @Nullable Instant lastSeen,
-      boolean silentSinceStart,
-      @Nullable String clientId,
-      boolean ghost,
-      boolean detached,
-      List<Entity> entities,
-      @Nullable String announcedName,
-      @Nullable String room,
-      @Nullable Boolean hidden,
-      @Nullable ValueStatus status,
-      @Nullable String problem) {
-    this(
-        id,
-        name,
-        model,
-        availability,
-        lastSeen,
-        silentSinceStart,
-        clientId,
-        ghost,
-        detached,
-        entities,
-        announcedName,
-        room,
-        hidden,
-        status,
-        problem,
-        null);
-  }
-
-  /// Creates a device in which all components after `entities` are null, for programs written for
-  /// earlier releases.
-  public DiscoveredDevice(
-      String id,
-      String name,
-      String model,
-      Availability availability,
-      @Nullable Instant lastSeen,
-      boolean silentSinceStart,
-      @Nullable String clientId,
-      boolean ghost,
-      boolean detached,
-      List<Entity> entities) {
-    this(
-        id,
-        name,
-        model,
-        availability,
-        lastSeen,
-        silentSinceStart,
-        clientId,
-        ghost,
-        detached,
-        entities,
-        null,
-        null,
-        null,
-        null,
-        null);
-  }
+    boolean batteryLow) {
 
   /// Whether a discovered device is online, judging by its availability topics and recent messages.
   public enum Availability {
@@ -162,20 +93,17 @@ public record DiscoveredDevice(
   ///   caller lacks the `operator` role or the `subscribe:read` scope.
   /// @param history The measurement, field and tags under which a data rule ([RuleDefinition])
   ///   records the value in the history. Null if no rule records it.
-  /// @param id The entity ID, which is unique within the device. Null only in responses from
-  ///   earlier releases.
+  /// @param id The entity ID, which is unique within the device.
   /// @param status Whether the value is current or needs attention, for example because it is stale
-  ///   or its device is offline. Null only in responses from earlier releases.
+  ///   or its device is offline.
   /// @param updatedAt When the value last arrived. Null if no value has arrived.
   /// @param problem Why the entity has no value, or why its commands cannot be used. Null if there
   ///   is no problem, or the explanation could reveal a payload that the caller may not see.
-  /// @param alarms The titles of the active alarms on the value. Null only in responses from
-  ///   earlier releases.
+  /// @param alarms The titles of the active alarms on the value.
   /// @param control The commands that the entity accepts. Null if it has no usable commands, or the
   ///   caller lacks the `operator` role or the `publish:write` scope.
   /// @param nameTerms The English terms in `name` that Relais chose, such as `Switch` in `Switch
   ///   2`. A user interface may translate these terms. The rest of the name comes from the device.
-  ///   Null only in responses from earlier releases.
   /// @param stateClass The Home Assistant state class, such as `total_increasing` for a meter. Null
   ///   if the device announces no state class.
   public record Entity(
@@ -189,84 +117,12 @@ public record DiscoveredDevice(
       boolean recordable,
       @Nullable JsonNode value,
       @Nullable StoredField history,
-      @JsonInclude(NON_NULL) @Nullable String id,
-      @JsonInclude(NON_NULL) @Nullable ValueStatus status,
+      String id,
+      ValueStatus status,
       @JsonInclude(NON_NULL) @Nullable Instant updatedAt,
       @JsonInclude(NON_NULL) @Nullable String problem,
-      @JsonInclude(NON_NULL) @Nullable List<String> alarms,
+      List<String> alarms,
       @JsonInclude(NON_NULL) @Nullable DeviceControl control,
-      @JsonInclude(NON_NULL) @Nullable List<String> nameTerms,
-      @JsonInclude(NON_NULL) @Nullable String stateClass) {
-    /// Creates an entity with `nameTerms` and `stateClass` set to null, for programs written for
-    /// earlier releases.
-    public Entity(
-        String name,
-        String topic,
-        @Nullable String unit,
-        String deviceClass,
-        boolean minor,
-        boolean binary,
-        boolean readable,
-        boolean recordable,
-        @Nullable JsonNode value,
-        @Nullable StoredField history,
-        @Nullable String id,
-        @Nullable ValueStatus status,
-        @Nullable Instant updatedAt,
-        @Nullable String problem,
-        @Nullable List<String> alarms,
-        @Nullable DeviceControl control) {
-      this(
-          name,
-          topic,
-          unit,
-          deviceClass,
-          minor,
-          binary,
-          readable,
-          recordable,
-          value,
-          history,
-          id,
-          status,
-          updatedAt,
-          problem,
-          alarms,
-          control,
-          null,
-          null);
-    }
-
-    /// Creates an entity in which all components after `history` are null, for programs written for
-    /// earlier releases.
-    public Entity(
-        String name,
-        String topic,
-        @Nullable String unit,
-        String deviceClass,
-        boolean minor,
-        boolean binary,
-        boolean readable,
-        boolean recordable,
-        @Nullable JsonNode value,
-        @Nullable StoredField history) {
-      this(
-          name,
-          topic,
-          unit,
-          deviceClass,
-          minor,
-          binary,
-          readable,
-          recordable,
-          value,
-          history,
-          null,
-          null,
-          null,
-          null,
-          null,
-          null);
-    }
-  }
+      List<String> nameTerms,
+      @JsonInclude(NON_NULL) @Nullable String stateClass) {}
 }

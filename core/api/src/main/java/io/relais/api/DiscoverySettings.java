@@ -30,16 +30,6 @@ public record DiscoverySettings(
     List<String> proposed,
     @Nullable String problem,
     @JsonInclude(NON_NULL) @Nullable List<String> sinks) {
-  /// Creates settings with `sinks` set to null, which means that the recorded values go only to the
-  /// history.
-  public DiscoverySettings(
-      String prefix,
-      List<String> ignored,
-      List<String> history,
-      List<String> proposed,
-      @Nullable String problem) {
-    this(prefix, ignored, history, proposed, problem, null);
-  }
 
   /// A request to replace the patterns that exclude devices from discovery. Accepted by `PUT
   /// /api/v1/discovery/ignored`.
@@ -58,13 +48,7 @@ public record DiscoverySettings(
   /// @param sinks The names of the sinks (external destinations, such as InfluxDB or Kafka) that
   ///   also receive the recorded values. If null or omitted, the sinks are unchanged.
   public record Recorded(
-      List<String> filters, @JsonInclude(NON_NULL) @Nullable List<String> sinks) {
-    /// Creates a request with `sinks` set to null, which leaves the destinations of the recorded
-    /// values unchanged.
-    public Recorded(List<String> filters) {
-      this(filters, null);
-    }
-  }
+      List<String> filters, @JsonInclude(NON_NULL) @Nullable List<String> sinks) {}
 
   /// The result of removing several discovered devices. Returned by `DELETE
   /// /api/v1/discovery/devices`.

@@ -30,16 +30,4 @@ public record Drop(
     @Nullable String publisher,
     int qos,
     int payloadBytes,
-    String node) {
-  /// Creates a record with an empty ID and node name, for programs written for earlier releases.
-  public Drop(
-      Instant time,
-      String reason,
-      String topic,
-      @Nullable String clientId,
-      @Nullable String publisher,
-      int qos,
-      int payloadBytes) {
-    this("", time, reason, topic, clientId, publisher, qos, payloadBytes, "");
-  }
-}
+    String node) {}

@@ -5,7 +5,8 @@ package io.relais.api;
 ///
 /// @param reason Why the messages were dropped: `disk-full`, `events` (too many `$events` messages
 ///   were waiting), `expired`, `no-member` (a shared subscription had no member to receive the
-///   message), `node-behind` (another cluster node could not accept the message), `not-authorized`,
+///   message), `no-room` (a queue, a backlog or a stream holds four times the room that is left),
+///   `node-behind` (another cluster node could not accept the message), `not-authorized`,
 ///   `not-recorded` (the message was delivered, but could not be stored for a data rule or a replay
 ///   stream), `queue-deleted`, `queue-full`, `replay-behind` (the message was deleted before a
 ///   `$replay` subscriber reached it), `session-ended`, `slow-consumer`, `store-full`,

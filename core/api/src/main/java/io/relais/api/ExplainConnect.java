@@ -16,10 +16,4 @@ public record ExplainConnect(
     @Nullable String clientId,
     @Nullable String username,
     @Nullable String address,
-    @Nullable String listener) {
-  /// Creates a request without an address, for programs written for earlier releases.
-  public ExplainConnect(
-      @Nullable String clientId, @Nullable String username, @Nullable String listener) {
-    this(clientId, username, null, listener);
-  }
-}
+    @Nullable String listener) {}

@@ -24,14 +24,4 @@ public record ExplainSubscribe(
     @Nullable String address,
     @Nullable String filter,
     @Nullable Integer qos,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String listener) {
-  /// Creates a request with `listener` set to null.
-  public ExplainSubscribe(
-      @Nullable String clientId,
-      @Nullable String username,
-      @Nullable String address,
-      @Nullable String filter,
-      @Nullable Integer qos) {
-    this(clientId, username, address, filter, qos, null);
-  }
-}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String listener) {}

@@ -16,9 +16,4 @@ import org.jspecify.annotations.Nullable;
 public record FirstPassword(
     boolean known,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean expired,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String singleSignOn) {
-  /// Creates a response with `expired` and `singleSignOn` set to null.
-  public FirstPassword(boolean known) {
-    this(known, null, null);
-  }
-}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String singleSignOn) {}

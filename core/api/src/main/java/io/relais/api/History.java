@@ -21,12 +21,6 @@ public record History(
     series = List.copyOf(series);
   }
 
-  /// Creates a result with `missing` set to null, which means that all cluster nodes responded, for
-  /// programs written for earlier releases.
-  public History(int stepSeconds, List<Series> series) {
-    this(stepSeconds, series, null);
-  }
-
   /// The past values of one metric.
   ///
   /// @param name The name of the counter or gauge, such as `messagesReceived`.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rejected The number of points that the history rejected during the import because it
 ///   reached a limit. The count covers the whole measurement that the file is imported into, so it
 ///   can include points from live MQTT messages. Always 0 for a dry run.
-/// @param reading How Relais interpreted the file. Null only in responses from earlier releases.
+/// @param reading How Relais interpreted the file.
 /// @param skipped The number of points that are skipped, wholly or in part, because the history
 ///   keeps only a 15-minute summary (aggregated values) for their series and time, and so cannot
 ///   tell whether they are new.
@@ -26,27 +26,10 @@ import org.jspecify.annotations.Nullable;
 public record HistoryImport(
     long points,
     long rejected,
-    @Nullable Reading reading,
+    Reading reading,
     long skipped,
     long summarized,
     @JsonInclude(NON_NULL) @Nullable List<RefusedLine> refusedLines) {
-  /// Creates a result with `refusedLines` set to null.
-  public HistoryImport(
-      long points, long rejected, @Nullable Reading reading, long skipped, long summarized) {
-    this(points, rejected, reading, skipped, summarized, null);
-  }
-
-  /// Creates a result with `skipped` and `summarized` set to 0, for programs written for earlier
-  /// releases.
-  public HistoryImport(long points, long rejected, @Nullable Reading reading) {
-    this(points, rejected, reading, 0, 0);
-  }
-
-  /// Creates a result with `reading` set to null, and `skipped` and `summarized` set to 0, for
-  /// programs written for earlier releases.
-  public HistoryImport(long points, long rejected) {
-    this(points, rejected, null);
-  }
 
   /// A line of an imported file that a database cannot store.
   ///

@@ -23,11 +23,4 @@ public record InFlightMessage(
     String state,
     @Nullable String topic,
     int payloadBytes,
-    boolean stuck) {
-  /// Creates a message with `payloadBytes` set to 0 and `stuck` (whether its acknowledgement is
-  /// overdue) set to false, for programs written for earlier releases.
-  public InFlightMessage(
-      long sequence, int packetId, int qos, String state, @Nullable String topic) {
-    this(sequence, packetId, qos, state, topic, 0, false);
-  }
-}
+    boolean stuck) {}

@@ -36,18 +36,6 @@ public record Key(
     @Nullable List<String> scopes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant lastUsedAt,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String createdBy) {
-  /// Creates an API key with `createdBy` set to null, for programs written for earlier releases.
-  public Key(
-      @Nullable String id,
-      @Nullable String name,
-      @Nullable Role role,
-      @Nullable String key,
-      @Nullable Instant createdAt,
-      @Nullable Instant expiresAt,
-      @Nullable List<String> scopes,
-      @Nullable Instant lastUsedAt) {
-    this(id, name, role, key, createdAt, expiresAt, scopes, lastUsedAt, null);
-  }
 
   /// Creates an API key with `lastUsedAt` and `createdBy` set to null.
   public Key(
@@ -58,7 +46,7 @@ public record Key(
       @Nullable Instant createdAt,
       @Nullable Instant expiresAt,
       @Nullable List<String> scopes) {
-    this(id, name, role, key, createdAt, expiresAt, scopes, null);
+    this(id, name, role, key, createdAt, expiresAt, scopes, null, null);
   }
 
   /// Returns a string with only the ID and the role, so that logs never contain the secret.

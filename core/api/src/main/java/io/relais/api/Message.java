@@ -33,23 +33,4 @@ public record Message(
     @Nullable String clientId,
     @JsonInclude(NON_NULL) @Nullable String decoded,
     @JsonInclude(NON_NULL) @Nullable String format,
-    @JsonInclude(NON_NULL) PublishRequest.@Nullable Properties properties) {
-  /// Creates a message without a decoded payload and without properties.
-  public Message(
-      String topic,
-      String payload,
-      Encoding encoding,
-      int qos,
-      boolean retain,
-      Instant time,
-      @Nullable String clientId) {
-    this(topic, payload, encoding, qos, retain, time, clientId, null, null, null);
-  }
-
-  /// Creates a message with `clientId`, `decoded`, `format` and `properties` set to null, for
-  /// programs written for earlier releases.
-  public Message(
-      String topic, String payload, Encoding encoding, int qos, boolean retain, Instant time) {
-    this(topic, payload, encoding, qos, retain, time, null, null, null, null);
-  }
-}
+    @JsonInclude(NON_NULL) PublishRequest.@Nullable Properties properties) {}

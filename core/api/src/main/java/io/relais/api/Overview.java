@@ -35,16 +35,4 @@ public record Overview(
     gauges = Collections.unmodifiableMap(gauges);
     rates = Collections.unmodifiableMap(rates);
   }
-
-  /// Creates a snapshot with `missing` set to null, which means that all cluster nodes responded,
-  /// for programs written for earlier releases.
-  public Overview(
-      Instant time,
-      String node,
-      long uptimeSeconds,
-      Map<String, Long> counters,
-      Map<String, Double> gauges,
-      Map<String, Double> rates) {
-    this(time, node, uptimeSeconds, counters, gauges, rates, null);
-  }
 }

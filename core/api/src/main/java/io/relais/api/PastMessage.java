@@ -34,21 +34,6 @@ public record PastMessage(
     @Nullable List<Step> steps,
     String node) {
 
-  /// Creates a message whose `node` is empty, for programs written for earlier releases.
-  public PastMessage(
-      String id,
-      Instant time,
-      @Nullable String clientId,
-      String topic,
-      int qos,
-      boolean retain,
-      @Nullable Integer packetId,
-      int payloadBytes,
-      String outcome,
-      @Nullable List<Step> steps) {
-    this(id, time, clientId, topic, qos, retain, packetId, payloadBytes, outcome, steps, "");
-  }
-
   /// One step in the processing of a message.
   ///
   /// @param afterMicroseconds The time since the message arrived, in microseconds.

@@ -1,7 +1,6 @@
 package io.relais.api;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// A data rule that Relais proposes for sample messages, without saving it. A data rule turns MQTT
 /// messages into time series points. Returned by `POST /api/v1/rules/proposal`.
@@ -9,13 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// @param name A suggested name that no existing rule has.
 /// @param rule The proposed rule, which you can save with `PUT /api/v1/rules/{name}`.
 /// @param questions Yes-or-no questions about choices that Relais could not infer from the
-///   messages, and had to guess. Empty if there are none. Null only in responses from earlier
-///   releases.
-public record ProposedRule(String name, RuleDefinition rule, @Nullable List<Question> questions) {
-  /// Creates a proposal without questions.
-  public ProposedRule(String name, RuleDefinition rule) {
-    this(name, rule, List.of());
-  }
+///   messages, and had to guess. Empty if there are none.
+public record ProposedRule(String name, RuleDefinition rule, List<Question> questions) {
 
   /// A yes-or-no question about the sample messages, whose answer affects the [ProposedRule]. To
   /// answer it, repeat the request with the question's ID in the `yes` or `no` query parameter.

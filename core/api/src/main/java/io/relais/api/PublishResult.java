@@ -15,10 +15,4 @@ import org.jspecify.annotations.Nullable;
 public record PublishResult(
     int matched,
     String acknowledged,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {
-  /// Creates a result with `missing` set to null, which means that all cluster nodes responded, for
-  /// programs written for earlier releases.
-  public PublishResult(int matched, String acknowledged) {
-    this(matched, acknowledged, null);
-  }
-}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {}

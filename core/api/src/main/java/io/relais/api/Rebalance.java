@@ -20,10 +20,4 @@ public record Rebalance(
     boolean running,
     int sent,
     @Nullable String problem,
-    @JsonInclude(NON_NULL) @Nullable Integer lost) {
-
-  /// Creates a status in which `lost` is null, for programs written for earlier releases.
-  public Rebalance(boolean running, int sent, @Nullable String problem) {
-    this(running, sent, problem, null);
-  }
-}
+    @JsonInclude(NON_NULL) @Nullable Integer lost) {}

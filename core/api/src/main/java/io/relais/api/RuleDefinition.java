@@ -104,169 +104,6 @@ public record RuleDefinition(
     @JsonInclude(NON_NULL) @Nullable Boolean database,
     @JsonInclude(NON_NULL) @Nullable String retentionPolicy) {
 
-  /// Creates a rule with `retentionPolicy` set to null.
-  public RuleDefinition(
-      String filter,
-      @Nullable List<String> to,
-      @Nullable Long retentionSeconds,
-      @Nullable List<Field> fields,
-      @Nullable Boolean otherFields,
-      @Nullable String timeField,
-      @Nullable String timeUnit,
-      @Nullable List<Condition> alarms,
-      @Nullable String format,
-      @Nullable String proto,
-      @Nullable String protoMessage,
-      @Nullable String readings,
-      @Nullable String nameField,
-      @Nullable String valueField,
-      @Nullable List<String> tags,
-      @Nullable List<String> ignore,
-      @Nullable String timeZone,
-      @Nullable String timeFormat,
-      @Nullable Long summaryRetentionSeconds,
-      @Nullable JsonNode schema,
-      @Nullable String condition,
-      @Nullable List<Computed> computed,
-      @Nullable Republish republish,
-      @Nullable String readingPath,
-      @Nullable Boolean database) {
-    this(
-        filter,
-        to,
-        retentionSeconds,
-        fields,
-        otherFields,
-        timeField,
-        timeUnit,
-        alarms,
-        format,
-        proto,
-        protoMessage,
-        readings,
-        nameField,
-        valueField,
-        tags,
-        ignore,
-        timeZone,
-        timeFormat,
-        summaryRetentionSeconds,
-        schema,
-        condition,
-        computed,
-        republish,
-        readingPath,
-        database,
-        null);
-  }
-
-  /// Creates a rule with `database` set to null, so the rule reads MQTT messages rather than writes
-  /// from InfluxDB clients.
-  public RuleDefinition(
-      String filter,
-      @Nullable List<String> to,
-      @Nullable Long retentionSeconds,
-      @Nullable List<Field> fields,
-      @Nullable Boolean otherFields,
-      @Nullable String timeField,
-      @Nullable String timeUnit,
-      @Nullable List<Condition> alarms,
-      @Nullable String format,
-      @Nullable String proto,
-      @Nullable String protoMessage,
-      @Nullable String readings,
-      @Nullable String nameField,
-      @Nullable String valueField,
-      @Nullable List<String> tags,
-      @Nullable List<String> ignore,
-      @Nullable String timeZone,
-      @Nullable String timeFormat,
-      @Nullable Long summaryRetentionSeconds,
-      @Nullable JsonNode schema,
-      @Nullable String condition,
-      @Nullable List<Computed> computed,
-      @Nullable Republish republish,
-      @Nullable String readingPath) {
-    this(
-        filter,
-        to,
-        retentionSeconds,
-        fields,
-        otherFields,
-        timeField,
-        timeUnit,
-        alarms,
-        format,
-        proto,
-        protoMessage,
-        readings,
-        nameField,
-        valueField,
-        tags,
-        ignore,
-        timeZone,
-        timeFormat,
-        summaryRetentionSeconds,
-        schema,
-        condition,
-        computed,
-        republish,
-        readingPath,
-        null);
-  }
-
-  /// Creates a rule with `readingPath` and `database` set to null.
-  public RuleDefinition(
-      String filter,
-      @Nullable List<String> to,
-      @Nullable Long retentionSeconds,
-      @Nullable List<Field> fields,
-      @Nullable Boolean otherFields,
-      @Nullable String timeField,
-      @Nullable String timeUnit,
-      @Nullable List<Condition> alarms,
-      @Nullable String format,
-      @Nullable String proto,
-      @Nullable String protoMessage,
-      @Nullable String readings,
-      @Nullable String nameField,
-      @Nullable String valueField,
-      @Nullable List<String> tags,
-      @Nullable List<String> ignore,
-      @Nullable String timeZone,
-      @Nullable String timeFormat,
-      @Nullable Long summaryRetentionSeconds,
-      @Nullable JsonNode schema,
-      @Nullable String condition,
-      @Nullable List<Computed> computed,
-      @Nullable Republish republish) {
-    this(
-        filter,
-        to,
-        retentionSeconds,
-        fields,
-        otherFields,
-        timeField,
-        timeUnit,
-        alarms,
-        format,
-        proto,
-        protoMessage,
-        readings,
-        nameField,
-        valueField,
-        tags,
-        ignore,
-        timeZone,
-        timeFormat,
-        summaryRetentionSeconds,
-        schema,
-        condition,
-        computed,
-        republish,
-        null);
-  }
-
   /// Creates a rule that uses the defaults for all components after `alarms`.
   public RuleDefinition(
       String filter,
@@ -286,6 +123,9 @@ public record RuleDefinition(
         timeField,
         timeUnit,
         alarms,
+        null,
+        null,
+        null,
         null,
         null,
         null,
@@ -340,12 +180,6 @@ public record RuleDefinition(
         @Nullable List<String> map,
         @Nullable String unit) {
       this(from, name, scale, offset, type, map, unit, null);
-    }
-
-    /// Creates a field of the type `auto`, without a map, unit or template.
-    public Field(
-        String from, @Nullable String name, @Nullable Double scale, @Nullable Double offset) {
-      this(from, name, scale, offset, null, null, null);
     }
   }
 
@@ -427,30 +261,5 @@ public record RuleDefinition(
       @Nullable Long durationSeconds,
       @Nullable Long silenceSeconds,
       @JsonInclude(NON_NULL) @Nullable List<String> channels,
-      @JsonInclude(NON_NULL) @Nullable Double hysteresis) {
-    /// Creates a condition without hysteresis.
-    public Condition(
-        String name,
-        @Nullable String field,
-        @Nullable List<String> tags,
-        @Nullable Double above,
-        @Nullable Double below,
-        @Nullable Long durationSeconds,
-        @Nullable Long silenceSeconds,
-        @Nullable List<String> channels) {
-      this(name, field, tags, above, below, durationSeconds, silenceSeconds, channels, null);
-    }
-
-    /// Creates a condition without channels or hysteresis.
-    public Condition(
-        String name,
-        @Nullable String field,
-        @Nullable List<String> tags,
-        @Nullable Double above,
-        @Nullable Double below,
-        @Nullable Long durationSeconds,
-        @Nullable Long silenceSeconds) {
-      this(name, field, tags, above, below, durationSeconds, silenceSeconds, null);
-    }
-  }
+      @JsonInclude(NON_NULL) @Nullable Double hysteresis) {}
 }

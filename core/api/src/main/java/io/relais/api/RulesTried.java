@@ -25,16 +25,6 @@ public record RulesTried(
     changes = List.copyOf(changes);
   }
 
-  /// Creates a result with `missing` set to null, which means that all cluster nodes responded, for
-  /// programs written for earlier releases.
-  public RulesTried(
-      int checkedSubscriptions,
-      int checkedPublishes,
-      boolean truncated,
-      List<AccessChange> changes) {
-    this(checkedSubscriptions, checkedPublishes, truncated, changes, null);
-  }
-
   /// A request of one client that the proposed access rules would decide differently from the
   /// current rules.
   ///

@@ -33,28 +33,4 @@ public record SlowSubscriber(
     long queueGrowth,
     double queueGrowthPerSecond,
     Instant lastAt,
-    String node) {
-  /// Creates a slow subscriber whose `node` is empty, for programs written for earlier releases.
-  public SlowSubscriber(
-      String clientId,
-      @Nullable Long latencyMillis,
-      @Nullable String topic,
-      long times,
-      long queuedMessages,
-      int inFlightMessages,
-      long queueGrowth,
-      double queueGrowthPerSecond,
-      Instant lastAt) {
-    this(
-        clientId,
-        latencyMillis,
-        topic,
-        times,
-        queuedMessages,
-        inFlightMessages,
-        queueGrowth,
-        queueGrowthPerSecond,
-        lastAt,
-        "");
-  }
-}
+    String node) {}

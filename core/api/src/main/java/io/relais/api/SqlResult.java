@@ -16,9 +16,4 @@ public record SqlResult(
     List<String> columns,
     List<List<@Nullable Object>> rows,
     boolean truncated,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {
-  /// Creates a result without a warning.
-  public SqlResult(List<String> columns, List<List<@Nullable Object>> rows, boolean truncated) {
-    this(columns, rows, truncated, null);
-  }
-}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {}

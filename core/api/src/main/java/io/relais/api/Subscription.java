@@ -24,16 +24,4 @@ public record Subscription(
     boolean retainAsPublished,
     int retainHandling,
     @Nullable Integer subscriptionId,
-    @Nullable String node) {
-  /// Creates a subscription with `node` set to null, for programs written for earlier releases.
-  public Subscription(
-      String clientId,
-      String filter,
-      int qos,
-      boolean noLocal,
-      boolean retainAsPublished,
-      int retainHandling,
-      @Nullable Integer subscriptionId) {
-    this(clientId, filter, qos, noLocal, retainAsPublished, retainHandling, subscriptionId, null);
-  }
-}
+    @Nullable String node) {}

@@ -47,34 +47,4 @@ public record TelemetryRule(
     Map<String, Long> failures,
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
-    @JsonInclude(NON_NULL) @Nullable Long republished) {
-  /// Creates a status with `republished` set to null, as for a rule that publishes no new messages.
-  public TelemetryRule(
-      String name,
-      RuleDefinition definition,
-      @Nullable String setIn,
-      long received,
-      long written,
-      long failed,
-      long backlog,
-      long backlogBytes,
-      long lost,
-      Map<String, Long> failures,
-      @Nullable String lastError,
-      @Nullable Instant lastErrorAt) {
-    this(
-        name,
-        definition,
-        setIn,
-        received,
-        written,
-        failed,
-        backlog,
-        backlogBytes,
-        lost,
-        failures,
-        lastError,
-        lastErrorAt,
-        null);
-  }
-}
+    @JsonInclude(NON_NULL) @Nullable Long republished) {}

@@ -34,6 +34,13 @@ import org.jspecify.annotations.Nullable;
 ///   started.
 /// @param node The node that writes to the sink. In a cluster, this is the leader, except that each
 ///   node writes its own history.
+/// @param sizeBytes The size of the history on the disk of `node`, in bytes. Null for other sinks,
+///   and for a history that is in memory or not in use.
+/// @param growthBytesPerDay How many bytes the history grows per day, averaged over up to a week.
+///   Null if `sizeBytes` is null.
+/// @param diskFullAt When the history will fill the disk of `node` if it keeps growing at that
+///   rate. Null if `sizeBytes` is null, if the history does not grow, if its retention stops the
+///   growth before then, or if the disk lasts for more than ten years.
 public record TelemetrySink(
     String name,
     String type,
@@ -48,4 +55,7 @@ public record TelemetrySink(
     long lost,
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
-    String node) {}
+    String node,
+    @Nullable Long sizeBytes,
+    @Nullable Long growthBytesPerDay,
+    @Nullable Instant diskFullAt) {}

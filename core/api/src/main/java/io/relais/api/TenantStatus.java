@@ -27,27 +27,4 @@ public record TenantStatus(
     long storedBytes,
     long storedBytesMax,
     int queues,
-    int queuesMax) {
-  /// Creates a status with no queues and no queue limit, for programs written for earlier releases.
-  public TenantStatus(
-      String name,
-      String mountPoint,
-      int connections,
-      int connectionsMax,
-      int sessions,
-      int sessionsMax,
-      long storedBytes,
-      long storedBytesMax) {
-    this(
-        name,
-        mountPoint,
-        connections,
-        connectionsMax,
-        sessions,
-        sessionsMax,
-        storedBytes,
-        storedBytesMax,
-        0,
-        0);
-  }
-}
+    int queuesMax) {}

@@ -41,25 +41,6 @@ public record TimelineEntry(
     @Nullable Encoding encoding,
     @Nullable String node) {
 
-  /// Creates an entry with `node` set to null, for programs written for earlier releases.
-  public TimelineEntry(
-      Instant time,
-      String clientId,
-      @Nullable String username,
-      String address,
-      Direction direction,
-      @Nullable String packet,
-      int bytes,
-      @Nullable Integer packetId,
-      @Nullable String topic,
-      String text,
-      @Nullable String payload,
-      @Nullable Encoding encoding) {
-    this(
-        time, clientId, username, address, direction, packet, bytes, packetId, topic, text, payload,
-        encoding, null);
-  }
-
   /// Returns the entry as one human-readable line, with control characters replaced by U+FFFD.
   public String line() {
     String arrow =

@@ -54,46 +54,6 @@ public record Trace(
     @Nullable String node,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {
 
-  /// Creates a trace in which `node` and `missing` are null, for programs written for earlier
-  /// releases.
-  public Trace(
-      String name,
-      @Nullable String clientId,
-      @Nullable String username,
-      @Nullable String address,
-      @Nullable String topic,
-      int seconds,
-      long maxBytes,
-      int payloadBytes,
-      String state,
-      Instant startedAt,
-      @Nullable Instant endedAt,
-      @Nullable String endedBy,
-      long entries,
-      long bytes,
-      long dropped,
-      String by) {
-    this(
-        name,
-        clientId,
-        username,
-        address,
-        topic,
-        seconds,
-        maxBytes,
-        payloadBytes,
-        state,
-        startedAt,
-        endedAt,
-        endedBy,
-        entries,
-        bytes,
-        dropped,
-        by,
-        null,
-        null);
-  }
-
   /// Returns a copy of this trace with the given state and counters.
   public Trace with(
       String state,

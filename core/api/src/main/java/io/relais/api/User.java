@@ -11,9 +11,4 @@ import java.util.List;
 /// @param groups The user's groups, which access rules can refer to. Empty for a user from the
 ///   password file.
 /// @param scram Whether the user can log in with SCRAM-SHA-256.
-public record User(String username, String source, List<String> groups, boolean scram) {
-  /// Creates a user who cannot log in with SCRAM, for programs written for earlier releases.
-  public User(String username, String source, List<String> groups) {
-    this(username, source, groups, false);
-  }
-}
+public record User(String username, String source, List<String> groups, boolean scram) {}

@@ -21,12 +21,6 @@ public record UserChange(
     @Nullable List<String> groups,
     @Nullable Boolean scram) {
 
-  /// Creates a request in which `scram` is null, for programs written for earlier releases.
-  public UserChange(
-      @Nullable String username, @Nullable String password, @Nullable List<String> groups) {
-    this(username, password, groups, null);
-  }
-
   /// Returns a string with only the user name, so that logs never contain the password.
   @Override
   public String toString() {

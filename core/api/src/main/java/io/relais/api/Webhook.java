@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param topics The topic filters that select which MQTT messages the webhook sends as
 ///   `message.published` events.
 /// @param queuedEvents The number of events that are waiting in the webhook's queue on this node,
-///   or are being sent.
+///   or are being sent. Stored QoS 1 and 2 messages count on the node that sends them, which is
+///   normally the leader.
 /// @param sentEvents The number of events that the HTTP service has accepted from this node,
 ///   counted since the webhook started on the node.
 /// @param retries The number of HTTP requests that this node has retried, counted since the webhook
@@ -43,35 +44,4 @@ public record Webhook(
     long droppedRefused,
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
-    String node) {
-  /// Creates a webhook status with `node` set to an empty string, for programs written for earlier
-  /// releases.
-  public Webhook(
-      String name,
-      String url,
-      List<String> events,
-      List<String> topics,
-      long queuedEvents,
-      long sentEvents,
-      long retries,
-      long droppedQueueFull,
-      long droppedFailed,
-      long droppedRefused,
-      @Nullable String lastError,
-      @Nullable Instant lastErrorAt) {
-    this(
-        name,
-        url,
-        events,
-        topics,
-        queuedEvents,
-        sentEvents,
-        retries,
-        droppedQueueFull,
-        droppedFailed,
-        droppedRefused,
-        lastError,
-        lastErrorAt,
-        "");
-  }
-}
+    String node) {}

@@ -13,13 +13,18 @@ import io.netty.util.concurrent.EventExecutor;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
+import io.relais.broker.administration.Administration;
+import io.relais.broker.administration.DocumentChanges;
 import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.connection.ClientShedding;
 import io.relais.broker.connection.Connection;
 import io.relais.broker.connection.LoopConnections;
 import io.relais.broker.connection.LoopParts;
+import io.relais.broker.connection.OpenListener;
 import io.relais.broker.count.Drops;
 import io.relais.broker.events.ClientEvents;
+import io.relais.broker.events.ClientObserver;
 import io.relais.broker.events.ConnectionLog;
 import io.relais.broker.events.ConnectionReports;
 import io.relais.broker.events.SystemTopics;
@@ -46,15 +51,14 @@ import io.relais.broker.session.LocalClients;
 import io.relais.broker.session.Services;
 import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionRegistry;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.settings.BrokerSettings;
+import io.relais.broker.settings.NodeSettings;
 import io.relais.broker.trace.Watches;
-import io.relais.cluster.ChangedDefault;
 import io.relais.cluster.Store;
-import io.relais.cluster.state.Generation;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
-import io.relais.storage.Users;
-import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -84,10 +88,6 @@ public final class Broker implements AutoCloseable {
   public static final String BRIDGE_PREFIX = ConnectionControl.BRIDGE_PREFIX;
 
   private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
-
-  /// See [BrokerSettings.Mqtt#anyOriginWithPassword].
-  public static final ChangedDefault<Boolean> ANY_ORIGIN_WITH_PASSWORD =
-      new ChangedDefault<>("mqtt.any-origin-with-password", Generation.AFTER_1_3, false, true);
 
   private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
@@ -131,7 +131,7 @@ public final class Broker implements AutoCloseable {
     var rules = new LiveRules(policy);
     var tree = new SubscriptionTree(node.loops(), node.sharedPolicy());
     var router = new Router(tree, store.durable(), node.loops(), node.ackRules());
-    var budgets = new NodeBudgets(node.memoryBytes());
+    var budgets = new NodeBudgets(node.memoryBytes(), store.isShared());
     List<LoopParts> createdParts = new ArrayList<>();
     for (EventExecutor executor : group) {
       var thread = (EventLoop) executor;
@@ -182,7 +182,7 @@ public final class Broker implements AutoCloseable {
     var events = new ClientEvents(settings.mqtt().events(), distributors, drops, store.calendar());
     var flapping =
         new Flapping(
-            settings.flapping(),
+            settings.limits().flapping(),
             loops.stream().map(Loop::eventLoop).toList(),
             store::logTimeMillis);
     refusals = new RefusalLog(settings.logsRefusals());
@@ -195,8 +195,13 @@ public final class Broker implements AutoCloseable {
     var reports =
         new ConnectionReports(
             refusals, new ConnectionLog(settings.logsConnections()), events, flapping);
-    var clientMemory = new ClientMemory(node.memoryBytes(), tree::heapBytes, this::storeBytes);
-    store.shareHeapWith(clientMemory::usedBytes);
+    var clientMemory =
+        new ClientMemory(
+            node.memoryBytes(),
+            budgets.total(),
+            tree::heapBytes,
+            () -> storeBytes(node.memoryBytes()));
+    store.limitHeap(clientMemory::storeBytesMax, clientMemory.reserveBytes());
     services =
         new Services(
             settings,
@@ -225,51 +230,14 @@ public final class Broker implements AutoCloseable {
             () -> services, parts, drops, flapping, counters, listenerCounters, documents);
 
     parts.forEach(loopParts -> loopParts.start(distributors, store));
-    dispatchers.start(remote);
+    if (store.isShared()) {
+      ClientShedding.start(parts, clientMemory);
+    }
+    dispatchers.start(remote, store.durable());
     store.start(limits, effects);
     system.start();
     remote.start();
-    administration.access().start();
-  }
-
-  /// Kept for compatibility with release 5b12257.
-  ///
-  /// @deprecated use the constructor that takes a [Store]
-  @Deprecated
-  public Broker(
-      BrokerSettings settings,
-      Tables tables,
-      long diskReserveBytes,
-      StoreLimits limits,
-      Function<Users, Authentication> authentication,
-      Policy policy,
-      String version,
-      Consumer<Throwable> failed) {
-    this(
-        settings,
-        Store.ofSingleNode(settings.node(), tables, diskReserveBytes, failed),
-        limits,
-        authentication,
-        policy,
-        version);
-  }
-
-  @Deprecated
-  private Broker(
-      BrokerSettings settings,
-      Store single,
-      StoreLimits limits,
-      Function<Users, Authentication> authentication,
-      Policy policy,
-      String version) {
-    this(
-        settings.nodeSettings(),
-        settings,
-        single,
-        limits,
-        authentication.apply(single.users()),
-        policy,
-        version);
+    administration.start();
   }
 
   /// Opens a listener.
@@ -301,12 +269,7 @@ public final class Broker implements AutoCloseable {
                         connection.admission().onCredentials();
                       }
                     }));
-    listener
-        .listener()
-        .admitAnyOriginIf(
-            () ->
-                ANY_ORIGIN_WITH_PASSWORD.resolve(
-                    services.settings().mqtt().anyOriginWithPassword(), services.store()));
+    listener.listener().admitAnyOriginIf(() -> services.settings().mqtt().anyOriginWithPassword());
     listeners.add(listener);
     return listener;
   }
@@ -394,11 +357,6 @@ public final class Broker implements AutoCloseable {
     eachConnection(connection -> connection.life().sendAway());
   }
 
-  /// Like [#moveClients], without the result.
-  public void sendClientsTo(@Nullable String address, int count) {
-    var unused = moveClients(address, count);
-  }
-
   /// Disconnects up to `count` clients, so that they use another node. Does not wait for the
   /// connections to close.
   ///
@@ -454,9 +412,12 @@ public final class Broker implements AutoCloseable {
 
   /// The heap of the stored sessions, and of a store in memory. What exceeds the sessions' own
   /// budget is left out, so that stored sessions cannot keep all clients from connecting.
-  private long storeBytes() {
+  private long storeBytes(long heapBytes) {
     StateSizes sizes = store.sizes();
-    return Math.min(sizes.wholeHeapBytes(), store.limits().heapBytes()) + sizes.tablesHeapBytes();
+    // A store in memory always gets a sixteenth of the heap, and an eighth of that in reserve.
+    long tablesMin = sizes.tablesHeapBytesMax() == Long.MAX_VALUE ? 0 : heapBytes / 14;
+    return Math.min(sizes.wholeHeapBytes(), store.limits().heapBytes())
+        + Math.max(tablesMin, sizes.tablesHeapBytes());
   }
 
   private long storeAndBufferBytes() {
@@ -494,30 +455,6 @@ public final class Broker implements AutoCloseable {
   /// Returns the interface through which operators inspect and control the broker.
   public Administration administration() {
     return administration;
-  }
-
-  /// Kept for compatibility with release 5b12257.
-  ///
-  /// @deprecated use [Measurements#count]
-  @Deprecated
-  public long count(Counter counter) {
-    return administration.count(counter);
-  }
-
-  /// Kept for compatibility with release 5b12257.
-  ///
-  /// @deprecated use [Measurements#connections]
-  @Deprecated
-  public int connections() {
-    return connectionCount.get();
-  }
-
-  /// Kept for compatibility with release 5b12257.
-  ///
-  /// @deprecated use [Measurements#listenerCounters]
-  @Deprecated
-  public ListenerCounters listenerCounters() {
-    return listenerCounters;
   }
 
   /// Stops accepting clients and disconnects all clients. Waits up to five seconds for them to

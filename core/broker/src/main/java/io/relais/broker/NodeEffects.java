@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.administration.DocumentChanges;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;

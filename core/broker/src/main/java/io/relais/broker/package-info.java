@@ -1,6 +1,4 @@
-/// `Broker` connects the layers in the subpackages, which ARCHITECTURE.md lists. This package also
-/// contains the types that must stay compatible with earlier releases: the settings, and
-/// `Administration` with its parts.
+/// `Broker` connects the layers in the subpackages, which ARCHITECTURE.md lists.
 @NullMarked
 package io.relais.broker;
 

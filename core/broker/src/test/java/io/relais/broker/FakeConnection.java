@@ -11,6 +11,7 @@ import io.relais.broker.client.ConnectionTrace;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.loop.Outbox;
+import io.relais.broker.settings.AckLevel;
 import io.relais.broker.trace.Watches;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;

@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.KeptState;
@@ -24,7 +24,9 @@ public final class FakeLane implements Lane {
 
   private final ArrayDeque<Submitted> submitted = new ArrayDeque<>();
   private final ArrayDeque<Consumer<State>> retainedReads = new ArrayDeque<>();
+  private final ArrayDeque<Consumer<State>> lookups = new ArrayDeque<>();
   public int looks;
+  public boolean isNearLimit;
   private final ArrayDeque<Read> reads = new ArrayDeque<>();
 
   /// Returns the pending commands, oldest first.
@@ -35,6 +37,19 @@ public final class FakeLane implements Lane {
   /// Completes the oldest pending command with `outcome`.
   public void answer(Outcome outcome) {
     submitted.remove().outcome.accept(outcome);
+  }
+
+  /// Runs the pending queries and commands on a state, including those that the responses trigger.
+  public void answerAll(State state, long nowMillis) {
+    while (!lookups.isEmpty() || !submitted.isEmpty()) {
+      if (lookups.isEmpty()) {
+        Outcome outcome = state.apply(submitted.element().command, nowMillis);
+        state.commit(nowMillis);
+        answer(outcome);
+      } else {
+        lookups.remove().accept(state);
+      }
+    }
   }
 
   public boolean hasReads() {
@@ -110,6 +125,11 @@ public final class FakeLane implements Lane {
   public void flush() {}
 
   @Override
+  public boolean isNearLimit() {
+    return isNearLimit;
+  }
+
+  @Override
   public boolean isCongested() {
     return false;
   }
@@ -137,6 +157,6 @@ public final class FakeLane implements Lane {
 
   @Override
   public <T> void lookNow(Function<KeptState, T> query, Consumer<T> answer) {
-    throw new UnsupportedOperationException();
+    lookups.add(state -> answer.accept(query.apply(state)));
   }
 }

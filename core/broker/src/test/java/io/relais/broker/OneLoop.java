@@ -8,6 +8,9 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.NoEffects;
 import io.relais.broker.access.Policy;
+import io.relais.broker.access.Rule;
+import io.relais.broker.access.Rules;
+import io.relais.broker.access.TotalBudget;
 import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.connection.LoopParts;
@@ -26,8 +29,6 @@ import io.relais.broker.loop.MessageMemory;
 import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.outbound.Outbound;
-import io.relais.broker.rate.FlappingLimits;
-import io.relais.broker.rate.RateSettings;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
@@ -37,8 +38,16 @@ import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.session.LiveRules;
 import io.relais.broker.session.LocalClients;
 import io.relais.broker.session.SessionRegistry;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.settings.BrokerSettings;
+import io.relais.broker.settings.LimitsConfiguration;
+import io.relais.broker.settings.MqttConfiguration;
+import io.relais.broker.settings.NodeSettings;
+import io.relais.broker.settings.QueueFull;
+import io.relais.broker.settings.RatesConfiguration;
+import io.relais.broker.settings.SharedPolicy;
+import io.relais.broker.settings.TracesConfiguration;
 import io.relais.broker.tenant.Tenancy;
-import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
@@ -56,7 +65,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -72,57 +83,39 @@ public final class OneLoop implements AutoCloseable {
       int maxInflight, boolean inflightPacing, int queueMessages, int outboundTopicAliases) {
     static final Options DEFAULT = new Options(100, true, BACKLOG_MESSAGES_MAX, 10);
 
-    private BrokerSettings settings() {
-      return new BrokerSettings(
-          new Limits(
+    private BrokerSettings settings(Map<String, Object> otherLimits) {
+      Map<String, Object> limits = new HashMap<>(otherLimits);
+      limits.putAll(
+          Map.of(
+              "receiveMaximum",
               RECEIVE_MAXIMUM,
+              "maxInflight",
               maxInflight,
+              "inflightPacing",
               inflightPacing,
+              "topicAlias",
               10,
+              "topicAliasOutbound",
               outboundTopicAliases,
+              "topicLevels",
               10,
+              "clientIdBytes",
               100,
+              "subscriptions",
               100,
+              "queues",
               10,
-              queueMessages,
-              1 << 20,
-              Duration.ofHours(1),
-              Duration.ZERO,
-              100),
-          new Mqtt(2, Duration.ZERO, null, null, false, false, false),
-          new FlappingLimits(0, Duration.ZERO, Duration.ZERO),
+              "queueMessages",
+              queueMessages));
+      return new BrokerSettings(
+          DefaultSettings.of(LimitsConfiguration.class, limits),
+          DefaultSettings.of(
+              MqttConfiguration.class, Map.of("sysInterval", Duration.ZERO, "events", false)),
           false,
           false,
           false);
     }
   }
-
-  private record Limits(
-      int receiveMaximum,
-      int maxInflight,
-      boolean inflightPacing,
-      int topicAlias,
-      int outboundTopicAliases,
-      int topicLevels,
-      int clientIdBytes,
-      int subscriptions,
-      int queues,
-      int queueMessages,
-      long queueBytes,
-      Duration sessionExpiry,
-      Duration keepAlive,
-      int connections)
-      implements BrokerSettings.Limits {}
-
-  private record Mqtt(
-      int maxQos,
-      Duration sysInterval,
-      @Nullable String responseInformation,
-      @Nullable String redirectTo,
-      boolean redirectForGood,
-      boolean events,
-      boolean refusesControlCharacters)
-      implements BrokerSettings.Mqtt {}
 
   public final FakeLane lane = new FakeLane();
   public final LiveRules rules = new LiveRules(Policy.OPEN);
@@ -138,12 +131,12 @@ public final class OneLoop implements AutoCloseable {
           failure -> {
             throw new IllegalStateException(failure);
           });
-  private final State state = State.open(new HeapTables(), new NoEffects(), progress -> {});
-  private final SubscriptionTree tree = new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN);
+  public final State state = State.open(new HeapTables(), new NoEffects(), progress -> {});
+  public final SubscriptionTree tree = new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN);
   private final BrokerSettings settings;
-  private final Loop loop;
+  public final Loop loop;
   private final LoopParts parts;
-  private final RemoteNodes remote;
+  public final RemoteNodes remote;
   private final AppliedMessages applied;
   private final List<FakeConnection> connections = new ArrayList<>();
 
@@ -165,17 +158,31 @@ public final class OneLoop implements AutoCloseable {
     return new OneLoop(null, 1 << 30, Options.DEFAULT, true);
   }
 
+  /// Creates a node with `queue-full: drop-oldest`.
+  public static OneLoop droppingOldest(long memoryBytes) {
+    return new OneLoop(
+        null,
+        memoryBytes,
+        Options.DEFAULT.settings(Map.of("queueFull", QueueFull.DROP_OLDEST)),
+        false);
+  }
+
   /// @param owner the thread that owns the components, or null for the test's thread
   public OneLoop(@Nullable EventLoop owner, long memoryBytes, Options options, boolean clustered) {
-    settings = options.settings();
+    this(owner, memoryBytes, options.settings(Map.of()), clustered);
+  }
+
+  private OneLoop(
+      @Nullable EventLoop owner, long memoryBytes, BrokerSettings settings, boolean clustered) {
+    this.settings = settings;
     tasks.freezeTime();
     var node =
         new NodeSettings(
             "n1",
             1,
             SharedPolicy.ROUND_ROBIN,
-            RateSettings.OFF,
-            TraceLimits.STANDARD,
+            RatesConfiguration.OFF,
+            new TracesConfiguration(4_000, 1_000, 100),
             List.of(),
             memoryBytes,
             false);
@@ -187,7 +194,7 @@ public final class OneLoop implements AutoCloseable {
             "n1",
             owner == null ? tasks.eventLoop() : owner,
             lane,
-            new NodeBudgets(memoryBytes),
+            new NodeBudgets(memoryBytes, false),
             () -> nowMillis,
             new Drops(),
             tree::meterDrop,
@@ -202,20 +209,22 @@ public final class OneLoop implements AutoCloseable {
             dispatchers,
             distributors,
             new LocalClients(loop, sessionRegistry, store),
-            new Rates(RateSettings.OFF, 1, 100, false));
+            new Rates(RatesConfiguration.OFF, 1, 100, false));
     applied =
         new AppliedMessages(parts.distributor(), new LoopBackpressure(loop.budgets().ofNode()));
     parts.distributor().start(distributors);
-    dispatchers.start(remote);
+    dispatchers.start(remote, state.durable());
   }
 
-  public final ClientMemory clientMemory = new ClientMemory(1 << 30, () -> 0, () -> 0);
+  public final ClientMemory clientMemory =
+      new ClientMemory(1 << 30, TotalBudget.unlimited(), () -> 0, () -> 0);
 
   /// A client with an open session.
   public final class Connected {
     public final SessionStatus session;
     public final FakeConnection connection;
     public final Outbound outbound;
+    private Map<SubscriptionFilter, List<Message>> unsent = Map.of();
 
     private Connected(Client client, boolean persistent, Properties connect) {
       session =
@@ -258,7 +267,8 @@ public final class OneLoop implements AutoCloseable {
           paths,
           parts.distributor(),
           parts.devices(),
-          rules.interception().get());
+          rules.interception().get(),
+          rules.tenants());
     }
 
     public Subscription subscribe(String text, int qos) throws MalformedPacket {
@@ -280,6 +290,7 @@ public final class OneLoop implements AutoCloseable {
     public void leave(Subscription member) {
       endSession();
       leaveGroup(member);
+      unsent.forEach((filter, messages) -> parts.distributor().passOn(messages, filter));
       release();
     }
 
@@ -287,7 +298,7 @@ public final class OneLoop implements AutoCloseable {
     /// distribute shared subscription messages between these steps.
     public void endSession() {
       session.end();
-      var _ = outbound.end();
+      unsent = outbound.end();
     }
 
     public void leaveGroup(Subscription member) {
@@ -325,6 +336,18 @@ public final class OneLoop implements AutoCloseable {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     return new Connected(
         new Client(clientId, null, version, address, null, "tcp", true), persistent, connect);
+  }
+
+  /// Forbids a client to receive any message, without ending its subscriptions.
+  public void denyMessages(Connected client) {
+    rules.policy().set(new Rules(List.of(Rule.of(Rule.Effect.DENY, Rule.Action.SUBSCRIBE, "#"))));
+    client.session.onPolicy();
+    client.outbound.rights().checkDelivery(true);
+  }
+
+  /// Routes a message to the connected subscribers.
+  public void publish(String payload, int qos) {
+    parts.distributor().publish(message(payload, qos, 0));
   }
 
   public static Properties receiveMaximum(int messages) {

@@ -6,6 +6,7 @@ import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.membership.KnownMembers;
 import io.relais.cluster.membership.Majority;
+import io.relais.cluster.ordering.Lane;
 import io.relais.cluster.ordering.Requests;
 import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.PeerView;
@@ -403,6 +404,16 @@ public final class ClusterControl {
         && notUpgraded(members.roster(), peers.present()).isEmpty();
   }
 
+  /// Returns the running nodes whose version supports a cluster format. Does not block, and may be
+  /// called from any thread.
+  public Set<String> nodesSupporting(int format) {
+    Set<String> names = new TreeSet<>(Set.of(node));
+    peers.present().values().stream()
+        .filter(other -> other.newestFormat() >= format)
+        .forEach(other -> names.add(other.node()));
+    return names;
+  }
+
   /// Switches the cluster to the newest data format that this version supports. Afterwards, earlier
   /// versions can no longer run in the cluster.
   public void finalizeUpgrade() throws Refused {
@@ -418,16 +429,6 @@ public final class ClusterControl {
               + String.join(", ", old));
     }
     store(roster.withFormat(ClusterFormats.OWN.newest()));
-  }
-
-  /// Returns the other members that may lack newer features, because they are unreachable or run
-  /// one of the first two releases of Relais.
-  public List<String> olderNodes() {
-    Map<String, Presence> present = peers.present();
-    return members.roster().names().stream()
-        .filter(name -> !name.equals(node))
-        .filter(name -> !present.containsKey(name) || present.get(name).requests() == 0)
-        .toList();
   }
 
   private List<String> notUpgraded(Roster roster, Map<String, Presence> present) {

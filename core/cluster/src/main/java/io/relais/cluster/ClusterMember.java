@@ -115,8 +115,7 @@ final class ClusterMember {
     this.machine = machine;
     this.health = health;
     this.clock = clock;
-    // a random process ID; never 0, which means unknown
-    this.process = machine.random().nextLong() | 1;
+    this.process = machine.random().nextLong();
     this.addresses = new ClusterAddresses(settings, members.roster());
     this.problems = new NodeProblems(clock);
     this.monitor = new HealthMonitor(settings.data(), members, clock);
@@ -487,7 +486,6 @@ final class ClusterMember {
           settings.logType(),
           ClusterFormats.OWN.newest(),
           data == null ? Presence.UNKNOWN : data.last().index(),
-          Peers.REQUESTS,
           running == null ? null : running.control.limits().desiredLimits(),
           health(membership, data));
     }
@@ -506,7 +504,8 @@ final class ClusterMember {
           openLog == null ? 0 : Math.clamp(openLog.diskWait().toMillis(), 0, Integer.MAX_VALUE),
           data == null || settings.log() != null ? List.of() : data.milestones.all(),
           running == null ? 0 : running.order.knownTimeMillis(),
-          verdict().lastEntry());
+          verdict().lastEntry(),
+          running == null || isDiskFull() ? Long.MAX_VALUE : running.order.space().capacityBytes());
     }
 
     @Override

@@ -315,10 +315,8 @@ public final class ClusterNode {
               membership.cluster(),
               settings.node(),
               data.logFolder,
-              ClusterSettings.logAddress(settings.bind()),
-              () -> ClusterSettings.logAddresses(open.addresses.all()),
+              open.addresses::all,
               member -> members.roster().votes(member),
-              settings.tls(),
               membership.phase() == Membership.Phase.CREATING
                   ? List.of(settings.node())
                   : List.of(),

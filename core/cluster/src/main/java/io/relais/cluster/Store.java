@@ -4,7 +4,8 @@ import io.relais.cluster.health.NodeProblem;
 import io.relais.cluster.health.Scrubber;
 import io.relais.cluster.health.StoreHealth;
 import io.relais.cluster.log.ReplicatedLog;
-import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.ordering.ClusterView;
+import io.relais.cluster.ordering.Lane;
 import io.relais.cluster.ordering.LocalOrder;
 import io.relais.cluster.ordering.Order;
 import io.relais.cluster.ordering.ReplicatedOrder;
@@ -15,7 +16,9 @@ import io.relais.cluster.peer.Transfers;
 import io.relais.cluster.state.EntryApplier;
 import io.relais.cluster.state.Generation;
 import io.relais.cluster.state.NodeState;
+import io.relais.cluster.state.Replication;
 import io.relais.cluster.state.SyncSchedule;
+import io.relais.cluster.state.SyncTimes;
 import io.relais.cluster.time.CalendarTime;
 import io.relais.runtime.Clock;
 import io.relais.storage.Births;
@@ -23,6 +26,7 @@ import io.relais.storage.ClusterFormats;
 import io.relais.storage.Documents;
 import io.relais.storage.DurableSubscriptions;
 import io.relais.storage.Effects;
+import io.relais.storage.SessionRights;
 import io.relais.storage.SessionUser;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
@@ -54,14 +58,6 @@ public final class Store implements AutoCloseable {
   /// The reason that is given when a feature is refused because an upgrade is not finalized, see
   /// [#isFinalized].
   public static final String NOT_FINALIZED = Order.NOT_FINALIZED;
-
-  /// The default of `mqtt.sync-interval`.
-  public static final ChangedDefault<Duration> SYNC_INTERVAL =
-      new ChangedDefault<>(
-          "mqtt.sync-interval",
-          Generation.AFTER_1_1,
-          SyncSchedule.SHORTEST,
-          Duration.ofSeconds(10));
 
   /// How long this node's commands may wait for the cluster's log before the node refuses new
   /// clients.
@@ -202,9 +198,9 @@ public final class Store implements AutoCloseable {
     return local.state.limits();
   }
 
-  /// See [State#shareHeapWith].
-  public void shareHeapWith(LongSupplier clientBytes) {
-    local.state.shareHeapWith(clientBytes);
+  /// See [State#limitHeap].
+  public void limitHeap(LongSupplier bytesLeft, long reserveBytes) {
+    local.state.limitHeap(bytesLeft, reserveBytes);
   }
 
   /// Whether the heap for sessions has room for more sessions and subscriptions. Commands check
@@ -248,6 +244,17 @@ public final class Store implements AutoCloseable {
   /// May be called from any thread.
   public @Nullable SessionUser userOf(String clientId) {
     return local.state.userOf(clientId);
+  }
+
+  /// Returns what the store knows about the topics that a session's client may read. May be called
+  /// from any thread.
+  public SessionRights rightsOf(String clientId) {
+    return local.state.rightsOf(clientId);
+  }
+
+  /// Whether a queue may have expired or unreadable messages. May be called from any thread.
+  public boolean isSweepDue() {
+    return local.state.sweepDueMillis() <= logTimeMillis();
   }
 
   /// Returns the subscriptions of persistent sessions. May be called from any thread.
@@ -330,12 +337,6 @@ public final class Store implements AutoCloseable {
     return control;
   }
 
-  /// Whether the features of this version are enabled. After a cluster upgrade, an operator must
-  /// enable them by finalizing the upgrade. May be called from any thread.
-  public boolean isFinalized() {
-    return format() == ClusterFormats.OWN.newest();
-  }
-
   /// Returns the version of the data format that all nodes currently write, which determines the
   /// features that are enabled. May be called from any thread.
   public int format() {
@@ -369,21 +370,10 @@ public final class Store implements AutoCloseable {
     return local.state.documents();
   }
 
-  /// Returns the version of the defaults that this installation was created with, see [Generation].
-  /// May be called from any thread.
+  /// Returns the number that tells which release created this installation, see [Generation]. May
+  /// be called from any thread.
   public int generation() {
     return Generation.of(documents());
-  }
-
-  /// Whether the store has no accounts, bans or other configuration objects. The list of cluster
-  /// members and the version of the defaults ([Generation]) do not count. May be called from any
-  /// thread.
-  ///
-  /// @deprecated use [#generation] to recognize a new installation
-  @Deprecated
-  public boolean hasNoSettings() {
-    return Set.of(KnownMembers.COLLECTION, Generation.COLLECTION)
-        .containsAll(documents().collections());
   }
 
   /// Returns the client IDs for which the store has a session or a will, in no particular order.
@@ -521,6 +511,12 @@ public final class Store implements AutoCloseable {
   /// The name of this node.
   public String node() {
     return node;
+  }
+
+  /// The name under which the store records what this node configures, such as queues and streams.
+  /// It is empty outside a cluster, because a single node can be renamed.
+  public String requester() {
+    return isShared() ? node : "";
   }
 
   public long incarnation() {

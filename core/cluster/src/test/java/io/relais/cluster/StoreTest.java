@@ -2,6 +2,7 @@ package io.relais.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.cluster.ordering.Lane;
 import io.relais.cluster.ordering.PageReads;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;

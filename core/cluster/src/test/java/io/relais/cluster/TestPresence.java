@@ -2,15 +2,16 @@ package io.relais.cluster;
 
 import io.relais.cluster.peer.Health;
 import io.relais.cluster.peer.Milestone;
-import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Presence.Standing;
 import io.relais.cluster.peer.Roster;
+import io.relais.storage.StoreLimits;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Builds a `Presence`. By default, it describes a healthy member of the cluster n1, n2, n3.
 public final class TestPresence {
@@ -27,6 +28,8 @@ public final class TestPresence {
   private boolean isAside;
   private int diskWaitMillis;
   private long applied;
+  private int newestFormat = 5;
+  private @Nullable StoreLimits limits;
   private List<Milestone> milestones = List.of();
 
   private TestPresence(String node) {
@@ -105,6 +108,12 @@ public final class TestPresence {
     return this;
   }
 
+  public TestPresence limits(StoreLimits configured, int format) {
+    limits = configured;
+    newestFormat = format;
+    return this;
+  }
+
   public Presence build() {
     return new Presence(
         node,
@@ -117,10 +126,18 @@ public final class TestPresence {
         "",
         0,
         Presence.OWN_LOG,
-        5,
+        newestFormat,
         applied,
-        Peers.REQUESTS,
-        null,
-        new Health(process, isDamaged, wasRepaired, isAside, diskWaitMillis, milestones, 0, -1));
+        limits,
+        new Health(
+            process,
+            isDamaged,
+            wasRepaired,
+            isAside,
+            diskWaitMillis,
+            milestones,
+            0,
+            -1,
+            Long.MAX_VALUE));
   }
 }

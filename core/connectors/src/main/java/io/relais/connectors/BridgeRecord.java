@@ -1,13 +1,14 @@
 package io.relais.connectors;
 
-import io.relais.broker.Administration;
 import io.relais.broker.Broker;
+import io.relais.broker.administration.Administration;
 import io.relais.storage.Command;
 import io.relais.storage.KeptSession;
 import io.relais.storage.Outcome;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -15,23 +16,53 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The stored data about a bridge's session on the remote broker.
+/// The stored data about a bridge's sessions. Its ID is [ConnectorThread#backlogName].
 ///
 /// @param clientId the client ID to use if the configuration has none. It is random, because many
 ///   installations may have the same configuration
 /// @param filters the topic filters to which the bridge has subscribed on the remote broker
-public record BridgeRecord(String clientId, List<String> filters) {
+/// @param fingerprint the bridge's last [Connector#fingerprint], or null if none is stored
+/// @param out the outgoing entries of the bridge's `topics`, followed by the removed ones for which
+///   messages may still wait
+/// @param in the same for incoming messages
+public record BridgeRecord(
+    String clientId,
+    List<String> filters,
+    @Nullable String fingerprint,
+    List<Route> out,
+    List<Route> in) {
   public static final String COLLECTION = "bridges";
+
+  /// Forwards the topics that match `from + pattern`, and replaces the prefix `from` with `to`.
+  public record Route(String pattern, String from, String to) {}
+
+  public BridgeRecord {
+    // The records of version 1 have no routes.
+    out = Objects.requireNonNullElse(out, List.of());
+    in = Objects.requireNonNullElse(in, List.of());
+  }
+
+  public BridgeRecord withFilters(List<String> newFilters) {
+    return new BridgeRecord(clientId, newFilters, fingerprint, out, in);
+  }
+
+  public BridgeRecord withIn(List<Route> newIn) {
+    return new BridgeRecord(clientId, filters, fingerprint, out, newIn);
+  }
+
+  static BridgeRecord parse(String json) {
+    return JsonMapper.shared().readValue(json, BridgeRecord.class);
+  }
 
   /// Returns the record of a bridge, and creates it if it does not exist.
   public static BridgeRecord of(String name, Administration broker)
       throws IOException, InterruptedException {
     String stored = broker.store().documents().get(COLLECTION, name);
     if (stored != null) {
-      return JsonMapper.shared().readValue(stored, BridgeRecord.class);
+      return parse(stored);
     }
-    var created =
-        new BridgeRecord("relais-%016x".formatted(new SecureRandom().nextLong()), List.of());
+    String clientId = "relais-%016x".formatted(new SecureRandom().nextLong());
+    var created = new BridgeRecord(clientId, List.of(), null, List.of(), List.of());
     created.save(name, broker);
     return created;
   }

@@ -1,7 +1,8 @@
 package io.relais.connectors;
 
-import io.relais.server.config.BridgeConfiguration;
+import io.relais.broker.administration.BacklogNames;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// the old ones.
 public interface Connector {
   /// The settings of an entry in `bridges`.
-  interface Settings extends BridgeConfiguration {
-    @Override
+  interface Settings {
     Connector connector();
 
     /// Logs in to the remote server and disconnects again, without affecting a running bridge.
@@ -46,9 +46,9 @@ public interface Connector {
   /// Returns the address of the remote server, without secrets.
   String address();
 
-  /// Returns the remote server of a bridge. A source has only an [#address].
-  default Remote remote() {
-    throw new UnsupportedOperationException("Only a bridge has this; use address()");
+  /// Tells a bridge that returns from a new bridge with the same name, see [BacklogNames].
+  default String fingerprint() {
+    return BacklogNames.fingerprint(address(), List.of());
   }
 
   /// Returns the topic on this broker whose retained message says whether a bridge is connected, or
@@ -62,11 +62,6 @@ public interface Connector {
 
   /// Creates the running connector. Called once per thread. Must not block or connect.
   Attempts open(ConnectorThread thread);
-
-  /// Makes a single attempt to connect and transfer messages. See [Attempts#run].
-  default void run(ConnectorThread thread) throws IOException, InterruptedException {
-    open(thread).run();
-  }
 
   /// A running connector, which can keep state from one connection attempt to the next.
   interface Attempts {

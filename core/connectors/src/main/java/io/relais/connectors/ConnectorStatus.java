@@ -1,6 +1,6 @@
 package io.relais.connectors;
 
-import io.relais.telemetry.LastError;
+import io.relais.rules.LastError;
 import org.jspecify.annotations.Nullable;
 
 /// The status of a bridge or a source. The counters count messages since the connector started on

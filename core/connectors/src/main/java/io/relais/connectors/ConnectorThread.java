@@ -4,14 +4,14 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import io.relais.broker.Broker;
 import io.relais.broker.limit.MessageLimits;
+import io.relais.rules.Failures;
+import io.relais.rules.LastError;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.OutageLog;
 import io.relais.runtime.Retry;
 import io.relais.runtime.Worker;
-import io.relais.telemetry.Failures;
-import io.relais.telemetry.LastError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -35,6 +35,7 @@ public final class ConnectorThread {
   private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Connector.Id id;
+  private final String backlogName;
   private final Connector connector;
   private final Broker broker;
   private final int payloadBytesMax;
@@ -57,8 +58,14 @@ public final class ConnectorThread {
   private Connector.@Nullable Attempts attempts;
 
   ConnectorThread(
-      Connector.Id id, Connector connector, Broker broker, int payloadBytesMax, Clock clock) {
+      Connector.Id id,
+      String backlogName,
+      Connector connector,
+      Broker broker,
+      int payloadBytesMax,
+      Clock clock) {
     this.id = id;
+    this.backlogName = backlogName;
     this.delays = new OutageLog(LOG, id.toString());
     this.connector = connector;
     this.broker = broker;
@@ -138,6 +145,12 @@ public final class ConnectorThread {
 
   public String name() {
     return id.name();
+  }
+
+  /// The name of a bridge's local session and [BridgeRecord]. It differs from [#name] if a removed
+  /// bridge has left messages under that name.
+  public String backlogName() {
+    return backlogName;
   }
 
   public Broker broker() {

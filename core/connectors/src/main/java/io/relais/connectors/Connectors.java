@@ -1,18 +1,18 @@
 package io.relais.connectors;
 
-import io.relais.broker.Administration;
 import io.relais.broker.Broker;
-import io.relais.broker.Messages;
+import io.relais.broker.administration.Messages;
 import io.relais.cluster.Store;
+import io.relais.rules.Failures;
 import io.relais.runtime.Clock;
 import io.relais.storage.Command;
 import io.relais.storage.KeptSession;
 import io.relais.storage.Message;
 import io.relais.storage.State.RetainedPage;
-import io.relais.telemetry.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +34,7 @@ public final class Connectors implements AutoCloseable {
 
   private final Broker broker;
   private final Clock clock;
+  private final BridgeBacklogs backlogs;
   private final Map<Connector.Id, ConnectorThread> running =
       new ConcurrentSkipListMap<>(Comparator.comparing(Connector.Id::toString));
   private boolean closed;
@@ -41,6 +42,7 @@ public final class Connectors implements AutoCloseable {
   public Connectors(Broker broker, Clock clock) {
     this.clock = clock;
     this.broker = broker;
+    backlogs = new BridgeBacklogs(broker.administration());
   }
 
   /// Starts and stops connectors to match the configuration. Connectors whose settings have not
@@ -50,6 +52,19 @@ public final class Connectors implements AutoCloseable {
       return;
     }
     Set<Connector.Id> before = Set.copyOf(running.keySet());
+    Map<String, String> backlogsBefore = backlogNames();
+    Map<Connector.Id, String> backlogsNow = new HashMap<>();
+    desired.forEach(
+        (id, connector) -> {
+          if (id.kind() == Connector.Kind.BRIDGE) {
+            ConnectorThread thread = running.get(id);
+            backlogsNow.put(
+                id,
+                thread != null && thread.runs(connector, payloadBytesMax)
+                    ? thread.backlogName()
+                    : backlogs.choose(id.name(), connector.fingerprint()));
+          }
+        });
     List<ConnectorThread> ending = new ArrayList<>();
     running.forEach(
         (id, existing) -> {
@@ -59,24 +74,24 @@ public final class Connectors implements AutoCloseable {
         });
     try {
       stop(ending);
+      CompletableFuture<?> recorded = backlogs.record(backlogsNow.values());
       for (var entry : desired.entrySet()) {
         if (!running.containsKey(entry.getKey())) {
           var thread =
-              new ConnectorThread(entry.getKey(), entry.getValue(), broker, payloadBytesMax, clock);
+              new ConnectorThread(
+                  entry.getKey(),
+                  backlogsNow.getOrDefault(entry.getKey(), entry.getKey().name()),
+                  entry.getValue(),
+                  broker,
+                  payloadBytesMax,
+                  clock);
           running.put(entry.getKey(), thread);
           thread.start();
         }
       }
-      List<String> stored =
-          List.copyOf(
-              broker.administration().store().documents().all(BridgeRecord.COLLECTION).keySet());
-      for (String name : stored) {
-        var id = new Connector.Id(Connector.Kind.BRIDGE, name);
-        if (!desired.containsKey(id)) {
-          removeBridge(name, before.contains(id));
-        }
-      }
-      if (!stored.isEmpty() && broker.administration().store().leads()) {
+      backlogs.pauseOthers(backlogsNow.values(), backlogsBefore.values(), recorded);
+      Store store = broker.administration().store();
+      if (!store.documents().all(BridgeRecord.COLLECTION).isEmpty() && store.leads()) {
         clearUnusedStates(desired);
       }
       for (Connector.Id id : before) {
@@ -85,37 +100,22 @@ public final class Connectors implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      LOG.warn("Cannot delete the stored state of a removed bridge or source: {}", e.getMessage());
+      LOG.warn("Cannot update the stored state of a removed bridge or source: {}", e.getMessage());
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// Deletes the session, with its queued messages, and the [BridgeRecord] of a bridge that is not
-  /// configured. In a cluster, only the leader does so, and only if its configuration had the
-  /// bridge before. A node that never had the bridge may just have an older configuration file.
-  private void removeBridge(String name, boolean wasConfigured)
-      throws IOException, InterruptedException {
-    Administration administration = broker.administration();
-    Store store = administration.store();
-    KeptSession session = BridgeRecord.session(name, administration);
-    if (!store.isShared() || wasConfigured && store.leads()) {
-      if (session != null && session.queuedMessages() > 0) {
-        LOG.warn(
-            "The bridge {} is no longer configured, so its {} queued messages are discarded",
-            name,
-            session.queuedMessages());
-      }
-      BridgeRecord.await(administration.clients().disconnect(Broker.BRIDGE_PREFIX + name, true));
-      BridgeRecord.await(
-          administration.submit(new Command.DropDocument(BridgeRecord.COLLECTION, name)));
-    } else if (session != null && !wasConfigured) {
-      LOG.warn(
-          "The bridge {} is not configured on this node, so it pauses while this node is the leader. If"
-              + " you no longer need it, delete the session {}",
-          name,
-          session.clientId());
-    }
+  /// Returns the backlog names of the running bridges, by bridge name.
+  private Map<String, String> backlogNames() {
+    Map<String, String> names = new HashMap<>();
+    running.forEach(
+        (id, thread) -> {
+          if (id.kind() == Connector.Kind.BRIDGE) {
+            names.put(id.name(), thread.backlogName());
+          }
+        });
+    return names;
   }
 
   /// Deletes the retained states of bridges that were removed or have another client ID now. A
@@ -157,16 +157,29 @@ public final class Connectors implements AutoCloseable {
     return running.values().stream().map(ConnectorThread::status).toList();
   }
 
-  /// Returns the sessions that hold the backlogs of the bridges, keyed by client ID.
+  /// Returns the sessions that hold the backlogs of the bridges, keyed by bridge name.
   public CompletableFuture<Map<String, KeptSession>> sessions() {
-    List<String> ids =
-        running.keySet().stream()
-            .filter(id -> id.kind() == Connector.Kind.BRIDGE)
-            .map(id -> Broker.BRIDGE_PREFIX + id.name())
-            .toList();
-    return ids.isEmpty()
-        ? CompletableFuture.completedFuture(Map.of())
-        : broker.administration().clients().keptSessions(ids);
+    Map<String, String> clientIds = backlogNames();
+    clientIds.replaceAll((bridge, backlog) -> Broker.BRIDGE_PREFIX + backlog);
+    if (clientIds.isEmpty()) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    return broker
+        .administration()
+        .clients()
+        .keptSessions(List.copyOf(clientIds.values()))
+        .thenApply(
+            sessions -> {
+              Map<String, KeptSession> byBridge = new HashMap<>();
+              clientIds.forEach(
+                  (bridge, id) -> {
+                    KeptSession session = sessions.get(id);
+                    if (session != null) {
+                      byBridge.put(bridge, session);
+                    }
+                  });
+              return byBridge;
+            });
   }
 
   /// Call this before the broker is closed.

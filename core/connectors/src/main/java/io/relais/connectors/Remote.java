@@ -2,7 +2,7 @@ package io.relais.connectors;
 
 import io.relais.formats.tls.ClientTls;
 import io.relais.spi.toolkit.ConnectionKeys;
-import io.relais.telemetry.sink.Secret;
+import io.relais.spi.toolkit.Secret;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

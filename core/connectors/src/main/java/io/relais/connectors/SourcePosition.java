@@ -1,6 +1,6 @@
 package io.relais.connectors;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import java.io.IOException;

@@ -34,7 +34,10 @@ public final class SavedText {
 
   /// Decodes the bytes, and replaces invalid ones with U+FFFD.
   public static String lenient(byte[] bytes) {
-    String text = new String(bytes, charset(bytes));
+    return withoutByteOrderMark(new String(bytes, charset(bytes)));
+  }
+
+  public static String withoutByteOrderMark(String text) {
     return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
   }
 

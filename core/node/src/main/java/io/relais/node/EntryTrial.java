@@ -1,13 +1,13 @@
 package io.relais.node;
 
 import io.relais.broker.listener.Listener;
+import io.relais.broker.settings.HostPort;
+import io.relais.broker.settings.Transport;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.ListenerConfiguration;
 import io.relais.node.feature.EntryTester;
 import io.relais.node.listener.ServingListener;
 import io.relais.node.settings.Settings;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.HostPort;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.Transport;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;

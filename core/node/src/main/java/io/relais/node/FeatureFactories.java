@@ -1,53 +1,44 @@
 package io.relais.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
-
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Predicate;
 
 /// Finds the [FeatureFactory] implementations on the class path.
 final class FeatureFactories {
-  private static final Logger LOG = LoggerFactory.getLogger(FeatureFactories.class);
+
+  /// Factories from two different jars. A fat jar that keeps only one service file loses at least
+  /// one of them, and would silently lack features.
+  private static final List<String> WITNESSES =
+      List.of(
+          "io.relais.features.alarms.AlarmsFeature$Factory",
+          "io.relais.features.discovery.DiscoveryFeature$Factory");
 
   private FeatureFactories() {}
 
   /// Returns the factories sorted by class name, so that the order of the class path does not
   /// matter.
   static List<FeatureFactory<?>> onClassPath() {
-    Map<String, FeatureFactory<?>> found = new TreeMap<>();
-    for (FeatureFactory<?> factory :
-        ServiceLoader.load(FeatureFactory.class, FeatureFactories.class.getClassLoader())) {
-      found.put(factory.getClass().getName(), factory);
-    }
-    try (InputStream list =
-        requireNonNull(FeatureFactories.class.getResourceAsStream("released-features.txt"))) {
-      new String(list.readAllBytes(), UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .forEach(name -> found.computeIfAbsent(name, FeatureFactories::create));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return List.copyOf(found.values());
+    List<FeatureFactory<?>> found = new ArrayList<>();
+    ServiceLoader.load(FeatureFactory.class, FeatureFactories.class.getClassLoader())
+        .forEach(found::add);
+    found.sort(Comparator.comparing(factory -> factory.getClass().getName()));
+    ClassLoader loader = FeatureFactories.class.getClassLoader();
+    requireListed(
+        found.stream().map(factory -> factory.getClass().getName()).toList(),
+        name -> loader.getResource(name.replace('.', '/') + ".class") != null);
+    return found;
   }
 
-  private static @Nullable FeatureFactory<?> create(String name) {
-    try {
-      return Class.forName(name).asSubclass(FeatureFactory.class).getConstructor().newInstance();
-    } catch (ClassNotFoundException unused) {
-      LOG.debug("{} is not on the class path", name);
-      return null;
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Cannot create " + name, e);
+  static void requireListed(List<String> listed, Predicate<String> isOnClassPath) {
+    for (String name : WITNESSES) {
+      if (!listed.contains(name) && isOnClassPath.test(name)) {
+        throw new IllegalStateException(
+            "No service file lists %s. In a fat jar, merge the files in META-INF/services"
+                .formatted(name));
+      }
     }
   }
 }

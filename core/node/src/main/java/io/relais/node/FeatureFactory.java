@@ -1,8 +1,8 @@
 package io.relais.node;
 
+import io.relais.node.config.Configuration;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.Feature;
-import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.util.Map;
 

@@ -1,13 +1,13 @@
 package io.relais.node;
 
 import io.relais.api.Listener;
-import io.relais.broker.Administration;
 import io.relais.broker.Broker;
-import io.relais.broker.OpenListener;
 import io.relais.broker.access.BuiltInUsers;
 import io.relais.broker.access.DecoySalts;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.Rehashing;
+import io.relais.broker.administration.Administration;
+import io.relais.broker.connection.OpenListener;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.DocumentStore;
@@ -19,16 +19,24 @@ import io.relais.cluster.Store;
 import io.relais.node.authentication.AuthenticationSources;
 import io.relais.node.authentication.CredentialChecks;
 import io.relais.node.authentication.SourceOpener;
+import io.relais.node.builtin.BacklogsFeature;
 import io.relais.node.builtin.ClockWatch;
 import io.relais.node.builtin.Isolation;
 import io.relais.node.builtin.PermissionsFeature;
 import io.relais.node.builtin.ReloadFeature;
 import io.relais.node.builtin.SecretsFeature;
 import io.relais.node.builtin.TenantsFeature;
+import io.relais.node.config.ClusterConfiguration;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.ListenerConfiguration;
+import io.relais.node.config.StoreKind;
+import io.relais.node.config.TlsConfiguration;
+import io.relais.node.config.UsernameFrom;
 import io.relais.node.configuration.ChangeReview;
 import io.relais.node.configuration.ConfigurationEndpoints;
 import io.relais.node.configuration.IsolatedCopy;
 import io.relais.node.configuration.LiveConfiguration;
+import io.relais.node.configuration.OriginMigration;
 import io.relais.node.configuration.Reloads;
 import io.relais.node.configuration.RunningConfiguration;
 import io.relais.node.context.ApiParts;
@@ -43,11 +51,12 @@ import io.relais.node.feature.Stage;
 import io.relais.node.listener.Listeners;
 import io.relais.node.listener.PortAdvice;
 import io.relais.node.listener.ServingListener;
+import io.relais.node.loader.ConfigurationSchema;
+import io.relais.node.loader.Loaded;
 import io.relais.node.secrets.KeyExchange;
 import io.relais.node.secrets.Keyring;
 import io.relais.node.secrets.PeerKeyExchange;
 import io.relais.node.secrets.Secrets;
-import io.relais.node.settings.ChangedDefaults;
 import io.relais.node.settings.OutgoingProxy;
 import io.relais.node.settings.QueuesAndStreams;
 import io.relais.node.settings.Settings;
@@ -63,14 +72,6 @@ import io.relais.rest.http.Refusals;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Closeables;
 import io.relais.runtime.WebService;
-import io.relais.server.config.ClusterConfiguration;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ConfigurationSchema;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.Loaded;
-import io.relais.server.config.StoreKind;
-import io.relais.server.config.TlsConfiguration;
-import io.relais.server.config.UsernameFrom;
 import io.relais.storage.Command;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -221,7 +222,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     broker =
         new Broker(
             Settings.node(configuration, options.memoryBytes(), options.usesEpoll()),
-            Settings.broker(startup.loaded(), store),
+            Settings.broker(configuration),
             store,
             Settings.storeLimits(configuration.limits(), isOnDisk(), options.memoryBytes()),
             sources.begin(store.users()),
@@ -258,7 +259,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     Configuration configuration = startup.loaded().configuration();
     Administration administration = broker.administration();
     Store store = administration.store();
-    ChangedDefaults.logOldValues(startup.loaded(), store);
+    OriginMigration.store(administration);
     Stores.setSyncInterval(store, configuration);
     var context = new FeatureContext(this, features);
     secrets = context.require(unused -> new SecretsFeature(context, keyring, exchange)).secrets;
@@ -267,7 +268,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     openControls(startup.loaded());
     // If the settings made through the API conflict with this node's configuration, the node has
     // started without them. Do not apply the `queues` and `streams` settings then, because that
-    // would delete the queues and streams that were defined through the API.
+    // would pause the queues and streams that were defined through the API.
     if (startup.conflict() == null) {
       QueuesAndStreams.follow(configuration, administration);
     }
@@ -279,6 +280,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     context.metrics(backups::measure);
     context.require(unused -> new TenantsFeature(context, tenantMembers, controls().rules()));
     context.require(PermissionsFeature::new);
+    context.require(BacklogsFeature::new);
     for (FeatureFactory<?> factory : factories) {
       context.require(factory);
     }

@@ -6,12 +6,13 @@ import io.relais.node.authentication.AuthenticationSources;
 import io.relais.node.authentication.SourceOpener;
 import io.relais.node.configuration.IsolatedCopy;
 import io.relais.node.configuration.LiveConfiguration;
+import io.relais.node.configuration.OriginMigration;
+import io.relais.node.loader.InvalidConfiguration;
+import io.relais.node.loader.Loaded;
+import io.relais.node.loader.Problem;
+import io.relais.node.loader.RecordedTenants;
+import io.relais.node.loader.Stored;
 import io.relais.node.secrets.Keyring;
-import io.relais.server.config.InvalidConfiguration;
-import io.relais.server.config.Loaded;
-import io.relais.server.config.Problem;
-import io.relais.server.config.RecordedTenants;
-import io.relais.server.config.Stored;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;
@@ -48,7 +49,8 @@ record StartupConfiguration(
     List<AuthenticationSource> first =
         Stream.concat(options.sources().stream(), opener.plugins().authenticatorsOfHost().stream())
             .toList();
-    Stored stored = LiveConfiguration.stored(given.schema(), store, keyring);
+    Stored stored =
+        OriginMigration.addTo(LiveConfiguration.stored(given.schema(), store, keyring), store);
     for (String key : LiveConfiguration.leftOut(stored, store)) {
       LOG.warn(
           "Ignoring a setting made through the API: {} {}",

@@ -69,6 +69,12 @@ public final class PacketDecoder {
     throw malformed("The Remaining Length is longer than 4 bytes");
   }
 
+  /// Like [#frameLength], but without validation. Use it for a packet that this process has encoded
+  /// or validated, and whose fixed header is complete.
+  public static int frameLengthTrusted(byte[] a, int at) {
+    return afterVariable(a, at + 1) - at + Fields.trustedVariable(a, at + 1);
+  }
+
   private static void checkHeaderByte(ProtocolVersion v, byte header) throws MalformedPacket {
     if ((header & 0xF0) == 0) {
       throw malformed("The packet type is 0, which is reserved");

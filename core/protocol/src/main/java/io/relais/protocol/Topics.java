@@ -105,21 +105,40 @@ public final class Topics {
   /// Whether a filter matches a topic. This is the simple reference implementation, against which
   /// tests compare [TopicTree].
   public static boolean matches(String filter, String topic) {
-    String[] filterLevels = filter.split("/", -1);
-    String[] given = topic.split("/", -1);
-    boolean wildFirst = filterLevels[0].equals("#") || filterLevels[0].equals("+");
-    if (wildFirst && topic.startsWith("$")) { // [MQTT-4.7.2-1] [v3:MQTT-4.7.2-1]
-      return false;
-    }
-    for (int i = 0; i < filterLevels.length; i++) {
-      if (filterLevels[i].equals("#")) {
+    return matches(filter, 0, topic);
+  }
+
+  /// Like [#matches(String, String)], for a filter that begins at index `start`. Allocates nothing.
+  public static boolean matches(String filter, int start, String topic) {
+    for (int from = start, at = 0; ; ) {
+      int end = endOfLevel(filter, from);
+      char only = end - from == 1 ? filter.charAt(from) : '/';
+      if (from == start && (only == '#' || only == '+') && topic.startsWith("$")) {
+        return false; // [MQTT-4.7.2-1] [v3:MQTT-4.7.2-1]
+      }
+      if (only == '#') {
         return true; // `#` also matches the parent level: `a/#` matches `a`
       }
-      if (i == given.length || !(filterLevels[i].equals("+") || filterLevels[i].equals(given[i]))) {
+      if (at > topic.length()) {
         return false;
       }
+      int topicEnd = endOfLevel(topic, at);
+      int length = end - from;
+      if (only != '+'
+          && (topicEnd - at != length || !topic.regionMatches(at, filter, from, length))) {
+        return false;
+      }
+      if (end == filter.length()) {
+        return topicEnd == topic.length();
+      }
+      from = end + 1;
+      at = topicEnd + 1;
     }
-    return filterLevels.length == given.length;
+  }
+
+  private static int endOfLevel(String text, int from) {
+    int slash = text.indexOf('/', from);
+    return slash < 0 ? text.length() : slash;
   }
 
   /// Whether a string has no control characters and no Unicode noncharacters. The standard allows a

@@ -2,7 +2,7 @@ package io.relais.rest;
 
 import io.relais.api.AuditEntry;
 import io.relais.api.Json;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.TimeIds;
 import io.relais.runtime.problem.ApiException;

@@ -1,8 +1,8 @@
 package io.relais.rest;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
-import io.relais.cluster.ClusterView;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.runtime.Clock;
 import java.util.concurrent.TimeUnit;
 

@@ -2,8 +2,8 @@ package io.relais.rest;
 
 import io.relais.api.Items;
 import io.relais.api.Json;
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.ClusterView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

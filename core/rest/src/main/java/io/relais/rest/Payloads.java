@@ -2,14 +2,11 @@ package io.relais.rest;
 
 import io.relais.api.Encoding;
 import io.relais.api.PublishRequest;
+import io.relais.formats.PayloadText;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.storage.Message;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +18,8 @@ public final class Payloads {
   public record EncodedPayload(String payload, Encoding encoding) {}
 
   public static EncodedPayload encode(byte[] payload) {
-    try {
-      String text =
-          StandardCharsets.UTF_8
-              .newDecoder()
-              .onMalformedInput(CodingErrorAction.REPORT)
-              .onUnmappableCharacter(CodingErrorAction.REPORT)
-              .decode(ByteBuffer.wrap(payload))
-              .toString();
-      return new EncodedPayload(text, Encoding.TEXT);
-    } catch (CharacterCodingException e) {
-      return new EncodedPayload(Base64.getEncoder().encodeToString(payload), Encoding.BASE64);
-    }
+    var text = PayloadText.of(payload);
+    return new EncodedPayload(text.value(), text.isBase64() ? Encoding.BASE64 : Encoding.TEXT);
   }
 
   /// Returns the MQTT 5 properties of a message, or null if it has none.

@@ -1,8 +1,8 @@
 package io.relais.rest;
 
 import io.relais.broker.control.FieldCheck;
+import io.relais.rules.rule.PayloadTime;
 import io.relais.runtime.problem.ApiException;
-import io.relais.telemetry.rule.PayloadTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

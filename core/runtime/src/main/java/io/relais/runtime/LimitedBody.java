@@ -10,24 +10,32 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/// Fails an HTTP response whose body is too long, like `BodyHandlers.limiting` in Java 25 and
-/// later.
+/// Limits the size of an HTTP response body, and aborts the transfer of a longer one.
 ///
 /// Owner: the HTTP client, which calls the methods sequentially.
 public final class LimitedBody<T> implements HttpResponse.BodySubscriber<T> {
   private final HttpResponse.BodySubscriber<T> body;
-  private final long bytesMax;
+  private final int bytesMax;
+  private final boolean truncates;
   private Flow.@Nullable Subscription subscription;
   private long bytes;
 
-  private LimitedBody(HttpResponse.BodySubscriber<T> body, long bytesMax) {
+  private LimitedBody(HttpResponse.BodySubscriber<T> body, int bytesMax, boolean truncates) {
     this.body = body;
     this.bytesMax = bytesMax;
+    this.truncates = truncates;
   }
 
+  /// Fails a response whose body is too long, like `BodyHandlers.limiting` in Java 25 and later.
   public static <T> HttpResponse.BodyHandler<T> of(
-      HttpResponse.BodyHandler<T> handler, long bytesMax) {
-    return head -> new LimitedBody<>(handler.apply(head), bytesMax);
+      HttpResponse.BodyHandler<T> handler, int bytesMax) {
+    return head -> new LimitedBody<>(handler.apply(head), bytesMax, false);
+  }
+
+  /// Keeps the first `bytesMax` bytes of a body that is too long.
+  public static <T> HttpResponse.BodyHandler<T> truncating(
+      HttpResponse.BodyHandler<T> handler, int bytesMax) {
+    return head -> new LimitedBody<>(handler.apply(head), bytesMax, true);
   }
 
   @Override
@@ -46,13 +54,23 @@ public final class LimitedBody<T> implements HttpResponse.BodySubscriber<T> {
     if (bytes > bytesMax) {
       return;
     }
+    int room = (int) (bytesMax - bytes);
     bytes += parts.stream().mapToLong(ByteBuffer::remaining).sum();
     if (bytes <= bytesMax) {
       body.onNext(parts);
+      return;
+    }
+    if (truncates) {
+      ByteBuffer kept = ByteBuffer.allocate(room);
+      for (ByteBuffer part : parts) {
+        kept.put(part.slice(part.position(), Math.min(part.remaining(), kept.remaining())));
+      }
+      body.onNext(List.of(kept.flip()));
+      body.onComplete();
     } else {
       body.onError(new IOException("body exceeds capacity: " + bytesMax));
-      requireNonNull(subscription).cancel();
     }
+    requireNonNull(subscription).cancel();
   }
 
   @Override

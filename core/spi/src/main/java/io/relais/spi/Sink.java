@@ -39,9 +39,9 @@ import java.util.List;
 ///
 /// # Failures
 ///
-/// While a sink fails, its messages stay in the backlog, which is limited by
-/// `telemetry.backlog-age`, `telemetry.backlog-bytes` and the free disk space. At a limit, Relais
-/// deletes the oldest messages. Publishers are not affected.
+/// While a sink fails, its messages stay in the backlog. When the backlog is full, Relais refuses
+/// the publishers of its topics, unless `telemetry.backlog-age` or `telemetry.backlog-bytes` lets
+/// it delete the oldest messages.
 ///
 /// - If [#write] or [#offset] throws an [IOException], Relais retries with the same sink. The first
 ///   retry comes within 250 ms, and the delay doubles with each failure, up to 30 seconds. A

@@ -44,7 +44,8 @@ public record ClusterFormats(int written, int oldest, int newest) {
   public static final int EIGHTH = 8;
 
   /// The cluster format that introduced store format 11, in which a persistent session belongs to a
-  /// user, and limits on the heap that the retained messages of a new subscription can take.
+  /// user, queues that are full relative to the room that is left, and limits on the heap that the
+  /// retained messages of a new subscription can take.
   public static final int NINTH = 9;
 
   public ClusterFormats writing(int format) {

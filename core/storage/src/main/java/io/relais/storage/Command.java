@@ -36,6 +36,13 @@ public sealed interface Command {
 
   record SetLimits(StoreLimits limits) implements Command {}
 
+  /// Tells the applier how much the disk can hold, because the applier must not query a disk. In a
+  /// cluster, this is the value of the node with the least space.
+  ///
+  /// @param bytes the free space above the reserve, plus [StateSizes#heldBytes] at the time of the
+  ///   measurement. This sum stays about the same while messages are stored, so it is rarely sent
+  record SetDiskCapacity(long bytes) implements Command {}
+
   /// Makes a connection the owner of a session. The sequence number of this command becomes the
   /// session's `epoch`, with which the connection's later commands prove their ownership.
   ///
@@ -71,9 +78,10 @@ public sealed interface Command {
     }
   }
 
-  /// A [Claim] that says who has logged in. A plain [Claim] is anonymous. Both are refused with
-  /// `NOT_AUTHORIZED` if the session's [SessionUser] refuses the login. Otherwise, a persistent
-  /// session belongs to this user from now on.
+  /// A [Claim] that says who has logged in. It is refused with `NOT_AUTHORIZED` if the session's
+  /// [SessionUser] refuses the login. Otherwise, a persistent session belongs to this user from now
+  /// on. A plain [Claim] is checked like a nameless login, but records no user, because before
+  /// [ClusterFormats#NINTH] any user may have sent it.
   ///
   /// @param username the user's [SessionUser#storedName], or null if the login has no lasting name
   /// @param isInFile whether the user is in a password file
@@ -130,6 +138,24 @@ public sealed interface Command {
   record Unsubscribe(String clientId, long epoch, List<SubscriptionFilter> filters)
       implements Command {}
 
+  /// Records what the client of a persistent session may read. The client may be offline.
+  ///
+  /// @param epoch identifies the session's latest connection
+  /// @param expected the command has no effect unless the session has these rights. If null, the
+  ///   change is unconditional
+  record SetRights(
+      String clientId, long epoch, SessionRights rights, @Nullable SessionRights expected)
+      implements Command {}
+
+  /// Removes the expired and unreadable messages from a part of a queue, unless they may be in
+  /// flight. If the part is large, only its beginning is swept. The outcome is
+  /// [Outcome.QueueDropped].
+  ///
+  /// @param clientId the session that has the queue, or null for a shared subscription
+  /// @param queue the ID of the queue
+  record SweepQueue(@Nullable String clientId, long queue, long from, long below)
+      implements Command {}
+
   /// Removes subscriptions from a disconnected session.
   record Withdraw(String clientId, List<SubscriptionFilter> filters) implements Command {}
 
@@ -161,14 +187,28 @@ public sealed interface Command {
   ///   either through its queue or through a chosen node
   /// @param arrivalMillis the arrival time by the system clock, which is recorded for data rules
   ///   and `$replay` subscriptions, or 0 to use the time of the command batch
+  /// @param isAcknowledged whether the publisher already has its acknowledgement, so that the
+  ///   message exceeds a limit instead of being refused. Earlier releases ignore this flag
   record Append(
       Message message,
       @Nullable String clientId,
       long epoch,
       int receivedId,
       List<Served> served,
-      long arrivalMillis)
+      long arrivalMillis,
+      boolean isAcknowledged)
       implements Command {
+    /// Creates the command for a message whose acknowledgement waits for the outcome.
+    public Append(
+        Message message,
+        @Nullable String clientId,
+        long epoch,
+        int receivedId,
+        List<Served> served,
+        long arrivalMillis) {
+      this(message, clientId, epoch, receivedId, served, arrivalMillis, false);
+    }
+
     public Append(
         Message message,
         @Nullable String clientId,
@@ -218,6 +258,12 @@ public sealed interface Command {
   ///   nothing happens
   record RemoveShared(SubscriptionFilter filter, long queue, long[] sequences) implements Command {}
 
+  /// Moves entries of a session's queue back to the front of the shared queues that they came from,
+  /// because the client may no longer read them. Entries from other sources stay.
+  ///
+  /// @param sequences in ascending order
+  record ReturnShared(String clientId, long epoch, long[] sequences) implements Command {}
+
   /// Returns QoS 1 and 2 messages to a shared subscription, because they were not sent to the
   /// chosen subscriber. They go to the front of the shared subscription's queue, if it has one.
   record PutBack(SubscriptionFilter filter, List<Message> messages) implements Command {
@@ -255,7 +301,13 @@ public sealed interface Command {
   ///   already this many
   record OpenQueue(SubscriptionFilter filter, int queuesMax) implements Command {}
 
-  /// Deletes the queue of a `$queue` filter, with its messages and subscriptions.
+  /// Stops adding messages to the queue of a `$queue` filter until the next [OpenQueue]. Nothing
+  /// happens if a persistent session subscribes to the queue.
+  record PauseQueue(SubscriptionFilter filter) implements Command {}
+
+  /// Deletes the queue of a `$queue` or `$share` filter, with its messages and subscriptions. A
+  /// `$share` filter needs [ClusterFormats#NINTH], and is refused while a persistent member is
+  /// connected.
   record DropQueue(SubscriptionFilter filter) implements Command {}
 
   /// Stores a message that is published later (`$delayed/...`).
@@ -364,7 +416,23 @@ public sealed interface Command {
   /// Replaces the list of streams (stored message logs) that a node needs for its data rules. A
   /// stream and the offset of each of its readers are kept as long as any node needs them, so a
   /// node with an older configuration cannot delete messages that are still waiting for a sink.
+  ///
+  /// From [ClusterFormats#NINTH] on, a reader that no node needs is paused. It keeps its waiting
+  /// messages until a node needs it again, or until a [DiscardBacklog].
   record WantStreams(String node, List<WantedStream> streams) implements Command {}
+
+  /// Like [WantStreams], for the backlogs of a feature other than data rules. The limits of
+  /// [TrimStreams] do not apply to these streams, and they record only QoS 1 and 2 messages.
+  ///
+  /// @param prefix begins the name of each of the feature's streams, like `$webhook/`. Streams with
+  ///   another prefix are not affected
+  record WantFeatureStreams(String prefix, String node, List<WantedStream> streams)
+      implements Command {}
+
+  /// Deletes the messages that wait for a paused reader of a stream, or the messages of a paused
+  /// replay stream. The outcome is [Outcome.Discarded], or `Found(false)` if the reader is not
+  /// paused.
+  record DiscardBacklog(long stream, String follower) implements Command {}
 
   /// A node's request for a stream, a stored log of the messages that match `filter`.
   ///
@@ -388,7 +456,8 @@ public sealed interface Command {
 
   /// Publishes the messages that a data rule has derived from a stored message, and advances the
   /// rule's read offset in its message log. Nothing happens unless that offset is still `from`, so
-  /// a second attempt publishes nothing.
+  /// a second attempt publishes nothing. It is refused if a queue is full, so that the messages
+  /// wait.
   record Republish(long from, Followed followed, List<Message> messages) implements Command {}
 
   /// Appends a message to one stream (a data rule's message log), even if the message does not
@@ -413,7 +482,7 @@ public sealed interface Command {
   record TrimStreams(long bytesMax, long oldestMillis) implements Command {}
 
   /// Replaces the list of streams (stored message logs) that a node needs for `$replay`
-  /// subscriptions. A stream is kept as long as any node needs it.
+  /// subscriptions. A stream that no node needs is paused, as in [WantStreams].
   record WantReplayStreams(String node, List<WantedStream> streams) implements Command {}
 
   /// Deletes messages that exceed the size or age limits from the streams (stored message logs)

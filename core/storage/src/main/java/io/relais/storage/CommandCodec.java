@@ -69,6 +69,14 @@ public final class CommandCodec {
   private static final int CLAIM_AS = 48;
   private static final int RELEASE_SESSION = 49;
   private static final int RELEASE_SESSIONS_OF = 50;
+  private static final int SET_DISK_CAPACITY = 51;
+  private static final int SET_RIGHTS = 53;
+  private static final int SWEEP_QUEUE = 54;
+  private static final int DISCARD_BACKLOG = 55;
+  private static final int WANT_FEATURE_STREAMS = 56;
+  private static final int PAUSE_QUEUE = 57;
+  private static final int RETURN_SHARED = 58;
+  private static final int DROP_GROUP = 60;
 
   // The flags of an encoded APPEND command. Most messages have a publisher and none of the other
   // optional fields.
@@ -78,6 +86,7 @@ public final class CommandCodec {
   private static final int HAS_ID = 4;
   private static final int HAS_SERVED = 8;
   private static final int HAS_ARRIVAL = 16;
+  private static final int IS_ACKNOWLEDGED = 32;
 
   private CommandCodec() {}
 
@@ -92,6 +101,7 @@ public final class CommandCodec {
         list(to, c.clientIds(), ByteWriter::sized);
       }
       case Command.SetLimits c -> c.limits().write(to.u1(SET_LIMITS));
+      case Command.SetDiskCapacity c -> to.u1(SET_DISK_CAPACITY).variable(c.bytes());
       case Command.Claim c -> claim(to.u1(c.separateCopies() ? CLAIM_SEPARATE_COPIES : CLAIM), c);
       case Command.ClaimAs c -> claimAs(to.u1(CLAIM_AS), c);
       case Command.ReleaseSession c -> to.u1(RELEASE_SESSION).sized(c.clientId());
@@ -113,6 +123,17 @@ public final class CommandCodec {
       case Command.Unsubscribe c -> {
         to.u1(UNSUBSCRIBE).sized(c.clientId()).variable(c.epoch());
         list(to, c.filters(), CommandCodec::filter);
+      }
+      case Command.SetRights c -> {
+        c.rights().write(to.u1(SET_RIGHTS).sized(c.clientId()).variable(c.epoch()));
+        to.u1(c.expected() == null ? 0 : 1);
+        if (c.expected() != null) {
+          c.expected().write(to);
+        }
+      }
+      case Command.SweepQueue c -> {
+        optional(to.u1(SWEEP_QUEUE), c.clientId());
+        to.variable(c.queue()).u8(c.from()).u8(c.below());
       }
       case Command.Withdraw c ->
           list(to.u1(WITHDRAW).sized(c.clientId()), c.filters(), CommandCodec::filter);
@@ -174,6 +195,8 @@ public final class CommandCodec {
               .u2(c.packetId());
       case Command.Acknowledge c ->
           numbers(to.u1(ACKNOWLEDGE).sized(c.clientId()).variable(c.epoch()), c.sequences());
+      case Command.ReturnShared c ->
+          numbers(to.u1(RETURN_SHARED).sized(c.clientId()).variable(c.epoch()), c.sequences());
       case Command.PutUser c -> {
         to.u1(PUT_USER).sized(c.username()).sized(c.passwordHash()).u1(c.isNew() ? 1 : 0);
         list(to, c.groups(), ByteWriter::sized);
@@ -203,6 +226,13 @@ public final class CommandCodec {
       case Command.DropDocument c -> to.u1(DROP_DOCUMENT).sized(c.collection()).sized(c.id());
       case Command.WantStreams c ->
           list(to.u1(WANT_STREAMS).sized(c.node()), c.streams(), CommandCodec::wantedStream);
+      case Command.WantFeatureStreams c ->
+          list(
+              to.u1(WANT_FEATURE_STREAMS).sized(c.prefix()).sized(c.node()),
+              c.streams(),
+              CommandCodec::wantedStream);
+      case Command.DiscardBacklog c -> to.u1(DISCARD_BACKLOG).u8(c.stream()).sized(c.follower());
+      case Command.PauseQueue c -> filter(to.u1(PAUSE_QUEUE), c.filter());
       case Command.RecordMessage c -> {
         Records.writeMessage(to.u1(RECORD_MESSAGE), c.message());
         to.variable(c.arrivalMillis());
@@ -221,7 +251,8 @@ public final class CommandCodec {
           to.u1(TRIM_STREAMS).variable(c.bytesMax()).variable(c.oldestMillis());
       case Command.OpenQueue c ->
           to.u1(OPEN_QUEUE).sized(c.filter().text()).variable(c.queuesMax());
-      case Command.DropQueue c -> filter(to.u1(DROP_QUEUE), c.filter());
+      case Command.DropQueue c ->
+          filter(to.u1(c.filter().kind() == Kind.QUEUE ? DROP_QUEUE : DROP_GROUP), c.filter());
       case Command.WantReplayStreams c ->
           list(to.u1(WANT_REPLAY_STREAMS).sized(c.node()), c.streams(), CommandCodec::wantedStream);
       case Command.TrimReplayStreams c ->
@@ -259,6 +290,7 @@ public final class CommandCodec {
       case DISOWN ->
           new Command.Disown(from.string(), from.variable(), list(from, ByteReader::string));
       case SET_LIMITS -> new Command.SetLimits(StoreLimits.read(from));
+      case SET_DISK_CAPACITY -> new Command.SetDiskCapacity(from.variable());
       case CLAIM, CLAIM_SEPARATE_COPIES -> claim(from, kind == CLAIM_SEPARATE_COPIES);
       case CLAIM_AS -> claimAs(from);
       case RELEASE_SESSION -> new Command.ReleaseSession(from.string());
@@ -276,6 +308,14 @@ public final class CommandCodec {
               from.string(), from.variable(), list(from, CommandCodec::subscription));
       case UNSUBSCRIBE ->
           new Command.Unsubscribe(from.string(), from.variable(), list(from, CommandCodec::filter));
+      case SET_RIGHTS ->
+          new Command.SetRights(
+              from.string(),
+              from.variable(),
+              SessionRights.read(from),
+              from.u1() == 0 ? null : SessionRights.read(from));
+      case SWEEP_QUEUE ->
+          new Command.SweepQueue(optional(from), from.variable(), from.u8(), from.u8());
       case WITHDRAW -> new Command.Withdraw(from.string(), list(from, CommandCodec::filter));
       case TAKE_EXCLUSIVE ->
           new Command.TakeExclusive(from.string(), from.string(), from.variable(), from.string());
@@ -306,6 +346,11 @@ public final class CommandCodec {
       }
       case WANT_STREAMS ->
           new Command.WantStreams(from.string(), list(from, CommandCodec::wantedStream));
+      case WANT_FEATURE_STREAMS ->
+          new Command.WantFeatureStreams(
+              from.string(), from.string(), list(from, CommandCodec::wantedStream));
+      case DISCARD_BACKLOG -> new Command.DiscardBacklog(from.u8(), from.string());
+      case PAUSE_QUEUE -> new Command.PauseQueue(filterOf(Kind.QUEUE, from));
       case RECORD_MESSAGE -> new Command.RecordMessage(Records.readMessage(from), from.variable());
       case FOLLOWED -> followed(from);
       case REPUBLISH ->
@@ -316,6 +361,7 @@ public final class CommandCodec {
       case TRIM_STREAMS -> new Command.TrimStreams(from.variable(), from.variable());
       case OPEN_QUEUE -> new Command.OpenQueue(filterOf(Kind.QUEUE, from), from.variableInt());
       case DROP_QUEUE -> new Command.DropQueue(filterOf(Kind.QUEUE, from));
+      case DROP_GROUP -> new Command.DropQueue(filterOf(Kind.SHARED, from));
       case WANT_REPLAY_STREAMS ->
           new Command.WantReplayStreams(from.string(), list(from, CommandCodec::wantedStream));
       case TRIM_REPLAY_STREAMS ->
@@ -342,6 +388,7 @@ public final class CommandCodec {
       case RENUMBER ->
           new Command.Renumber(from.string(), from.variable(), from.variable(), from.u2());
       case ACKNOWLEDGE -> new Command.Acknowledge(from.string(), from.variable(), numbers(from));
+      case RETURN_SHARED -> new Command.ReturnShared(from.string(), from.variable(), numbers(from));
       case PUT_USER -> {
         String username = from.string();
         String passwordHash = from.string();
@@ -375,7 +422,8 @@ public final class CommandCodec {
         (isPublisher ? BY_PUBLISHER : clientId != null ? BY_OTHER : 0)
             | (c.receivedId() != 0 ? HAS_ID : 0)
             | (c.served().isEmpty() ? 0 : HAS_SERVED)
-            | (c.arrivalMillis() == 0 ? 0 : HAS_ARRIVAL));
+            | (c.arrivalMillis() == 0 ? 0 : HAS_ARRIVAL)
+            | (c.isAcknowledged() ? IS_ACKNOWLEDGED : 0));
     Records.writeMessage(to, c.message());
     to.variable(c.epoch());
     if (clientId != null && !isPublisher) {
@@ -415,7 +463,8 @@ public final class CommandCodec {
         (flags & HAS_SERVED) != 0
             ? list(from, reader -> new Command.Served(group(reader), reader.string()))
             : List.of(),
-        (flags & HAS_ARRIVAL) != 0 ? from.variable() : 0);
+        (flags & HAS_ARRIVAL) != 0 ? from.variable() : 0,
+        (flags & IS_ACKNOWLEDGED) != 0);
   }
 
   private static void claim(ByteWriter to, Command.Claim c) {

@@ -76,6 +76,9 @@ public final class DataDirectory implements AutoCloseable {
   /// the `log` folder, which a repair moves away.
   public static final String MEMBERSHIP = "membership";
 
+  /// The file in which a stopping node notes how many events its webhooks have lost.
+  public static final String LOST_EVENTS = "lost-events";
+
   /// The names of the node's own files, as regular expressions.
   private static final List<String> OWN_FILE_PATTERNS =
       List.of(
@@ -94,6 +97,7 @@ public final class DataDirectory implements AutoCloseable {
           Pattern.quote(ACME),
           Pattern.quote(SECRET_KEY),
           ISOLATED,
+          LOST_EVENTS,
           "log",
           "checkpoints(\\.sent)?",
           "checkpoint\\.new",

@@ -64,6 +64,12 @@ final class DelayedMessages {
     if (usage.areTablesFull()) {
       return Usage.TABLES_FULL;
     }
+    // Once accepted, the message exceeds the limits of its queues, so check them now.
+    Outcome refusal =
+        progress.format() < ClusterFormats.NINTH ? null : messages.refusal(c.message());
+    if (refusal != null) {
+      return refusal;
+    }
     int maxMessages = usage.limits().delayedMessages();
     if (count >= maxMessages || !usage.hasRoomFor(c.message())) {
       return new Outcome.Refused(
@@ -74,14 +80,32 @@ final class DelayedMessages {
     if (receiver != null) {
       sessions.receive(receiver, c.receivedId());
     }
-    usage.addMessage(c.message().bytes());
-    usage.mounts.onBytes(c.message().topic(), c.message().bytes());
+    return add(c.message(), c.dueAtMillis());
+  }
+
+  /// Whether a client may connect with a will to a `$delayed` topic. Wills may exceed the number of
+  /// delayed messages by a sixteenth.
+  boolean hasReserve() {
+    long max = usage.limits().delayedMessages();
+    return count < max + max / 16;
+  }
+
+  /// Stores a will with a `$delayed` topic. The limits were checked when its client connected.
+  Outcome delayWill(Message will, long dueAtMillis) {
+    return progress.format() >= ClusterFormats.NINTH
+        ? add(will, dueAtMillis)
+        : delay(new Command.Delay(will, dueAtMillis, null, 0, 0));
+  }
+
+  private Outcome add(Message message, long dueAtMillis) {
+    usage.addMessage(message.bytes());
+    usage.mounts.onBytes(message.topic(), message.bytes());
     count++;
     long id = progress.newNumber();
-    schedule.add(c.dueAtMillis(), id, new Due.DelayedDue(c.dueAtMillis(), id));
+    schedule.add(dueAtMillis, id, new Due.DelayedDue(dueAtMillis, id));
     Keys.number(batch.key, Keys.DELAYED, id);
-    batch.value.clear().u8(c.dueAtMillis());
-    Records.writeMessage(batch.value, c.message());
+    batch.value.clear().u8(dueAtMillis);
+    Records.writeMessage(batch.value, message);
     batch.put();
     changed.add(id);
     return new Outcome.Appended(0, false, List.of());

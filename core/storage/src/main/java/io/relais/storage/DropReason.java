@@ -14,7 +14,8 @@ public enum DropReason {
   NOT_RECORDED("not-recorded"),
   SESSION_ENDED("session-ended"),
   WILL_OUTDATED("will-outdated"),
-  TENANT_FULL("tenant-full");
+  TENANT_FULL("tenant-full"),
+  NO_ROOM("no-room");
 
   private final String label;
 

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -65,9 +66,9 @@ public final class DurableSubscriptions {
     private int[] ids = QueueEntry.NO_IDS;
     private int idCount;
 
-    // [Messages] sets these two fields when it makes room in the session's queue.
-    @Nullable StoredSession session;
-    boolean hasRoom;
+    @Nullable StoredSession session; // see [Targets#of]
+    boolean isUnreadable; // the message would be queued, but the client may not read it
+    boolean hasRoom; // set by [Messages] when it makes room in the session's queue
 
     Match(String clientId) {
       this.clientId = clientId;
@@ -95,6 +96,7 @@ public final class DurableSubscriptions {
   private final Map<String, List<Leaf>> cached = new HashMap<>();
   private long cachedVersion;
   private final AtomicInteger streamCount = new AtomicInteger();
+  private final Set<SubscriptionFilter> paused = ConcurrentHashMap.newKeySet();
 
   /// Returns a number that changes whenever the result of [#qosMax] or [#hasStream] may have
   /// changed.
@@ -146,6 +148,32 @@ public final class DurableSubscriptions {
     return queue(shared) != null;
   }
 
+  /// Whether a queue collects no messages, see [Command.PauseQueue]. May be called from any thread.
+  public boolean isPaused(SubscriptionFilter named) {
+    return paused.contains(named);
+  }
+
+  /// May be called from any thread.
+  public boolean hasPausedQueues() {
+    return !paused.isEmpty();
+  }
+
+  void setPaused(SharedQueue queue, boolean isPaused) {
+    queue.isPaused = isPaused;
+    if (isPaused) {
+      paused.add(queue.filter);
+    } else {
+      paused.remove(queue.filter);
+    }
+  }
+
+  /// Returns the number of persistent sessions, connected or not, for which a shared subscription
+  /// queues messages. May be called from any thread.
+  public int persistentMembers(SubscriptionFilter shared) {
+    SharedQueue queue = queue(shared);
+    return queue == null ? 0 : queue.members.size();
+  }
+
   @Nullable SharedQueue queue(SubscriptionFilter shared) {
     Leaf leaf = tree.get(shared.filter());
     return leaf == null ? null : leaf.queues.get(key(shared));
@@ -174,6 +202,7 @@ public final class DurableSubscriptions {
   }
 
   void remove(SharedQueue queue) {
+    paused.remove(queue.filter);
     String filter = queue.filter.filter();
     Leaf leaf = tree.get(filter);
     if (leaf == null) {
@@ -190,8 +219,16 @@ public final class DurableSubscriptions {
 
   /// Whether messages on this topic are recorded in any stream, that is, for a data rule or for
   /// `$replay` subscriptions. May be called from any thread.
+  ///
+  /// The stream of another feature takes no QoS 0 messages, so it counts in [#qosMax] instead.
   public boolean hasStream(String topic) {
-    return countStreams(topic) > 0;
+    if (streamCount.get() == 0) {
+      return false;
+    }
+    boolean[] found = {false};
+    tree.match(
+        topic, leaf -> found[0] |= !leaf.streams.stream().allMatch(StoredStream::isOfFeature));
+    return found[0];
   }
 
   /// Returns the number of streams (message logs for data rules and `$replay` subscriptions) that
@@ -218,13 +255,18 @@ public final class DurableSubscriptions {
       return first.isEmpty() ? second : first;
     }
     List<StoredStream> both = new ArrayList<>(first);
-    both.addAll(second);
+    for (StoredStream stream : second) {
+      if (!stream.isOfFeature() || !first.contains(stream)) {
+        both.add(stream);
+      }
+    }
     return both;
   }
 
   void put(String filter, StoredStream stream) {
     Leaf leaf = Objects.requireNonNullElseGet(tree.get(filter), Leaf::new);
     leaf.streams = joined(leaf.streams, List.of(stream));
+    leaf.qosMax = qosMax(leaf);
     streamCount.incrementAndGet();
     // Put the leaf even if it is already in the tree, so that `version()` changes.
     tree.put(filter, leaf);
@@ -233,6 +275,7 @@ public final class DurableSubscriptions {
   void remove(String filter, StoredStream stream) {
     Leaf leaf = requireNonNull(tree.get(filter));
     leaf.streams = leaf.streams.stream().filter(candidate -> candidate != stream).toList();
+    leaf.qosMax = qosMax(leaf);
     streamCount.decrementAndGet();
     if (leaf.isEmpty()) {
       tree.remove(filter);
@@ -243,20 +286,28 @@ public final class DurableSubscriptions {
 
   /// The queues of shared subscriptions that have no subscriber with a persistent session.
   List<SharedQueue> orphaned() {
+    return allQueues().stream().filter(SharedQueue::isOrphaned).toList();
+  }
+
+  /// The queues of all shared subscriptions, in no particular order.
+  List<SharedQueue> allQueues() {
     List<SharedQueue> found = new ArrayList<>();
-    tree.forEach(
-        (filter, leaf) ->
-            leaf.queues.values().stream().filter(SharedQueue::isOrphaned).forEach(found::add));
+    tree.forEach((filter, leaf) -> found.addAll(leaf.queues.values()));
     return found;
   }
 
-  /// The queues of the shared subscriptions that match a topic, in no particular order.
+  /// The queues of the shared subscriptions that match a topic and are not paused, in no particular
+  /// order.
   List<SharedQueue> queues(String topic) {
     List<SharedQueue> found = null;
     for (Leaf leaf : leaves(topic)) {
       if (!leaf.queues.isEmpty()) {
         found = found == null ? new ArrayList<>() : found;
-        found.addAll(leaf.queues.values());
+        for (SharedQueue queue : leaf.queues.values()) {
+          if (!queue.isPaused) {
+            found.add(queue);
+          }
+        }
       }
     }
     return found == null ? List.of() : found;
@@ -309,6 +360,9 @@ public final class DurableSubscriptions {
     int highestQos = leaf.exclusive == null ? -1 : leaf.exclusive.qos();
     for (SharedQueue queue : leaf.queues.values()) {
       highestQos = Math.max(highestQos, queue.qosMax);
+    }
+    for (StoredStream stream : leaf.streams) {
+      highestQos = stream.isOfFeature() ? 2 : highestQos;
     }
     return Math.max(highestQos, leaf.byClient.qosMax());
   }

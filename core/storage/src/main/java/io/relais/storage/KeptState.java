@@ -3,6 +3,7 @@ package io.relais.storage;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Queries on the store's sessions, queues and messages. They run on the applier, so they must be
@@ -13,6 +14,23 @@ public interface KeptState {
 
   /// Reads a page of a session's queue, starting at a sequence number.
   List<QueueEntry> readQueue(String clientId, long from, int entriesMax, long bytesMax);
+
+  /// Looks for expired and unreadable messages in a few parts of the queues. The caller must submit
+  /// the commands, because these parts are not read again.
+  ///
+  /// @param nowMillis the current time on the store's clock
+  List<Command.SweepQueue> planSweeps(long nowMillis);
+
+  /// What is needed to apply the access rules to a stored session.
+  record Reader(
+      String clientId,
+      long epoch,
+      @Nullable SessionUser user,
+      SessionRights rights,
+      List<SubscriptionFilter> filters) {}
+
+  /// @return null if there is no such session, or if it has no subscriptions and no rights
+  @Nullable Reader reader(String clientId);
 
   /// Reads a page of the retained messages that match a filter.
   ///
@@ -34,15 +52,24 @@ public interface KeptState {
   record Depth(
       SubscriptionFilter filter, long id, int messages, long bytes, long head, long next) {}
 
-  default List<Depth> depths(int limit) {
-    throw new UnsupportedOperationException("This state is from before 1.1.0");
-  }
+  List<Depth> depths(int limit);
+
+  /// Returns the largest queues and the most urgent ones, sorted by descending size. Empty queues
+  /// are omitted. Call this repeatedly, because each call examines a limited number of queues, see
+  /// [LongestQueues].
+  List<StoredQueue> longestQueues(ToDoubleFunction<StoredQueue> urgency);
+
+  /// Reads the topic of a queue's first message.
+  ///
+  /// @return null if the queue has been emptied or deleted
+  @Nullable String oldestTopic(StoredQueue queue);
+
+  /// The queues of the `$share` subscriptions with this group name.
+  List<StoredQueue> groupQueues(String group);
 
   /// Sets the tenants whose usage is tracked from now on, keyed by their topic prefixes. Adding a
   /// tenant requires a scan of all sessions and of the tenant's retained messages.
-  default void countFor(Map<String, MountUsage> byPrefix) {
-    throw new UnsupportedOperationException("This state is from before 1.1.0");
-  }
+  void countFor(Map<String, MountUsage> byPrefix);
 
   /// Finds the persistent sessions and shared subscriptions that match a topic.
   Matching matching(String topic);

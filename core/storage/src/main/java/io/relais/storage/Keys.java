@@ -10,7 +10,8 @@ import java.util.Arrays;
 public final class Keys {
   // a single record with the number of applied commands, the store's clock, and total counts
   public static final char META = (char) Writes.HEAD_KEY;
-  public static final char LIMITS = 'l'; // one record: the limits as they were last set
+  // the limits as they were last set, and the record of `diskCapacity`
+  public static final char LIMITS = 'l';
   public static final char NODE = 'n'; // node -> number of its latest run
   public static final char USER = 'u'; // user name -> password hash, groups
   public static final char DOCUMENT = 'a'; // collection, id -> content
@@ -80,6 +81,11 @@ public final class Keys {
       key.u1(b == '/' ? 0 : b);
     }
     return key;
+  }
+
+  /// The key of the record that says how many bytes the disk can hold.
+  public static ByteWriter diskCapacity(ByteWriter key) {
+    return start(key, LIMITS).u1('d');
   }
 
   /// The first key of a table.

@@ -108,6 +108,11 @@ final class MessagePool {
     usage.removeMessage(messageBytes);
   }
 
+  /// The number of records that use a pooled message.
+  int references(long id) {
+    return count(id).references;
+  }
+
   private void markChanged(long id, Count count) {
     if (!count.changed) {
       count.changed = true;

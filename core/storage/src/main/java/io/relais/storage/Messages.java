@@ -11,16 +11,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Stores messages in the queues of all matching sessions and shared subscriptions, in the message
-/// logs for data rules and `$replay` subscriptions, and as retained messages. If a limit is
-/// reached, it drops older messages. Also removes messages after clients have acknowledged them.
+/// logs for data rules and `$replay` subscriptions, and as retained messages. At a limit, it
+/// refuses a new message, or drops older messages if `drop-oldest` is configured. Also removes
+/// messages after clients have acknowledged them.
 ///
 /// Owner: the applier.
 final class Messages {
-  /// How many messages fit into a queue whose bytes are taken by spared entries.
-  private static final int RESERVE_MESSAGES = 64;
+  /// Whether a message can still be refused. Before [ClusterFormats#NINTH], any message can.
+  private enum Standing {
+    /// The publisher learns of a refusal.
+    NEW,
+    /// The publisher has its acknowledgement, or the CONNACK for its will, so the message exceeds
+    /// the limits.
+    ACCEPTED,
+    /// Like [#ACCEPTED], for a message that the broker derives from another. Nothing has checked
+    /// the number of retained messages for it.
+    DERIVED
+  }
 
   private final Progress progress;
   private final Usage usage;
+  private final QueueLimits limits;
+  private final UnreadableMessages unreadable;
+  private final StoreOverflow overflow;
   private final MessagePool pool;
   private final Queues queues;
   private final RetainedMessages retained;
@@ -37,6 +50,7 @@ final class Messages {
   Messages(
       Progress progress,
       Usage usage,
+      QueueLimits limits,
       MessagePool pool,
       Queues queues,
       RetainedMessages retained,
@@ -49,6 +63,11 @@ final class Messages {
       Runnable memoryRelief) {
     this.progress = progress;
     this.usage = usage;
+    this.limits = limits;
+    this.unreadable = new UnreadableMessages(progress, usage, limits, sessions);
+    this.overflow =
+        new StoreOverflow(
+            usage, limits, pool, queues, retained, sessions, subscriptions, effects, memoryRelief);
     this.pool = pool;
     this.queues = queues;
     this.retained = retained;
@@ -69,13 +88,14 @@ final class Messages {
       // has published on the new connection.
       return Sessions.moved(c.clientId());
     }
+    Standing standing = c.isAcknowledged() ? Standing.ACCEPTED : Standing.NEW;
     if (publisher == null || c.receivedId() == 0) {
-      return keep(c.message(), c.served(), c.arrivalMillis());
+      return keep(c.message(), c.served(), c.arrivalMillis(), standing);
     }
     if (publisher.hasReceived(c.receivedId())) {
       return Outcome.Appended.DUPLICATE; // [MQTT-4.3.3-10]
     }
-    Outcome outcome = keep(c.message(), c.served(), c.arrivalMillis());
+    Outcome outcome = keep(c.message(), c.served(), c.arrivalMillis(), standing);
     if (outcome instanceof Outcome.Appended) {
       sessions.receive(publisher, c.receivedId());
     }
@@ -86,39 +106,63 @@ final class Messages {
   /// subscribers that do not get it from the store.
   void publish(Message message) {
     publishedBytes += message.heapBytes();
-    publishGiven(message);
+    publishGiven(message, Standing.ACCEPTED);
   }
 
   /// Like [#publish], but for a will. A retained will is not recorded in [WillTopics], so it never
   /// causes another client's will on the same topic to be dropped as outdated.
   void publishWill(Message will) {
     publishedBytes += will.heapBytes();
-    var unused = keepAndSend(will);
+    var unused = keepAndSend(will, Standing.ACCEPTED);
   }
 
   Outcome republish(Command.Republish c) {
     if (!streams.isAt(c.followed().stream(), c.followed().follower(), c.from())) {
       return new Outcome.Found(false);
     }
+    if (isNinth()) {
+      for (Message message : c.messages()) {
+        Outcome refusal = republishRefusal(message);
+        if (refusal != null) {
+          return refusal;
+        }
+      }
+    }
     for (Message message : c.messages()) {
       memoryRelief.run();
-      publishGiven(message);
+      publishGiven(message, Standing.DERIVED);
     }
     streams.move(c.followed());
     return new Outcome.Found(true);
   }
 
+  /// A data rule waits for room. It does not wait at the limit on the number of retained messages,
+  /// which would stop its other topics too, and does not clear by itself.
+  private @Nullable Outcome republishRefusal(Message message) {
+    Targets targets = targetsOf(message, List.of());
+    Outcome refusal = roomRefusal(message, targets, heldBefore(message));
+    return refusal == null && isRetained(message) && !usage.hasRoomFor(message)
+        ? storeFull()
+        : refusal;
+  }
+
+  /// Publishes the retained copy of a Sparkplug birth message, which may exceed limits like a will.
+  void publishBirth(Message certificate) {
+    publishGiven(
+        certificate, usage.hasRoomForWill(certificate, 0) ? Standing.DERIVED : Standing.NEW);
+  }
+
   /// Publishes a message without adding its size to [#publishedBytes]. Use this for a message that
   /// a command contains, because its size already counts towards the size of the command batch.
-  void publishGiven(Message message) {
-    if (keepAndSend(message) && message.retain()) {
+  private void publishGiven(Message message, Standing standing) {
+    if (keepAndSend(message, standing) && message.retain()) {
       willTopics.onRetained(message, null);
     }
   }
 
   /// @return false if the store refused the message
-  private boolean keepAndSend(Message message) {
-    Outcome outcome = keep(message, List.of(), 0);
+  private boolean keepAndSend(Message message, Standing standing) {
+    Outcome outcome = keep(message, List.of(), 0, standing);
     if (outcome instanceof Outcome.Refused refused) {
       effects.dropped("", message, refused.cause());
     }
@@ -142,45 +186,39 @@ final class Messages {
 
   // ---- storing a single message
 
-  /// @param served how each shared subscription gets the message. If one of its subscribers has
-  ///   already been chosen, the message is not added to the shared subscription's queue
-  private Outcome keep(Message message, List<Command.Served> served, long arrivalMillis) {
-    List<Match> matches = subscriptions.match(message, sessions);
-    List<SharedQueue> groups =
-        message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
-    if (usage.areTablesFull() && needsRoom(message, matches, groups)) {
-      return Usage.TABLES_FULL;
+  private boolean isNinth() {
+    return progress.format() >= ClusterFormats.NINTH;
+  }
+
+  /// @param served see [Targets#of]
+  private Outcome keep(
+      Message message, List<Command.Served> served, long arrivalMillis, Standing standing) {
+    Targets targets = targetsOf(message, served);
+    RetainedMessages.Held before = heldBefore(message);
+    Outcome refusal;
+    if (isNinth()) {
+      refusal = admit(message, targets, before, standing);
+    } else {
+      targets = usage.hasRoomFor(message) ? targets : sorted(targets);
+      refusal = refusalBeforeNinth(message, targets, before);
     }
-    if (!usage.hasRoomFor(message)) {
-      // The store is full, so the first queues in each list will drop messages to make room. Sort
-      // the lists, so that every node drops the same messages.
-      matches = sorted(matches, match -> match.clientId);
-      groups = sorted(groups, group -> group.filter.text());
+    if (refusal != null) {
+      return refusal;
     }
-    if (usage.limits().rejectWhenFull()) {
-      String full = firstFull(message, matches, groups);
-      if (full != null) {
-        return new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.QUEUE_FULL, full);
-      }
+    boolean isRetained = isRetained(message);
+    if (isRetained && (standing == Standing.DERIVED || retainsNothing()) && !mayRetain(before)) {
+      isRetained = false; // the subscribers still get it
+      effects.dropped("", message, DropReason.STORE_FULL);
     }
-    RetainedMessages.Held before =
-        message.retain() ? retained.held(message.topic(), message.topicBytes()) : null;
-    boolean isRetained = message.retain() && message.payload().length > 0;
-    if (isRetained && !retained.hasRoomFor(message, before)) {
-      return new Outcome.Refused(
-          ReasonCode.QUOTA_EXCEEDED,
-          DropReason.STORE_FULL,
-          "The limit of "
-              + usage.limits().retainedMessages()
-              + " retained messages, or the byte limit, is reached");
-    }
+    List<Match> matches = targets.matches();
+    List<SharedQueue> groups = targets.groups();
     // First make room in all queues, to learn how many will take the message. The message goes into
     // the shared message pool only if more than one record will use it.
     int queued = makeRoom(matches, message);
     List<SharedQueue> groupsWithRoom = withRoom(groups, message);
     queued += groupsWithRoom.size();
     long pooledId = queued + (isRetained ? 1 : 0) > 1 ? pool.add(message) : 0;
-    if (message.retain()) {
+    if (isRetained || before != null) {
       retained.put(message, pooledId, before);
     }
     for (Match match : matches) {
@@ -202,16 +240,142 @@ final class Messages {
     return new Outcome.Appended(queued, false, filters(groups));
   }
 
+  private Targets targetsOf(Message message, List<Command.Served> served) {
+    return unreadable.withoutPassedGroups(
+        Targets.of(message, served, subscriptions, sessions), message);
+  }
+
+  private RetainedMessages.@Nullable Held heldBefore(Message message) {
+    return message.retain() ? retained.held(message.topic(), message.topicBytes()) : null;
+  }
+
+  private static boolean isRetained(Message message) {
+    return message.retain() && message.payload().length > 0;
+  }
+
+  /// Checks the limits, and with `drop-oldest` makes room in the store.
+  ///
+  /// @return the refusal, or null if the message can be stored
+  private @Nullable Outcome admit(
+      Message message, Targets targets, RetainedMessages.@Nullable Held before, Standing standing) {
+    if (standing == Standing.ACCEPTED) {
+      limits.noteIfAtLimit(message, targets);
+    }
+    if (standing == Standing.NEW) {
+      Outcome refusal = refusal(message, targets, before);
+      if (refusal != null) {
+        return refusal;
+      }
+    } else if ((targets.isQueued() || isRetained(message)) && !usage.haveTablesReserve()) {
+      return Usage.TABLES_FULL; // exceeding the heap would lose all messages
+    }
+    if (usage.limits().rejectWhenFull() || !targets.isQueued() || usage.hasRoomFor(message)) {
+      return null;
+    }
+    boolean fits = isDeletion(message, before) || overflow.makeRoom(message);
+    return fits || standing != Standing.NEW ? null : storeFull();
+  }
+
+  /// Returns the refusal that a new message would get now, or null. Changes nothing.
+  @Nullable Outcome refusal(Message message) {
+    return refusal(message, targetsOf(message, List.of()), heldBefore(message));
+  }
+
+  private @Nullable Outcome refusal(
+      Message message, Targets targets, RetainedMessages.@Nullable Held before) {
+    Outcome refusal = roomRefusal(message, targets, before);
+    return refusal != null ? refusal : retainedRefusal(message, before);
+  }
+
+  /// Whether the limit on the number of retained messages lets a client connect with this will.
+  boolean hasRetainedRoomFor(Message will) {
+    return !isRetained(will)
+        || retainsNothing()
+        || retained.hasReserve()
+        || heldBefore(will) != null;
+  }
+
+  private boolean mayRetain(RetainedMessages.@Nullable Held before) {
+    return before != null || retained.hasReserve();
+  }
+
+  private boolean retainsNothing() {
+    return usage.limits().retainedMessages() == 0;
+  }
+
+  private @Nullable Outcome roomRefusal(
+      Message message, Targets targets, RetainedMessages.@Nullable Held before) {
+    if (targets.isQueued()) {
+      boolean isDeletion = isDeletion(message, before);
+      Outcome full =
+          limits.refusal(message, targets, isDeletion ? Long.MAX_VALUE : limits.roomBytes());
+      if (full != null) {
+        return full;
+      }
+      if (usage.limits().rejectWhenFull() && !isDeletion && !usage.hasRoomFor(message)) {
+        return storeFull();
+      }
+    }
+    if (usage.areTablesFull() && needsTables(message, targets)) {
+      return Usage.TABLES_FULL;
+    }
+    Outcome full = streams.refusal(message);
+    return full != null ? full : replayStreams.refusal(message);
+  }
+
+  /// Whether a message deletes a retained message. That frees room, so it may exceed the room like
+  /// a will.
+  private boolean isDeletion(Message message, RetainedMessages.@Nullable Held before) {
+    return before != null
+        && message.payload().length == 0
+        && usage.hasRoomForWill(message, before.bytes());
+  }
+
+  private Outcome storeFull() {
+    return new Outcome.Refused(
+        ReasonCode.QUOTA_EXCEEDED,
+        DropReason.STORE_FULL,
+        "The limit of " + usage.limits().totalBytes() + " bytes is reached (limits.store-bytes)");
+  }
+
+  private @Nullable Outcome retainedRefusal(
+      Message message, RetainedMessages.@Nullable Held before) {
+    return isRetained(message) && !retained.hasRoomFor(message, before)
+        ? new Outcome.Refused(
+            ReasonCode.QUOTA_EXCEEDED,
+            DropReason.STORE_FULL,
+            "The limit of "
+                + usage.limits().retainedMessages()
+                + " retained messages, or the byte limit, is reached")
+        : null;
+  }
+
   /// Whether full tables must refuse a message. The deletion of a retained message may use their
   /// reserve.
-  private boolean needsRoom(Message message, List<Match> matches, List<SharedQueue> groups) {
-    if (message.retain() && message.payload().length > 0) {
-      return true;
+  private boolean needsTables(Message message, Targets targets) {
+    return isRetained(message)
+        || targets.isQueued() && !(message.retain() && usage.haveTablesReserve());
+  }
+
+  private @Nullable Outcome refusalBeforeNinth(
+      Message message, Targets targets, RetainedMessages.@Nullable Held before) {
+    if (usage.areTablesFull() && needsTables(message, targets)) {
+      return Usage.TABLES_FULL;
     }
-    boolean isQueued =
-        !groups.isEmpty()
-            || (message.qos() > 0 && matches.stream().anyMatch(match -> match.qos > 0));
-    return isQueued && !(message.retain() && usage.haveTablesReserve());
+    if (usage.limits().rejectWhenFull() && !usage.hasRoomFor(message)) {
+      return storeFull();
+    }
+    Outcome full = limits.refusal(message, targets, Long.MAX_VALUE);
+    return full != null ? full : retainedRefusal(message, before);
+  }
+
+  /// Before [ClusterFormats#NINTH], the first queues in each list drop messages to make room in a
+  /// full store. The lists are sorted, so that every node drops the same messages.
+  private static Targets sorted(Targets targets) {
+    return new Targets(
+        sorted(targets.matches(), match -> match.clientId),
+        sorted(targets.groups(), group -> group.filter.text()),
+        targets.isQueued());
   }
 
   /// Adds a message to the matching streams, the message logs for data rules and `$replay`
@@ -219,14 +383,6 @@ final class Messages {
   void record(Message message, long arrivalMillis) {
     streams.add(message, arrivalMillis);
     replayStreams.add(message, arrivalMillis);
-  }
-
-  private static List<SharedQueue> without(List<Command.Served> served, List<SharedQueue> groups) {
-    return served.isEmpty() || groups.isEmpty()
-        ? groups
-        : groups.stream()
-            .filter(group -> served.stream().noneMatch(choice -> choice.isChosenFor(group.filter)))
-            .toList();
   }
 
   private static <T> List<T> sorted(List<T> all, Function<T, String> sortKey) {
@@ -275,13 +431,18 @@ final class Messages {
       effects.dropped(session.clientId, message, DropReason.STORE_FULL);
       return;
     }
+    // The entry shares the retained message, so it needs no room in the store.
     boolean maySpare =
-        sparesEntries()
-            && (progress.format() < ClusterFormats.NINTH || sessions.hasHeapForOrigins())
-            && usage.hasRoomFor(message)
+        limits.sparesEntries()
+            && (isNinth() ? sessions.hasHeapForOrigins() : usage.hasRoomFor(message))
             && session.handedOut().size() < session.window + 2 * Command.RETAINED_PAGE
-            && (session.queue.bytes() + message.bytes()) / 2 <= usage.limits().queueBytes()
-            && fitsEmptyQueue(message);
+            && (dropsNothing()
+                || (session.queue.bytes() + message.bytes()) / 2 <= usage.limits().queueBytes()
+                    && limits.fitsEmptyQueue(message));
+    if (!maySpare && dropsNothing() && isFull(session, message)) {
+      effects.dropped(session.clientId, message, fullReason(session));
+      return;
+    }
     if (maySpare) {
       spareIfNeeded(session, filter, message);
     }
@@ -294,7 +455,7 @@ final class Messages {
   /// leaves room for others. That saves a record for a client that keeps up.
   private void spareIfNeeded(StoredSession session, SubscriptionFilter origin, Message message) {
     if (session.queue.count() >= Math.min(session.window, usage.limits().queueMessages() / 2)
-        || isFull(session.queue, message)) {
+        || limits.isAtLimit(session.queue, 0, message)) {
       sessions.setOrigin(session, session.queue.next(), origin);
     }
   }
@@ -305,7 +466,7 @@ final class Messages {
   /// @return false if there is no room now, so the replay must try this message again later
   boolean queueReplayed(
       StoredSession session, SubscriptionFilter replay, Message message, int[] ids) {
-    boolean isFull = isFull(session.queue, message);
+    boolean isFull = limits.isAtLimit(session.queue, 0, message) || limits.lacksRoom(session.queue);
     // The message is too large even for an empty queue, so drop it.
     if (isFull && session.queue.count() == 0) {
       effects.dropped(session.clientId, message, DropReason.QUEUE_FULL);
@@ -314,13 +475,13 @@ final class Messages {
     // Other subscriptions can keep the queue full for ever, so one entry may exceed the limits.
     boolean mayExceed =
         isFull
-            && sparesEntries()
-            && fitsEmptyQueue(message)
+            && limits.sparesEntries()
+            && limits.fitsEmptyQueue(message)
             && !session.handedOut().containsValue(replay);
     if ((isFull && !mayExceed) || !usage.hasRoomFor(message) || usage.areTablesFull()) {
       return false;
     }
-    if (sparesEntries()) {
+    if (limits.sparesEntries()) {
       spareIfNeeded(session, replay, message);
     }
     enqueue(session, message, 0, message.qos(), false, ids);
@@ -336,12 +497,10 @@ final class Messages {
     if (session == null || match == null || match.qos() == 0) {
       return new Outcome.Found(false);
     }
-    if (isFull(session.queue, sparedIn(session).size(), c.message())
-        || !usage.hasRoomFor(c.message())
-        || usage.areTablesFull()) {
+    if (isFull(session, c.message()) || !usage.hasRoomFor(c.message()) || usage.areTablesFull()) {
       return new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
-          DropReason.QUEUE_FULL,
+          fullReason(session),
           "the queue of this client, or the store, is full");
     }
     enqueue(session, c.message(), 0, match.qos(), false, match.ids());
@@ -395,65 +554,38 @@ final class Messages {
 
   // ---- making room
 
-  /// @return a description of the first full queue or exceeded limit, or null if there is none
-  private @Nullable String firstFull(
-      Message message, List<Match> matches, List<SharedQueue> groups) {
-    if (!usage.hasRoomFor(message)) {
-      return "The limit of " + usage.limits().totalBytes() + " bytes in total is reached";
-    }
-    for (Match match : matches) {
-      StoredSession session = sessions.get(match.clientId);
-      if (session != null
-          && Math.min(message.qos(), match.qos) > 0
-          && isFull(session.queue, sparedIn(session).size(), message)) {
-        return "The queue of client '" + match.clientId + "' is full";
-      }
-    }
-    for (SharedQueue group : groups) {
-      if (isFull(group.queue, message)) {
-        return "The queue of " + group.filter.text() + " is full";
-      }
-    }
-    return null;
+  private boolean isFull(StoredSession session, Message message) {
+    return limits.isAtLimit(session.queue, limits.sparedIn(session).size(), message)
+        || limits.lacksRoom(session.queue);
   }
 
-  private boolean isFull(Queue queue, Message message) {
-    return isFull(queue, 0, message);
+  private DropReason fullReason(StoredSession session) {
+    return limits.lacksRoom(session.queue) ? DropReason.NO_ROOM : DropReason.QUEUE_FULL;
   }
 
-  /// Whether a queue is full for a message that is not spared. Spared entries do not count towards
-  /// the limit on messages. Their size is not known, so a few small messages always fit beside
-  /// them.
-  private boolean isFull(Queue queue, int spared, Message message) {
-    StoreLimits limits = usage.limits();
-    long others = (long) queue.count() - spared;
-    boolean fitsReserve =
-        spared > 0
-            && others < RESERVE_MESSAGES
-            && message.bytes() <= limits.queueBytes() / RESERVE_MESSAGES;
-    return others >= limits.queueMessages() || !(fitsReserve || fitsBeside(queue.bytes(), message));
+  /// Whether queues keep all their entries, so that a message that was not refused exceeds the
+  /// limits.
+  private boolean dropsNothing() {
+    return isNinth() && usage.limits().rejectWhenFull();
   }
 
-  private boolean fitsEmptyQueue(Message message) {
-    return fitsBeside(0, message);
-  }
-
-  private boolean fitsBeside(long queueBytes, Message message) {
-    return queueBytes + message.bytes() + QueueEntry.OVERHEAD_BYTES <= usage.limits().queueBytes();
-  }
-
-  /// Finds the session of each match, and makes room in its queue.
+  /// Makes room in the queue of each match.
   ///
   /// @return how many queues have room
   private int makeRoom(List<Match> matches, Message message) {
+    boolean dropsNothing = dropsNothing();
     int count = 0;
     for (Match match : matches) {
-      StoredSession session = sessions.get(match.clientId);
-      match.session = session;
-      if (session != null && Math.min(message.qos(), match.qos) > 0) {
-        match.hasRoom = makeRoom(session, message);
-        count += match.hasRoom ? 1 : 0;
+      StoredSession session = Targets.queueing(match, message);
+      if (session != null) {
+        match.hasRoom = dropsNothing || makeRoom(session, message);
+      } else if (match.isUnreadable && match.session != null) {
+        match.hasRoom = unreadable.isTakenBy(match.session, message);
+        if (!match.hasRoom) {
+          effects.dropped(match.clientId, message, DropReason.NOT_AUTHORIZED);
+        }
       }
+      count += match.hasRoom ? 1 : 0;
     }
     return count;
   }
@@ -475,32 +607,25 @@ final class Messages {
     return makeRoom(session.clientId, session.queue, session.window, message, session);
   }
 
-  private Set<Long> sparedIn(@Nullable StoredSession session) {
-    return session != null && sparesEntries() ? session.handedOut().keySet() : Set.of();
-  }
-
-  /// Whether a full queue keeps the entries that have an origin. They were safe in a shared queue,
-  /// in a stream or as retained messages, and other subscriptions must not push them out.
-  private boolean sparesEntries() {
-    return progress.format() >= ClusterFormats.SEVENTH;
-  }
-
-  /// Drops the oldest entries that are neither in flight nor spared, until there is room for a
-  /// message.
+  /// With `drop-oldest`, drops the oldest entries that are neither in flight nor spared, until
+  /// there is room for a message.
   ///
   /// @param owner the owner of the queue, for reports about dropped messages
   /// @param session the session of the queue, or null if the queue belongs to a shared subscription
   /// @return false if there is no room, and nothing more can be dropped
   private boolean makeRoom(
       String owner, Queue queue, int window, Message message, @Nullable StoredSession session) {
+    if (dropsNothing()) {
+      return true;
+    }
     // Queue entries below this sequence number have been sent, so they must not be dropped. There
     // can be more of them than the client's in-flight limit (`window`), because an earlier
     // connection may have had a higher limit.
     long sentBelow = session == null ? 0 : session.sentBelow;
-    Set<Long> spared = sparedIn(session);
+    Set<Long> spared = limits.sparedIn(session);
     while (true) {
-      boolean isFull = isFull(queue, spared.size(), message);
-      if (!isFull && usage.hasRoomFor(message)) {
+      boolean isFull = limits.isAtLimit(queue, spared.size(), message);
+      if (!isFull && (isNinth() || usage.hasRoomFor(message))) {
         return true;
       }
       DropReason reason = isFull ? DropReason.QUEUE_FULL : DropReason.STORE_FULL;

@@ -18,9 +18,50 @@ public final class MountUsage {
   private final Map<String, String> nodeByClient = new ConcurrentHashMap<>();
   private final Map<String, Integer> clientsByNode = new ConcurrentHashMap<>();
   private final Map<String, Integer> willBytesByClient = new ConcurrentHashMap<>();
+  private final AtomicLong refusedMessages = new AtomicLong();
+  private volatile long bytesMax;
+  private volatile boolean evicts;
 
-  /// Returns the size of the tenant's wills, and of its retained, delayed and queued messages. A
-  /// queued message counts once for each queue that contains it.
+  /// Sets the size at which the tenant's queues are full for messages from outside the tenant.
+  ///
+  /// @param storedBytes the tenant's `stored-bytes`, or 0 for no limit
+  /// @param hasEviction whether the messages of offline sessions are dropped to make room
+  public void limit(long storedBytes, boolean hasEviction) {
+    bytesMax = storedBytes;
+    evicts = hasEviction;
+  }
+
+  /// The tenant's `stored-bytes`, or 0 for no limit.
+  public long bytesMax() {
+    return bytesMax;
+  }
+
+  /// What the limit leaves for messages that cannot be evicted, or `Long.MAX_VALUE`.
+  public long roomBytes() {
+    long limit = bytesMax;
+    return limit == 0
+        ? Long.MAX_VALUE
+        : Math.max(0, limit - bytes() + (evicts ? offlineBytes() : 0));
+  }
+
+  /// Whether this many more bytes fit. Messages that can be evicted do not count up to twice the
+  /// limit, which stops the publishers that cause no eviction.
+  boolean hasRoomFor(long moreBytes) {
+    long total = bytes() + moreBytes;
+    return evicts ? total - offlineBytes() <= bytesMax && total / 2 <= bytesMax : total <= bytesMax;
+  }
+
+  void onRefused() {
+    refusedMessages.incrementAndGet();
+  }
+
+  /// The number of messages from outside the tenant that this node has refused at the limit.
+  public long refusedMessages() {
+    return refusedMessages.get();
+  }
+
+  /// Returns the size of the tenant's wills and webhook backlogs, and of its retained, delayed and
+  /// queued messages. A queued message counts once for each queue that contains it.
   public long bytes() {
     return bytes.get();
   }

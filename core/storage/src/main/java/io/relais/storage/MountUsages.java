@@ -1,8 +1,11 @@
 package io.relais.storage;
 
 import io.relais.protocol.Mount;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Updates the usage counters ([MountUsage]) of the affected tenant when sessions, queues or
 /// messages in the store change.
@@ -34,6 +37,17 @@ final class MountUsages {
     if (usage != null) {
       usage.namedQueues.remove(group.filter.text());
     }
+  }
+
+  /// Returns the tenant that has all filters of a feature's backlog, or null. The streams of data
+  /// rules and for replay serve the operator, so they must not use up a tenant's quota.
+  @Nullable MountUsage tenantOf(StoredStream stream) {
+    if (!stream.isOfFeature()) {
+      return null;
+    }
+    List<@Nullable MountUsage> tenants = new ArrayList<>();
+    stream.filter.lines().forEach(filter -> tenants.add(Mount.find(byPrefix, filter)));
+    return tenants.stream().distinct().count() == 1 ? tenants.getFirst() : null;
   }
 
   /// Records a change in the size of the retained or delayed messages on a topic.

@@ -41,28 +41,7 @@ public sealed interface Outcome {
       Map<SubscriptionFilter, String> owed,
       BitSet receivedIds,
       boolean droppedWill)
-      implements Outcome {
-    /// The constructor of release 5b12257, kept for compatibility.
-    public Claimed(
-        long epoch,
-        boolean sessionPresent,
-        List<StoredSubscription> subscriptions,
-        long headSequence,
-        long nextSequence,
-        long sentBelow,
-        Map<SubscriptionFilter, String> owed) {
-      this(
-          epoch,
-          sessionPresent,
-          subscriptions,
-          headSequence,
-          nextSequence,
-          sentBelow,
-          owed,
-          new BitSet(),
-          false);
-    }
-  }
+      implements Outcome {}
 
   /// @param reasons the granted QoS or an error code for each subscription
   /// @param existed for each subscription, whether the session already had it
@@ -94,7 +73,7 @@ public sealed interface Outcome {
   long NO_ENTRY = -2;
 
   /// @param existed for each message to be removed from a shared subscription's queue, whether it
-  ///   was still there
+  ///   was still there. For [Command.ReturnShared], whether the entry had a queue to return to
   record SharedRemoved(List<Boolean> existed) implements Outcome {}
 
   /// The result of queueing one page of retained messages for a new subscription.
@@ -119,11 +98,6 @@ public sealed interface Outcome {
       this(direct, next, firstSequence, endSequence, false);
     }
 
-    /// The constructor of release 1.1.0, kept for compatibility.
-    public RetainedQueued(List<Message> direct, @Nullable String next) {
-      this(direct, next, 0, 0);
-    }
-
     public RetainedQueued withoutDirect() {
       return new RetainedQueued(List.of(), next, firstSequence, endSequence, true);
     }
@@ -131,6 +105,9 @@ public sealed interface Outcome {
 
   /// @param messages the number of messages that were waiting in the queue
   record QueueDropped(int messages) implements Outcome {}
+
+  /// @param messages the number of messages that were waiting in the backlog
+  record Discarded(long messages) implements Outcome {}
 
   /// @param sessions the number of sessions that belonged to a user, and no longer do
   record Released(int sessions) implements Outcome {}

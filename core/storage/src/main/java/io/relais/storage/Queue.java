@@ -18,6 +18,8 @@ public final class Queue {
 
   private static final int NEAR_MAX = 4096;
   private static final int NEAR_MIN = 8;
+  private static final int HOLES_KEPT = 4;
+  private static final int LONG_HOLE = 1024;
   private static final int[] NO_BYTES = {};
   private static final long[] NO_IDS = {};
   private static final byte[] NO_RECORDS = {};
@@ -59,6 +61,14 @@ public final class Queue {
 
   boolean gone;
 
+  @Nullable QueueOwner owner;
+  boolean isLimited; // whether the owner's `SessionRights` deny anything
+  boolean dropsUnreadable; // whether these rights are also certain enough to delete messages
+  SweepIndex.@Nullable Ranges sweepRanges;
+
+  /// Below this sequence number, entries may be missing that [#isGone] does not know about.
+  long gapsBelow;
+
   public Queue(long id) {
     this(id, 0);
   }
@@ -75,6 +85,11 @@ public final class Queue {
     this.bytes = bytes;
     this.writtenHead = head;
     this.writtenNext = next;
+    this.gapsBelow = count < next - head ? next : 0;
+  }
+
+  boolean mayRead(String topic) {
+    return !(owner instanceof StoredSession session) || session.rights.mayRead(topic);
   }
 
   void written() {
@@ -216,6 +231,42 @@ public final class Queue {
     all.put(from, after == null ? to : after);
   }
 
+  /// Records that the queue has no entries from `from` to `below` (exclusive).
+  void addGap(long from, long below) {
+    TreeMap<Long, Long> all = holes == null ? new TreeMap<>() : holes;
+    long first = from;
+    long end = below;
+    for (Map.Entry<Long, Long> hole = all.floorEntry(end);
+        hole != null && hole.getValue() >= first;
+        hole = all.floorEntry(end)) {
+      first = Math.min(first, hole.getKey());
+      end = Math.max(end, hole.getValue());
+      all.remove(hole.getKey());
+    }
+    if (first <= head) {
+      head = Math.max(head, end);
+      nearFrom = Math.max(nearFrom, Math.min(head, nearTo));
+    } else {
+      all.put(first, end);
+    }
+    holes = all.isEmpty() ? null : all;
+  }
+
+  /// Forgets the short holes among written entries, as a restart does, if there are many holes.
+  void forgetHoles(long from, long below) {
+    if (holes != null && holes.size() > HOLES_KEPT && from < below) {
+      holes
+          .subMap(from, below)
+          .entrySet()
+          .removeIf(
+              hole ->
+                  hole.getKey() >= writtenHead
+                      && hole.getValue() <= writtenNext
+                      && hole.getValue() - hole.getKey() < LONG_HOLE);
+      gapsBelow = Math.max(gapsBelow, Math.min(below, writtenNext - LONG_HOLE) + LONG_HOLE);
+    }
+  }
+
   /// Whether the cache is in use, but has no entries.
   boolean isCacheEmpty() {
     return caches != null && nearFrom == nearTo;
@@ -340,6 +391,11 @@ public final class Queue {
   long deliveryBytes() {
     int entries = (holes == null ? 0 : holes.size()) + released().size() + renumbered().size();
     return (long) StoredSession.MAP_ENTRY_BYTES * entries;
+  }
+
+  /// The usage of the tenant that owns this queue, or null if it belongs to no tenant.
+  @Nullable MountUsage tenant() {
+    return tenant;
   }
 
   private void addBytes(long deltaBytes) {

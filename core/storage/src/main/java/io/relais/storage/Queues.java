@@ -2,6 +2,7 @@ package io.relais.storage;
 
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ public final class Queues {
   private final Progress progress;
   private final MessagePool pool;
   private final EntryRecords records;
+  final SweepIndex sweepIndex;
   private final List<Queue> changed = new ArrayList<>();
   // IDs of deleted queues whose entries still have to be removed
   private final TreeSet<Long> garbage = new TreeSet<>();
@@ -34,6 +36,7 @@ public final class Queues {
     this.progress = progress;
     this.records = new EntryRecords(batch);
     this.pool = pool;
+    this.sweepIndex = new SweepIndex(progress);
   }
 
   /// Restores the queues from the tables.
@@ -123,6 +126,7 @@ public final class Queues {
           "An entry goes to the end of the queue, %d, or before its head, %d, not to %d"
               .formatted(queue.next(), queue.head(), entry.sequence()));
     }
+    sweepIndex.onAdded(queue, entry);
     markChanged(queue);
   }
 
@@ -212,6 +216,37 @@ public final class Queues {
     }
     queue.removed(sequence, messageBytes + QueueEntry.OVERHEAD_BYTES);
     markChanged(queue);
+    if (queue.count() == 0) {
+      sweepIndex.forget(queue);
+    } else if (sequence < queue.gapsBelow) {
+      findGapAt(queue, queue.firstFrom(sequence + 1));
+    }
+  }
+
+  /// Finds out whether the entries after a removed entry are missing. Otherwise, the head would
+  /// stop at such a gap, and every later removal would leave a hole in the heap.
+  private void findGapAt(Queue queue, long from) {
+    if (from >= queue.gapsBelow || from < queue.writtenHead || queue.nearBytes(from) > 0) {
+      return;
+    }
+    long below;
+    try (EntryCursor cursor = records.cursor(queue, from, queue.writtenNext)) {
+      below = cursor.isValid() ? cursor.sequence() : queue.writtenNext;
+    }
+    if (below > from) {
+      queue.addGap(from, below);
+    }
+  }
+
+  /// Frees the heap that many scattered removals have taken.
+  void forgetHoles(Queue queue, long from, long below) {
+    batch.makeChangesVisible(); // Reads must no longer find the removed entries.
+    queue.forgetHoles(from, below);
+  }
+
+  /// Lets reads see the changes that the current batch has made to a queue.
+  void makeVisible(Queue queue) {
+    records.makeVisible(queue);
   }
 
   /// @return the entry's QoS, or -1 if the entry does not exist
@@ -308,6 +343,49 @@ public final class Queues {
     return page;
   }
 
+  /// @param next the sequence at which the next page begins
+  record Page(List<QueueEntry> entries, long bytes, long next) {}
+
+  /// Like [#scan], for a read that nobody needs, so damage must not stop the node. The scrubber
+  /// finds and reports the same damage.
+  ///
+  /// @return an empty last page if the range is damaged
+  Page scanIfIntact(Queue queue, long from, long below, int entriesMax, long bytesMax) {
+    try {
+      return scan(queue, from, below, entriesMax, bytesMax);
+    } catch (StoreException e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      return new Page(List.of(), 0, below);
+    }
+  }
+
+  /// Like [#read], but for a range that no client is about to acknowledge, so it caches nothing.
+  Page scan(Queue queue, long from, long below, int entriesMax, long bytesMax) {
+    List<QueueEntry> entries = new ArrayList<>();
+    long first = queue.firstFrom(from);
+    long end = Math.min(below, queue.next());
+    if (queue.gone || first >= end) {
+      return new Page(entries, 0, below);
+    }
+    long bytes = 0;
+    try (EntryCursor cursor = records.cursor(queue, first, end + EntryRecords.RUN_ENTRIES_MAX)) {
+      for (; cursor.isValid() && cursor.sequence() < end; cursor.next()) {
+        long sequence = cursor.sequence();
+        if (!queue.isGone(sequence)) {
+          var record = new ByteReader(cursor.value());
+          entries.add(entry(queue, sequence, Records.readEntryHead(record), record));
+          bytes += entries.getLast().heapBytes();
+          if (entries.size() >= entriesMax || bytes >= bytesMax) {
+            return new Page(entries, bytes, sequence + 1);
+          }
+        }
+      }
+    }
+    return new Page(entries, bytes, below);
+  }
+
   /// Returns the sequence of the first entry. After a restart, [Queue#head] may be lower, because
   /// the stored queue record does not say which entries after the head were deleted.
   long first(Queue queue) {
@@ -370,6 +448,16 @@ public final class Queues {
   /// @param spared the sequences of further entries that must stay
   /// @return the removed entry, or null if no entry can be removed
   @Nullable QueueEntry dropOldest(Queue queue, int window, long from, Set<Long> spared) {
+    QueueEntry oldest = oldest(queue, window, from, spared);
+    if (oldest == null || !removeAny(queue, oldest.sequence())) {
+      return null;
+    }
+    queue.dropsFrom = oldest.sequence() + 1;
+    return oldest;
+  }
+
+  /// Returns the entry that [#dropOldest] would remove.
+  @Nullable QueueEntry oldest(Queue queue, int window, long from, Set<Long> spared) {
     if (queue.count() <= window) {
       return null;
     }
@@ -381,12 +469,16 @@ public final class Queues {
       queue.dropsFrom = Math.max(from, endOfWindow(queue, window));
     }
     QueueEntry oldest = firstFrom(queue, queue.dropsFrom, spared);
-    if (oldest == null || !removeAny(queue, oldest.sequence())) {
+    if (oldest == null) {
       queue.dropsFrom = Queue.UNKNOWN;
-      return null;
     }
-    queue.dropsFrom = oldest.sequence() + 1;
     return oldest;
+  }
+
+  /// @return the ID of an entry's message in the [MessagePool], or 0 if it is not in the pool
+  long pooledId(Queue queue, long sequence) {
+    byte[] stored = records.single(queue, sequence);
+    return stored == null ? 0 : Records.readEntryHead(new ByteReader(stored)).pooledId();
   }
 
   private @Nullable QueueEntry firstFrom(Queue queue, long from, Set<Long> spared) {
@@ -447,6 +539,7 @@ public final class Queues {
       batch.delete();
     }
     queue.gone = true;
+    sweepIndex.forget(queue);
     queue.endReading();
     queue.countFor(null, false);
     if (queue.count() > 0) {

@@ -144,6 +144,13 @@ public final class RetainedMessages {
         && usage.hasRoomFor(message);
   }
 
+  /// Whether there is room for a will or a derived message on a new topic. They may exceed the
+  /// number of retained messages by a sixteenth.
+  boolean hasReserve() {
+    long max = usage.limits().retainedMessages();
+    return count < max + max / 16;
+  }
+
   /// Stores the retained message of a topic. If the payload is empty, only deletes the old message.
   ///
   /// @param pooledId the ID in the [MessagePool], or 0 to store the message in the record

@@ -51,7 +51,7 @@ final class SessionLifecycle {
 
   // ---- claim
 
-  /// @param user who has logged in, or null for an anonymous client
+  /// @param user who has logged in, or null if the claim does not say
   Outcome claim(Command.Claim c, @Nullable SessionUser user) {
     StoredSession before = sessions.get(c.clientId());
     String full = firstFull(c, before);
@@ -108,8 +108,9 @@ final class SessionLifecycle {
   /// @return a description of the limit that is reached, or null if there is enough room
   private @Nullable String firstFull(Command.Claim c, @Nullable StoredSession before) {
     int freed = before == null ? 0 : before.willBytes;
-    if (c.will() != null && !usage.hasRoomForWill(c.will().message(), freed)) {
-      return "there is no room for the will (limits.store-bytes)";
+    String fullForWill = c.will() == null ? null : firstFull(c.will().message(), freed);
+    if (fullForWill != null) {
+      return fullForWill;
     }
     if (!c.persistent() || before != null && before.persistent) {
       return null;
@@ -119,6 +120,27 @@ final class SessionLifecycle {
           .formatted(usage.limits().sessions());
     }
     return usage.hasHeapForSession(c.clientId()) ? null : "there is no memory for more sessions";
+  }
+
+  /// Nothing can refuse a will when it is published, so this checks all its limits in advance.
+  ///
+  /// @param freed the size of the old will that this one replaces
+  private @Nullable String firstFull(Message will, int freed) {
+    if (!usage.hasRoomForWill(will, freed)) {
+      return usage.haveTablesReserve()
+          ? "there is no room for the will (limits.store-bytes)"
+          : "the store in memory has no room for the will";
+    }
+    if (progress.format() < ClusterFormats.NINTH) {
+      return null;
+    }
+    DelayedTopic later = DelayedTopic.parse(will.topic());
+    if (later != null && !delayed.hasReserve()) {
+      return "there is no room for the will (limits.delayed-messages)";
+    }
+    return messages.hasRetainedRoomFor(later == null ? will : will.delayed(later.topic(), 0))
+        ? null
+        : "there is no room for the will (limits.retained-messages)";
   }
 
   private void resume(StoredSession session) {
@@ -167,6 +189,7 @@ final class SessionLifecycle {
   private void leave(StoredSession session, Parting parting, long endedMillis) {
     session.owner = null;
     session.queue.endReading();
+    queues.sweepIndex.onClientLeft(session.queue);
     // Reset the cached position of the next message to drop from a full queue, because more
     // messages may have been sent since it was computed.
     session.queue.dropsFrom = Queue.UNKNOWN;
@@ -304,7 +327,7 @@ final class SessionLifecycle {
     long delayMillis = delayedTopic.seconds() * 1000;
     Message later = message.delayed(delayedTopic.topic(), delayMillis);
     long dueAtMillis = progress.nowMillis() + delayMillis;
-    Outcome outcome = delayed.delay(new Command.Delay(later, dueAtMillis, null, 0, 0));
+    Outcome outcome = delayed.delayWill(later, dueAtMillis);
     if (outcome instanceof Outcome.Refused refused) {
       effects.dropped("", later, refused.cause());
     }

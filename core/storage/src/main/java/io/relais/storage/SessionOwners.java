@@ -36,8 +36,7 @@ final class SessionOwners {
     if (!c.isBound() && refuses(claim, name)) {
       return REFUSED;
     }
-    return lifecycle.claim(
-        claim, name == null ? null : new SessionUser(name, claim.persistent(), c.isInFile()));
+    return lifecycle.claim(claim, SessionUser.of(name, claim.persistent(), c.isInFile()));
   }
 
   private boolean refuses(Command.Claim c, @Nullable String username) {
@@ -91,7 +90,8 @@ final class SessionOwners {
     boolean isConnected = session.owner != null;
     sessions.setUser(
         session, isConnected ? new SessionUser(user.name(), false, user.isInFile()) : null);
-    sessions.write(session);
+    // The next user may be allowed to read more.
+    sessions.setRights(session, session.rights.provisional());
     return true;
   }
 }

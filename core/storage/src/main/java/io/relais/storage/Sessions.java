@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// All sessions by client ID, in memory and in the key-value store. [SessionLifecycle] decides when
 /// they begin and end.
 ///
-/// Owner: the applier. Any thread may call [#isKept], [#isPersistent], [#ownerOf], [#userOf] and
-/// [#clientIds].
+/// Owner: the applier. Any thread may call [#isKept], [#isPersistent], [#ownerOf], [#userOf],
+/// [#rightsOf] and [#clientIds].
 final class Sessions {
   private final Batch batch;
   private final Usage usage;
@@ -30,6 +30,10 @@ final class Sessions {
   private final NavigableMap<String, StoredSession> tenantSessions = new TreeMap<>();
 
   private long origins; // the size of all `StoredSession.handedOut` together
+
+  private long rightsBytes; // the heap of all `StoredSession.rights` together
+  // Most sessions have equal rights, so they share the object.
+  private SessionRights lastRights = SessionRights.NONE;
 
   Sessions(Batch batch, Usage usage) {
     this.batch = batch;
@@ -54,6 +58,7 @@ final class Sessions {
                     return queue == null ? new Queue(id) : queue;
                   });
           byQueue.put(session.queue.id, session);
+          share(session, session.rights);
           add(session);
         });
     tables.each(
@@ -111,6 +116,27 @@ final class Sessions {
   void setUser(StoredSession session, @Nullable SessionUser user) {
     usage.onSessionUser(session.user, user);
     session.user = user;
+  }
+
+  SessionRights rightsOf(String clientId) {
+    StoredSession session = byClient.get(clientId);
+    return session == null ? SessionRights.NONE : session.rights;
+  }
+
+  /// Changes a session's rights. All rights together get an eighth of the sessions' heap. Beyond
+  /// that, a session has none, so its queue keeps every message until delivery.
+  void setRights(StoredSession session, SessionRights rights) {
+    rightsBytes -= session.rights.heapBytes();
+    long bytes = rights.heapBytes();
+    boolean fits = bytes == 0 || rightsBytes + bytes <= usage.limits().heapBytes() / 8;
+    share(session, fits ? rights : SessionRights.NONE);
+    write(session);
+  }
+
+  private void share(StoredSession session, SessionRights rights) {
+    lastRights = rights.equals(lastRights) ? lastRights : rights;
+    session.setRights(lastRights);
+    rightsBytes += rights.heapBytes();
   }
 
   Collection<StoredSession> all() {
@@ -191,6 +217,7 @@ final class Sessions {
     if (session.clientId.startsWith(Mount.RESERVED)) {
       tenantSessions.remove(session.clientId);
     }
+    rightsBytes -= session.rights.heapBytes();
     usage.removeSession(session);
     usage.onSessionUser(session.user, null);
     usage.mounts.onSession(session, false);

@@ -1,5 +1,6 @@
 package io.relais.storage;
 
+import io.relais.protocol.Mount;
 import io.relais.protocol.SubscriptionFilter;
 
 /// The queue of a shared subscription that has subscribers with persistent sessions. Its entries
@@ -12,7 +13,7 @@ import io.relais.protocol.SubscriptionFilter;
 /// the old number has no effect.
 ///
 /// Owner: the applier. Any thread may read the final fields and `qosMax`.
-public final class SharedQueue {
+public final class SharedQueue implements QueueOwner {
   /// The first sequence number of a new queue. It leaves room below for messages that come back
   /// from a subscriber, which are added at the front.
   public static final long FIRST_SEQUENCE = 1L << 62;
@@ -21,18 +22,23 @@ public final class SharedQueue {
   final Queue queue;
   final Subscribers members = new Subscribers();
   volatile int qosMax = 2;
+  int tenantMembers; // how many of the members belong to a tenant
+  boolean isPaused; // see [Command.PauseQueue]
 
   SharedQueue(SubscriptionFilter filter, Queue queue) {
     this.filter = filter;
     this.queue = queue;
+    queue.owner = this;
   }
 
   void put(String clientId, StoredSubscription subscription) {
+    tenantMembers += clientId.startsWith(Mount.RESERVED) && members.get(clientId) == null ? 1 : 0;
     members.put(clientId, subscription);
     refresh();
   }
 
   void remove(String clientId) {
+    tenantMembers -= clientId.startsWith(Mount.RESERVED) && members.get(clientId) != null ? 1 : 0;
     members.remove(clientId);
     refresh();
   }

@@ -5,8 +5,10 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,7 @@ final class SharedQueues {
   private final Usage usage;
   private final Runnable memoryRelief;
   private final Map<String, SharedQueue> named = new TreeMap<>(); // keyed by filter
-  private final Map<Long, SharedQueue> all = new TreeMap<>(); // keyed by queue ID
+  private final NavigableMap<Long, SharedQueue> all = new TreeMap<>(); // keyed by queue ID
 
   /// @param memoryRelief runs after each entry that is returned from a subscriber's queue to the
   ///   queue of its shared subscription, to limit the memory that one command uses
@@ -65,12 +67,14 @@ final class SharedQueues {
         Keys.GROUP,
         "",
         (key, value) -> {
-          long id = new ByteReader(value).u8();
+          var record = new ByteReader(value);
+          long id = record.u8();
           Queue queue = found.get(id);
           if (queue == null) {
             queue = new Queue(id, SharedQueue.FIRST_SEQUENCE);
           }
           SharedQueue group = register(Records.filter(Restoration.text(key)), queue);
+          subscriptions.setPaused(group, !record.isAtEnd());
           subscriptions.put(group);
           if (group.isNamed()) {
             addNamed(group);
@@ -96,7 +100,9 @@ final class SharedQueues {
   // ---- named queues
 
   Outcome open(Command.OpenQueue c) {
-    if (subscriptions.hasQueue(c.filter())) {
+    SharedQueue existing = subscriptions.queue(c.filter());
+    if (existing != null) {
+      setPaused(existing, false);
       return Outcome.DONE;
     }
     if (named.size() >= c.queuesMax()) {
@@ -114,20 +120,44 @@ final class SharedQueues {
     return Outcome.DONE;
   }
 
+  Outcome pause(Command.PauseQueue c) {
+    SharedQueue group = subscriptions.queue(c.filter());
+    if (group != null && group.members.isEmpty()) {
+      setPaused(group, true);
+    }
+    return Outcome.DONE;
+  }
+
+  private void setPaused(SharedQueue group, boolean isPaused) {
+    if (group.isPaused != isPaused) {
+      subscriptions.setPaused(group, isPaused);
+      Keys.text(batch.key, Keys.GROUP, group.filter.text());
+      batch.value.clear().u8(group.queue.id);
+      if (isPaused) {
+        batch.value.u1(1);
+      }
+      batch.put();
+    }
+  }
+
   private void addNamed(SharedQueue group) {
     named.put(group.filter.text(), group);
     usage.addSubscription(group.filter);
   }
 
-  /// Deletes the queue of a `$queue` filter that has no subscribers left.
+  /// Deletes a queue that has no subscribers left.
   Outcome drop(SharedQueue group) {
-    named.remove(group.filter.text());
-    usage.mounts.onQueueDeleted(group);
-    usage.removeSubscription(group.filter);
+    if (group.isNamed()) {
+      named.remove(group.filter.text());
+      usage.mounts.onQueueDeleted(group);
+      usage.removeSubscription(group.filter);
+    }
     // Otherwise, entries that sessions still hold could be returned to a new queue with the same
     // filter.
     sessions.forgetOrigins(group.filter);
-    end(group);
+    if (!group.queue.gone) { // The empty queue of a `$share` filter ends with its last subscriber.
+      end(group);
+    }
     return new Outcome.QueueDropped(group.queue.count());
   }
 
@@ -151,6 +181,7 @@ final class SharedQueues {
     if (group == null) {
       group = begin(filter);
     }
+    setPaused(group, false);
     group.put(clientId, subscription);
     subscriptions.put(group);
   }
@@ -187,6 +218,18 @@ final class SharedQueues {
     all.values().forEach(mounts::onQueue);
   }
 
+  /// The queues with this ID or a higher one, sorted by ID.
+  Collection<SharedQueue> from(long id) {
+    return all.tailMap(id).values();
+  }
+
+  List<StoredQueue> ofGroup(String name) {
+    return all.values().stream()
+        .filter(group -> !group.isNamed() && name.equals(group.filter.group()))
+        .map(StoredQueue::of)
+        .toList();
+  }
+
   /// Returns the depths of up to `limit` queues: first those of `$queue` filters, then those of
   /// `$share` subscriptions, oldest first.
   List<KeptState.Depth> depths(int limit) {
@@ -220,7 +263,7 @@ final class SharedQueues {
     }
   }
 
-  private void endIfDone(SharedQueue group) {
+  void endIfDone(SharedQueue group) {
     if (group.isOrphaned() && group.queue.count() == 0) {
       end(group);
     }
@@ -237,6 +280,10 @@ final class SharedQueues {
   }
 
   // ---- entries
+
+  @Nullable SharedQueue withQueue(long id) {
+    return all.get(id);
+  }
 
   /// @return null if the shared subscription has no queue with this ID
   private @Nullable SharedQueue group(SubscriptionFilter filter, long queue) {
@@ -326,12 +373,7 @@ final class SharedQueues {
       if (ends && group.isNamed()
           || sequence >= sentBelow
           || queues.qos(session.queue, sequence) != 2) {
-        Queues.Taken taken = queues.take(session.queue, sequence);
-        if (taken != null) {
-          QueueEntry entry = inFront(group, taken.entry().message());
-          queues.put(group.queue, entry, taken);
-          effects.offered(group.filter, entry);
-        }
+        moveBack(session, sequence, group);
       } else if (group.isNamed()) {
         // Remember which `$queue` subscription this QoS 2 message came from, so that the message is
         // returned there if the session ends.
@@ -341,6 +383,36 @@ final class SharedQueues {
       memoryRelief.run();
     }
     origins.forEach(origin -> effects.putBack(origin, false));
+  }
+
+  Outcome takeBack(Command.ReturnShared c) {
+    StoredSession session = sessions.owned(c.clientId(), c.epoch());
+    if (session == null) {
+      return Sessions.moved(c.clientId());
+    }
+    List<Boolean> returned = new ArrayList<>(c.sequences().length);
+    // Each entry goes to the front, so start with the newest one to keep their order.
+    for (int i = c.sequences().length - 1; i >= 0; i--) {
+      long sequence = c.sequences()[i];
+      SubscriptionFilter origin = session.handedOut().get(sequence);
+      SharedQueue group = origin != null && origin.isShared() ? subscriptions.queue(origin) : null;
+      if (group != null) {
+        moveBack(session, sequence, group);
+        sessions.forgetOrigin(session, sequence);
+        memoryRelief.run();
+      }
+      returned.add(group != null);
+    }
+    return new Outcome.SharedRemoved(returned.reversed());
+  }
+
+  private void moveBack(StoredSession session, long sequence, SharedQueue group) {
+    Queues.Taken taken = queues.take(session.queue, sequence);
+    if (taken != null) {
+      QueueEntry entry = inFront(group, taken.entry().message());
+      queues.put(group.queue, entry, taken);
+      effects.offered(group.filter, entry);
+    }
   }
 
   /// Creates an entry for the front of a shared subscription's queue. Its sequence number is lower
@@ -389,7 +461,11 @@ final class SharedQueues {
     }
     // Let the read below see entries that were added in the current batch.
     batch.makeChangesVisible();
-    boolean all = group.queue.next() <= c.below();
+    // A queue can fill the disk, so a long one goes in parts, between which other commands run.
+    boolean all =
+        group.queue.next() <= c.below()
+            && (progress.format() < ClusterFormats.NINTH
+                || group.queue.bytes() <= REMOVED_BYTES_MAX);
     dropEntries(group, c.below(), !all);
     if (all) {
       end(group);

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// All data that survives a restart. Only commands change this state, one after the other. The
@@ -25,6 +26,7 @@ public final class State implements KeptState, AutoCloseable {
   private final Tables tables;
   private final Batch batch;
   private final Progress progress = new Progress();
+  private final LogEntryRefusals refusals = new LogEntryRefusals(progress);
   private final Usage usage;
   private final MessagePool pool;
   private final Schedule schedule;
@@ -39,15 +41,19 @@ public final class State implements KeptState, AutoCloseable {
   private final Streams streams;
   private final Streams replayStreams;
   private final Effects effects;
+  private final QueueLimits queueLimits;
+  private final Admission admission;
   private final Messages messages;
   private final DelayedMessages delayed;
   private final SharedQueues sharedQueues;
   private final Subscriptions subscriptions;
   private final SessionLifecycle lifecycle;
   private final SessionOwners owners;
+  private final QueueSweeps sweeps;
   private final Users users;
   private final Documents documents;
   private final Births births;
+  private final LongestQueues longestQueues;
   private final StateSizes sizes = new StateSizes();
   private long syncedPosition; // the number of applied commands at the last completed sync to disk
   private long wallMillis;
@@ -66,12 +72,17 @@ public final class State implements KeptState, AutoCloseable {
     willTopics = new WillTopics(batch, progress);
     wills = new Wills(batch, usage, willTopics);
     exclusive = new ExclusiveFilters(batch, usage);
-    streams = new Streams(batch, progress, durable, false);
-    replayStreams = new Streams(batch, progress, durable, true);
+    streams = new Streams(batch, progress, usage, sizes, effects, durable, refusals, false);
+    replayStreams = new Streams(batch, progress, usage, sizes, effects, durable, refusals, true);
+    queueLimits = new QueueLimits(progress, usage, refusals);
+    var unreadable = new UnreadableMessages(progress, usage, queueLimits, sessions);
+    admission =
+        new Admission(usage, queueLimits, unreadable, sessions, durable, streams, replayStreams);
     messages =
         new Messages(
             progress,
             usage,
+            queueLimits,
             pool,
             queues,
             retained,
@@ -103,9 +114,11 @@ public final class State implements KeptState, AutoCloseable {
             delayed,
             effects);
     owners = new SessionOwners(sessions, lifecycle, this::relieveMemory);
+    sweeps = new QueueSweeps(progress, usage, queues, sessions, sharedQueues, effects);
     users = new Users(batch, usage, effects);
     documents = new Documents(batch, effects);
     births = new Births(documents, streams, progress);
+    longestQueues = new LongestQueues(sessions, sharedQueues, durable, queues);
   }
 
   /// Restores the state from the tables.
@@ -140,7 +153,8 @@ public final class State implements KeptState, AutoCloseable {
     Meta meta = metaIn(tables);
     wallMillis = meta.wallMillis();
     progress.restore(meta);
-    usage.restore(meta, tables.get(Keys.first(Keys.LIMITS)));
+    usage.restore(
+        meta, tables.get(Keys.first(Keys.LIMITS)), tables.get(Keys.diskCapacity(batch.key).copy()));
     documents.limit(usage.limits().collectionBytes());
     retained.restore(meta);
     delayed.restore(meta);
@@ -157,12 +171,15 @@ public final class State implements KeptState, AutoCloseable {
     sharedQueues.restore(from, found);
     subscriptions.restore(from);
     sharedQueues.onRestored();
+    sweeps.onRestored(found.values());
   }
 
-  /// Makes a store in memory leave room for the heap that connected clients use. May be called from
-  /// any thread.
-  public void shareHeapWith(LongSupplier clientBytes) {
-    usage.shareHeapWith(clientBytes);
+  /// Makes a store in memory use only the heap that the node's other memory budgets leave. May be
+  /// called from any thread.
+  ///
+  /// @param reserveBytes further heap, only for sessions, subscriptions and wills
+  public void limitHeap(LongSupplier bytesLeft, long reserveBytes) {
+    usage.limitHeap(bytesLeft, reserveBytes);
   }
 
   // ---- commands
@@ -188,8 +205,12 @@ public final class State implements KeptState, AutoCloseable {
     // changes, for example by queueing a message for all sessions.
     relieveMemory(batch.isLong());
     progress.next(logTimeMillis);
+    usage.beforeCommand();
     return switch (command) {
-      case Command.BeginBatch c -> new Outcome.Begun(!nodes.begin(c));
+      case Command.BeginBatch c -> {
+        refusals.onLogEntry();
+        yield new Outcome.Begun(!nodes.begin(c));
+      }
       case Command.NodeUp c -> {
         nodes.put(c.node(), c.incarnation());
         exclusive.freeBefore(c.node(), c.incarnation());
@@ -206,6 +227,10 @@ public final class State implements KeptState, AutoCloseable {
         documents.limit(c.limits().collectionBytes());
         yield Outcome.DONE;
       }
+      case Command.SetDiskCapacity c -> {
+        usage.setDiskCapacity(c.bytes());
+        yield Outcome.DONE;
+      }
       case Command.Claim c -> owners.claim(c);
       case Command.ClaimAs c -> owners.claim(c);
       case Command.ReleaseSession c -> owners.release(c);
@@ -215,6 +240,8 @@ public final class State implements KeptState, AutoCloseable {
       case Command.Subscribe c -> subscriptions.subscribe(c);
       case Command.Unsubscribe c -> subscriptions.unsubscribe(c);
       case Command.Withdraw c -> subscriptions.withdraw(c);
+      case Command.SetRights c -> sweeps.setRights(c);
+      case Command.SweepQueue c -> sweeps.sweep(c);
       case Command.QueueRetained c -> subscriptions.queueRetained(c);
       case Command.TakeExclusive c ->
           sessions.isElsewhere(c.clientId(), c.node())
@@ -233,9 +260,11 @@ public final class State implements KeptState, AutoCloseable {
       case Command.Acknowledge c -> messages.acknowledge(c);
       case Command.AssignShared c -> sharedQueues.assign(c);
       case Command.RemoveShared c -> sharedQueues.remove(c);
+      case Command.ReturnShared c -> sharedQueues.takeBack(c);
       case Command.PutBack c -> sharedQueues.putBack(c);
       case Command.EndShared c -> sharedQueues.end(c);
       case Command.OpenQueue c -> sharedQueues.open(c);
+      case Command.PauseQueue c -> sharedQueues.pause(c);
       case Command.DropQueue c -> subscriptions.dropQueue(c);
       case Command.PutUser c -> users.put(c);
       case Command.ChangeUser c -> users.change(c);
@@ -247,7 +276,10 @@ public final class State implements KeptState, AutoCloseable {
       case Command.PutDocument c -> documents.put(c);
       case Command.ReplaceDocument c -> documents.replace(c);
       case Command.DropDocument c -> documents.drop(c);
-      case Command.WantStreams c -> streams.want(c.node(), c.streams());
+      case Command.WantStreams c -> streams.want("", c.node(), c.streams());
+      case Command.WantFeatureStreams c -> streams.want(c.prefix(), c.node(), c.streams());
+      case Command.DiscardBacklog c ->
+          (streams.has(c.stream()) ? streams : replayStreams).discard(c);
       case Command.RecordMessage c -> {
         messages.record(c.message(), c.arrivalMillis());
         yield Outcome.DONE;
@@ -257,11 +289,11 @@ public final class State implements KeptState, AutoCloseable {
       case Command.AddToStream c -> streams.add(c);
       case Command.KeepBirth c -> {
         births.keep(c.topic(), c.metrics());
-        messages.publishGiven(c.certificate());
+        messages.publishBirth(c.certificate());
         yield Outcome.DONE;
       }
       case Command.TrimStreams c -> streams.trim(c);
-      case Command.WantReplayStreams c -> replayStreams.want(c.node(), c.streams());
+      case Command.WantReplayStreams c -> replayStreams.want(Streams.REPLAY, c.node(), c.streams());
       case Command.TrimReplayStreams c -> replayStreams.trim(c);
       case Command.AdvanceReplay c -> subscriptions.advanceReplay(c);
       case Command.Together c -> {
@@ -379,6 +411,13 @@ public final class State implements KeptState, AutoCloseable {
     sizes.tablesHeapBytesMax = usage.tablesHeapBytesMax();
     sizes.queuedMessages = queues.count();
     sizes.bytes = usage.messageBytes();
+    sizes.heldBytes = usage.heldBytes();
+    sizes.roomBytes = usage.roomBytes();
+    sizes.physicalRoomBytes = usage.physicalRoomBytes();
+    sizes.isNearLimit =
+        queueLimits.mayBeFull(queues.count())
+            || replayStreams.mayBeFullSoon()
+            || retained.count() >= usage.limits().retainedMessages();
     sizes.retainedMessages = retained.count();
     sizes.retainedBytes = retained.bytes();
     sizes.delayedMessages = delayed.count();
@@ -462,6 +501,16 @@ public final class State implements KeptState, AutoCloseable {
     return usage.limits();
   }
 
+  /// The checks that a node makes before it applies or logs one of its own commands.
+  public Admission admission() {
+    return admission;
+  }
+
+  /// The value of the last [Command.SetDiskCapacity], or `Long.MAX_VALUE` if there was none.
+  public long diskCapacityBytes() {
+    return usage.diskCapacityBytes();
+  }
+
   /// The number of a node's last known run, which increases with each restart, or 0 if there is
   /// none.
   public long incarnation(String node) {
@@ -515,6 +564,27 @@ public final class State implements KeptState, AutoCloseable {
   /// May be called from any thread.
   public @Nullable SessionUser userOf(String clientId) {
     return sessions.userOf(clientId);
+  }
+
+  /// May be called from any thread.
+  public SessionRights rightsOf(String clientId) {
+    return sessions.rightsOf(clientId);
+  }
+
+  /// The time on the store's clock before which [#planSweeps] finds nothing. May be called from any
+  /// thread.
+  public long sweepDueMillis() {
+    return queues.sweepIndex.dueMillis();
+  }
+
+  @Override
+  public List<Command.SweepQueue> planSweeps(long nowMillis) {
+    return sweeps.plan(nowMillis);
+  }
+
+  @Override
+  public @Nullable Reader reader(String clientId) {
+    return sweeps.reader(clientId);
   }
 
   /// The clients with a session or a will, in no particular order. The set is a live view of the
@@ -620,12 +690,28 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   @Override
+  public List<StoredQueue> longestQueues(ToDoubleFunction<StoredQueue> urgency) {
+    return longestQueues.search(urgency);
+  }
+
+  @Override
+  public @Nullable String oldestTopic(StoredQueue queue) {
+    return longestQueues.oldestTopic(queue);
+  }
+
+  @Override
+  public List<StoredQueue> groupQueues(String group) {
+    return sharedQueues.ofGroup(group);
+  }
+
+  @Override
   public void countFor(Map<String, MountUsage> byPrefix) {
     var added = new MountUsages();
     added.byPrefix.putAll(byPrefix);
     usage.mounts.byPrefix.forEach(added.byPrefix::remove);
     usage.mounts.byPrefix.clear();
     usage.mounts.byPrefix.putAll(byPrefix);
+    streams.onTenantsChanged();
     if (!added.byPrefix.isEmpty()) {
       sessions.countFor(added);
       sharedQueues.countFor(added);

@@ -2,6 +2,10 @@ package io.relais.storage;
 
 /// The size of the store's data, for metrics. The applier writes it, and any thread may read it.
 public final class StateSizes {
+  /// A queue or a backlog is full when it holds this many times the room that is left. One
+  /// abandoned queue therefore stops at 80% of the space, and smaller queues go on.
+  public static final int FULL_FACTOR = 4;
+
   volatile int sessions;
   volatile int subscriptions;
   volatile long heapBytes;
@@ -10,6 +14,10 @@ public final class StateSizes {
   volatile long tablesHeapBytesMax = Long.MAX_VALUE;
   volatile long queuedMessages;
   volatile long bytes;
+  volatile long heldBytes;
+  volatile long roomBytes = Long.MAX_VALUE;
+  volatile long physicalRoomBytes = Long.MAX_VALUE;
+  volatile boolean isNearLimit;
   volatile int retainedMessages;
   volatile long retainedBytes;
   volatile int delayedMessages;
@@ -51,6 +59,37 @@ public final class StateSizes {
   /// The size of all messages and wills. A message counts once, even if several queues contain it.
   public long bytes() {
     return bytes;
+  }
+
+  /// [#bytes], plus the backlogs of data rules.
+  public long heldBytes() {
+    return heldBytes;
+  }
+
+  /// How many more bytes the store can hold, see [Usage#roomBytes].
+  public long roomBytes() {
+    return roomBytes;
+  }
+
+  /// Like [#roomBytes], but without regard to `limits.store-bytes`.
+  public long physicalRoomBytes() {
+    return physicalRoomBytes;
+  }
+
+  /// Whether the store holds so much that it may refuse a message.
+  public boolean isNearLimit() {
+    return isNearLimit;
+  }
+
+  static boolean isFull(long queueBytes, long roomBytes) {
+    return queueBytes > 0 && queueBytes / FULL_FACTOR >= roomBytes;
+  }
+
+  /// The size at which a queue or a backlog becomes full, if nothing else uses up the room.
+  ///
+  /// @param roomBytes the room that is left while it holds `queueBytes`
+  public static double fullBytes(long queueBytes, long roomBytes) {
+    return ((double) queueBytes + (double) roomBytes) * FULL_FACTOR / (FULL_FACTOR + 1);
   }
 
   public int retainedMessages() {

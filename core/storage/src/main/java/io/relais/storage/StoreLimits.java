@@ -10,8 +10,8 @@ import java.util.function.IntToLongFunction;
 /// The limits of the store. They are stored and replicated with the data, so every node applies the
 /// same limits.
 ///
-/// @param queueMessages the maximum number of entries in a session's queue
-/// @param queueBytes the maximum size of a session's queue
+/// @param queueMessages the maximum number of entries in a queue, see [#withoutQueueLimits]
+/// @param queueBytes the maximum size of a queue
 /// @param rejectWhenFull whether a full queue refuses new messages. If false, it drops the oldest
 ///   entry that is not in flight
 /// @param retainedMessages the maximum number of topics with a retained message
@@ -31,7 +31,15 @@ public record StoreLimits(
     long totalBytes,
     int sessions,
     long heapBytes) {
-  private static final int HEAP = 7; // the index with which the `number` method returns `heapBytes`
+  // the indexes with which the `number` method returns `totalBytes` and `heapBytes`
+  private static final int TOTAL = 5;
+  private static final int HEAP = 7;
+
+  /// The most entries that a queue without limits accepts from publishers. A queue counts its
+  /// entries in an `int`, whose remaining range is for messages that were accepted earlier.
+  private static final int QUEUE_MESSAGES_MAX = 2_000_000_000;
+
+  private static final long QUEUE_BYTES_MAX = 1L << 60;
 
   public StoreLimits {
     if (queueMessages < 1 || queueBytes < 1 || totalBytes < 1 || sessions < 1) {
@@ -39,23 +47,26 @@ public record StoreLimits(
     }
   }
 
-  /// The constructor of release 5b12257, kept for compatibility.
-  public StoreLimits(
-      int queueMessages,
-      long queueBytes,
-      boolean rejectWhenFull,
-      int retainedMessages,
-      int delayedMessages,
-      long totalBytes) {
-    this(
-        queueMessages,
-        queueBytes,
-        rejectWhenFull,
+  /// Returns these limits for queues that drop nothing and have no limit of their own. Earlier
+  /// releases understand these values too, so they also work before an upgrade is finalized.
+  public StoreLimits withoutQueueLimits() {
+    return new StoreLimits(
+        QUEUE_MESSAGES_MAX,
+        QUEUE_BYTES_MAX,
+        true,
         retainedMessages,
         delayedMessages,
         totalBytes,
-        1_000_000,
-        defaults().heapBytes);
+        sessions,
+        heapBytes);
+  }
+
+  public StoreLimits withTotalBytes(long bytes) {
+    return of(i -> i == TOTAL ? bytes : number(i));
+  }
+
+  public boolean hasQueueLimits() {
+    return queueMessages != QUEUE_MESSAGES_MAX || queueBytes != QUEUE_BYTES_MAX || !rejectWhenFull;
   }
 
   /// Returns a copy of these limits in which each value that differs between `from` and `to` is
@@ -97,7 +108,7 @@ public record StoreLimits(
         number.applyAsLong(2) != 0,
         (int) number.applyAsLong(3),
         (int) number.applyAsLong(4),
-        number.applyAsLong(5),
+        number.applyAsLong(TOTAL),
         (int) number.applyAsLong(6),
         number.applyAsLong(HEAP));
   }
@@ -147,6 +158,13 @@ public record StoreLimits(
   /// @param heap the heap size that the node may use, in bytes
   public static StoreLimits defaults(long heap) {
     return new StoreLimits(
-        100_000, 256L << 20, false, 1_000_000, 100_000, heap / 2, 1_000_000, heap / 5 * 2);
+        QUEUE_MESSAGES_MAX,
+        QUEUE_BYTES_MAX,
+        true,
+        1_000_000,
+        100_000,
+        heap / 2,
+        1_000_000,
+        heap / 5 * 2);
   }
 }

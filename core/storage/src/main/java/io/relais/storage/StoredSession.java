@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A session in memory, with its subscriptions and the packet IDs of received messages.
 ///
 /// Owner: the applier.
-public final class StoredSession {
+public final class StoredSession implements QueueOwner {
   private static final BitSet NONE = new BitSet(0);
   static final int MAP_ENTRY_BYTES = 64;
   private static final int PERSISTENT = 1;
@@ -25,6 +25,7 @@ public final class StoredSession {
   private static final int SEPARATE_COPIES = 16;
   private static final int WILL_DUE = 32;
   private static final int HAS_USER = 64;
+  private static final int NAMELESS_USER = 128;
   // the flags of the user
   private static final int USER_OWNS = 1;
   private static final int USER_IN_FILE = 2;
@@ -51,6 +52,7 @@ public final class StoredSession {
   public long epoch;
   public volatile @Nullable String owner; // the node that the client is connected to
   public volatile @Nullable SessionUser user;
+  volatile SessionRights rights = SessionRights.NONE;
   public long incarnation;
   public long expirySeconds;
   public int window = 1;
@@ -84,7 +86,7 @@ public final class StoredSession {
   private NavigableMap<Long, SubscriptionFilter> handedOut = Collections.emptyNavigableMap();
   private @Nullable PacketIds received; // QoS 2 packet ids between PUBLISH and PUBREL
   private int subscriptionsMax; // the largest size of `subscriptions`
-  private long positionBytes; // the heap of `owed` and `handedOut`
+  private long positionBytes; // the heap of `owed`, `handedOut` and `rights`
 
   /// The [#deliveryBytes] that [Usage] has counted.
   long countedDeliveryBytes;
@@ -93,6 +95,18 @@ public final class StoredSession {
     this.clientId = clientId;
     this.persistent = persistent;
     this.queue = queue;
+    queue.owner = this;
+  }
+
+  public SessionRights rights() {
+    return rights;
+  }
+
+  public void setRights(SessionRights next) {
+    positionBytes += next.heapBytes() - rights.heapBytes();
+    rights = next;
+    queue.isLimited = next.isLimited();
+    queue.dropsUnreadable = queue.isLimited && !next.isProvisional();
   }
 
   /// Returns a snapshot of the session for use outside the store.
@@ -247,7 +261,7 @@ public final class StoredSession {
             | (ended ? ENDED : 0)
             | (separateCopies ? SEPARATE_COPIES : 0)
             | (willDueMillis != 0 ? WILL_DUE : 0)
-            | (known != null ? HAS_USER : 0));
+            | (known == null ? 0 : known.isNameless() ? NAMELESS_USER : HAS_USER));
     to.u8(queue.id).u8(epoch);
     if (owner != null) {
       to.sized(owner);
@@ -258,9 +272,12 @@ public final class StoredSession {
     if (willDueMillis != 0) {
       to.variable(willDueMillis);
     }
-    if (known != null) {
+    if (known != null && !known.isNameless()) {
       to.u1((known.isOwner() ? USER_OWNS : 0) | (known.isInFile() ? USER_IN_FILE : 0));
       to.sized(known.name());
+    }
+    if (!rights.equals(SessionRights.NONE)) {
+      rights.write(to);
     }
   }
 
@@ -288,6 +305,11 @@ public final class StoredSession {
       session.user =
           new SessionUser(
               from.string(), (userFlags & USER_OWNS) != 0, (userFlags & USER_IN_FILE) != 0);
+    } else if ((flags & NAMELESS_USER) != 0) {
+      session.user = SessionUser.NAMELESS;
+    }
+    if (!from.isAtEnd()) {
+      session.setRights(SessionRights.read(from));
     }
     return session;
   }

@@ -1,12 +1,9 @@
 package io.relais.storage;
 
-import io.relais.storage.StreamState.Position;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.Cursor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One stream: a stored log of the messages that match a topic filter, for a data rule or for
@@ -25,18 +22,20 @@ public final class StoredStream {
 
   final long id;
   final String name;
+  final String prefix;
   final boolean forReplay;
   String filter;
   long bytes;
-  long countedBytes; // the value of `bytes` that the total size of all streams currently includes
+  // what the two totals of [Streams] currently include for this stream
+  long countedBytes;
+  long countedLimitedBytes;
+  @Nullable MountUsage tenant; // the tenant whose usage includes `countedBytes`
   private final Batch batch;
   private long first;
   private long next;
   private long oldestMillis;
-
-  // These maps are replaced and never changed, because other threads see them.
-  private Map<String, List<String>> followersByNode;
-  private Map<String, Position> followers;
+  private OffsetRanges gaps;
+  private final StreamFollowers followers;
 
   // the open block, to which new messages are appended
   private ByteWriter open = new ByteWriter(256);
@@ -50,62 +49,84 @@ public final class StoredStream {
     this.batch = batch;
     id = from.id();
     name = from.name();
+    prefix = Streams.prefixOf(name);
     forReplay = name.startsWith(Streams.REPLAY);
     filter = from.filter();
     first = from.first();
     next = from.next();
     bytes = from.bytes();
     oldestMillis = from.oldestMillis();
-    followersByNode = from.wanted();
-    followers = from.followers();
+    gaps = from.gaps();
+    followers = new StreamFollowers(from);
     committed = next;
   }
 
   StreamState state() {
     return new StreamState(
-        id, name, filter, first, next, bytes, oldestMillis, followersByNode, followers);
+        id,
+        name,
+        filter,
+        first,
+        next,
+        bytes,
+        oldestMillis,
+        followers.byNode,
+        followers.positions,
+        followers.skipped,
+        gaps);
   }
 
-  /// Returns the stream's topic filters. The stream of a data rule can have several, stored one per
-  /// line.
+  /// Returns the topic filters that the stream currently records. The stream of a data rule can
+  /// have several, stored one per line.
   List<String> filters() {
+    if (!isRecording()) {
+      return List.of();
+    }
     return forReplay ? List.of(filter) : filter.lines().toList();
   }
 
   /// Whether a node has already requested exactly these readers for this stream, so that
   /// [#setFollowers] would change nothing.
   boolean hasFollowers(String node, List<String> names) {
-    return followersByNode.getOrDefault(node, List.of()).equals(names);
+    return followers.byNode.getOrDefault(node, List.of()).equals(names);
+  }
+
+  /// Whether the stream belongs to a feature other than data rules. Like a queue, it takes only QoS
+  /// 1 and 2 messages, and each of them once, however many of its filters match.
+  boolean isOfFeature() {
+    return !forReplay && !prefix.isEmpty();
+  }
+
+  boolean isRecording() {
+    return !followers.byNode.isEmpty();
   }
 
   boolean hasEnded() {
-    return followersByNode.isEmpty();
+    return followers.positions.isEmpty();
+  }
+
+  /// Whether the limits of the trim commands apply. They do not apply to the streams of other
+  /// features, nor to a paused replay stream, whose limit may have left the configuration with it.
+  boolean isLimited() {
+    return forReplay ? isRecording() : prefix.isEmpty();
   }
 
   boolean isGone() {
     return hasEnded() && first == next;
   }
 
-  /// Sets the readers, such as sinks, that a node requests for this stream. An added reader starts
-  /// at the end of the stream. A reader that replaces another starts at the offset of the slowest
-  /// reader, so that a renamed sink keeps its backlog.
+  /// See [StreamFollowers#set].
   ///
   /// @param names the names of the readers, or an empty list if the node does not need the stream
-  void setFollowers(String node, List<String> names) {
-    List<String> before = followersByNode.get(node);
-    long start = before != null && names.containsAll(before) ? next : state().passed();
-    followersByNode = new TreeMap<>(followersByNode);
-    if (names.isEmpty()) {
-      followersByNode.remove(node);
-    } else {
-      followersByNode.put(node, List.copyOf(names));
+  void setFollowers(String node, List<String> names, boolean pauses) {
+    followers.set(node, names, next, pauses);
+    if (!followers.skipped.isEmpty()) {
+      closeBlock(); // so that the skipped messages can be deleted without the earlier ones
     }
-    Map<String, Position> all = new TreeMap<>();
-    var fresh = new Position(start, start, 0, 0, 0, 0);
-    followersByNode.values().stream()
-        .flatMap(List::stream)
-        .forEach(follower -> all.put(follower, followers.getOrDefault(follower, fresh)));
-    followers = all;
+  }
+
+  void discard(String follower) {
+    followers.discard(follower, next);
   }
 
   void add(Message message, long arrivalMillis, long nowMillis) {
@@ -125,24 +146,12 @@ public final class StoredStream {
   }
 
   void onFollowed(Command.Followed c) {
-    Position at = followers.get(c.follower());
-    if (at != null && c.offset() > at.offset() && c.offset() <= next) {
-      followers = new TreeMap<>(followers);
-      followers.put(
-          c.follower(),
-          new Position(
-              at.start(),
-              c.offset(),
-              at.lost(),
-              at.unread() + c.unread(),
-              at.written() + c.written(),
-              at.rejected() + c.rejected()));
-    }
+    followers.onFollowed(c, next);
   }
 
-  /// Deletes the oldest blocks of messages, except those that the current batch of commands has
-  /// added. A block is deleted if all readers of the stream have processed it, if it is too old, or
-  /// if the stream is larger than `bytesMax`.
+  /// Deletes blocks of messages, except those that the current batch of commands has added. A block
+  /// is deleted if no reader of the stream needs it, if it is too old, or if the stream is larger
+  /// than `bytesMax`.
   ///
   /// @return the number of deleted blocks
   int trim(long bytesMax, long beforeMillis, int blocksMax) {
@@ -154,6 +163,9 @@ public final class StoredStream {
     try (Cursor cursor = blocks(first)) {
       for (; cursor.isValid(); cursor.next()) {
         var block = StreamBlock.Key.read(cursor.key());
+        if (block.below() <= first) {
+          continue; // it was in a gap, and this batch has already deleted it
+        }
         oldestMillis = block.atMillis();
         boolean stays =
             block.below() > passed && bytes <= bytesMax && block.atMillis() >= beforeMillis;
@@ -162,26 +174,51 @@ public final class StoredStream {
         }
         delete(block);
         deleted++;
-        first = block.below();
+        first = gaps.firstOutside(block.below());
         bytes -= block.bytes();
       }
     }
+    gaps = gaps.within(first, next);
     if (first == committed && first < next) {
       oldestMillis = openMillis;
     }
     if (first > passed) {
-      followers = new TreeMap<>(followers);
-      followers.replaceAll(
-          (unused, at) ->
-              at.offset() >= first
-                  ? at
-                  : new Position(
-                      at.start(),
-                      first,
-                      at.lost() + first - at.offset(),
-                      at.unread(),
-                      at.written(),
-                      at.rejected()));
+      followers.onDeletedBelow(first, next);
+    }
+    return followers.skipped.isEmpty() ? deleted : deleted + deleteSkipped(blocksMax - deleted);
+  }
+
+  /// Deletes the blocks that lie behind the messages of a paused reader, and that no other reader
+  /// needs. Each such range begins where a reader was paused, which is the start of a block.
+  private int deleteSkipped(int blocksMax) {
+    int deleted = 0;
+    long from = followers.firstUnneeded(followers.firstNeeded(first));
+    while (from < committed && deleted < blocksMax) {
+      long below = followers.firstNeeded(from);
+      deleted += deleteBetween(gaps.firstOutside(from), below, blocksMax - deleted);
+      from = followers.firstUnneeded(below);
+    }
+    return deleted;
+  }
+
+  private int deleteBetween(long from, long below, int blocksMax) {
+    if (from >= Math.min(below, committed)) {
+      return 0;
+    }
+    int deleted = 0;
+    try (Cursor cursor = blocks(from)) {
+      for (; cursor.isValid() && deleted < blocksMax; cursor.next()) {
+        var block = StreamBlock.Key.read(cursor.key());
+        if (block.below() > below) {
+          break;
+        }
+        if (!gaps.contains(block.below() - 1)) { // unless this batch has already deleted it
+          delete(block);
+          deleted++;
+          bytes -= block.bytes();
+          gaps = gaps.plus(from, block.below());
+        }
+      }
     }
     return deleted;
   }

@@ -2,6 +2,7 @@ package io.relais.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.protocol.ReasonCode;
 import io.relais.storage.table.ByteReader;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +25,24 @@ import org.jspecify.annotations.Nullable;
 /// reader [#REPLAY], whose offset never advances, so its messages stay until a size or age limit is
 /// reached.
 ///
-/// Owner: the applier. Any thread may call the public methods. Limits: set by
-/// [Command.TrimStreams]. If the total size of the streams exceeds the limit, the largest stream
-/// loses its oldest messages. Publishers are never refused because of this limit.
+/// The streams for sinks are backlogs, and count towards the room of the store. A replay stream
+/// needs room only on the disk, and not in `limits.store-bytes`. Both are full by the same rule as
+/// a queue ([StateSizes#FULL_FACTOR]). A full stream refuses QoS 1 and 2 messages, and does not
+/// record QoS 0 messages.
+///
+/// Owner: the applier. Any thread may call the public methods. Limits: the room, and optionally
+/// [Command.TrimStreams]. If the total size of the streams exceeds the limit of that command, the
+/// largest stream loses its oldest messages.
 public final class Streams {
   private static final int TRIMMED_BLOCKS_MAX = 2_000;
+
+  /// A backlog is not full while it is smaller than this, and than a sixteenth of the store. Sinks
+  /// that keep up therefore go on when other messages or backlogs have filled the store.
+  private static final long RESERVE_BYTES = 1 << 20;
+
+  /// The topic of an entry that deletes recorded values. A full backlog accepts such entries,
+  /// because they free disk space.
+  public static final String DELETION_TOPIC = "$delete";
 
   /// The reserved stream ID whose record holds the total size limit.
   public static final long LIMIT_ID = 0;
@@ -44,19 +60,40 @@ public final class Streams {
 
   private final Batch batch;
   private final Progress progress;
+  private final Usage usage;
+  private final StateSizes sizes;
+  private final Effects effects;
+  private final LogEntryRefusals refusals;
   private final DurableSubscriptions subscriptions;
   private final Map<Long, StoredStream> byId = new TreeMap<>();
   private final Set<StoredStream> changed = new LinkedHashSet<>();
   private final Map<Long, StreamState> published = new ConcurrentHashMap<>();
   private final Map<String, StreamState> byName = new ConcurrentHashMap<>();
+  private final Map<Long, MountUsage> tenants = new ConcurrentHashMap<>(); // by stream ID
   // the offset of the first message that is not synced to disk, by stream ID
   private final Map<Long, Long> firstUnsynced = new ConcurrentHashMap<>();
   private long totalBytes;
+  private long limitedBytes; // the part of `totalBytes` to which `bytesMax` applies
+  private volatile boolean hasLeftovers;
+  private volatile BiConsumer<StreamState, StreamBlock.Entry> unrecorded = (stream, entry) -> {};
   private volatile long bytesMax = Long.MAX_VALUE;
   private volatile Runnable listener = () -> {};
+  private final List<Runnable> otherListeners = new CopyOnWriteArrayList<>();
   private long wallMillis;
 
-  Streams(Batch batch, Progress progress, DurableSubscriptions subscriptions, boolean forReplay) {
+  Streams(
+      Batch batch,
+      Progress progress,
+      Usage usage,
+      StateSizes sizes,
+      Effects effects,
+      DurableSubscriptions subscriptions,
+      LogEntryRefusals refusals,
+      boolean forReplay) {
+    this.usage = usage;
+    this.sizes = sizes;
+    this.effects = effects;
+    this.refusals = refusals;
     this.forReplay = forReplay;
     this.limitId = forReplay ? REPLAY_LIMIT_ID : LIMIT_ID;
     this.batch = batch;
@@ -64,7 +101,26 @@ public final class Streams {
     this.subscriptions = subscriptions;
   }
 
-  /// All streams, including those that are being deleted.
+  /// Returns the prefix that tells which feature owns a stream, such as [#REPLAY]. It is empty for
+  /// the stream of a data rule.
+  public static String prefixOf(String name) {
+    return name.startsWith("$") ? name.substring(0, name.indexOf('/') + 1) : "";
+  }
+
+  /// Returns the name by which operators know a stream: the name of a data rule, or the kind and
+  /// the name of another entry, such as `webhook crm` for `$webhook/crm@acme`.
+  public static String labelOf(String name) {
+    String prefix = prefixOf(name);
+    if (prefix.isEmpty()) {
+      return name;
+    }
+    String rest = name.substring(prefix.length());
+    return prefix.equals(REPLAY)
+        ? "stream " + rest
+        : prefix.substring(1, prefix.length() - 1) + " " + rest.split("[^\\w-]", 2)[0];
+  }
+
+  /// All streams, including those that are paused or being deleted.
   public List<StreamState> all() {
     return List.copyOf(published.values());
   }
@@ -73,7 +129,7 @@ public final class Streams {
     return byName.get(name);
   }
 
-  /// @return null if the stream does not exist, or is being deleted
+  /// @return null if the stream does not exist, or no node requests it
   public @Nullable StreamState withId(long id) {
     StreamState stream = published.get(id);
     return stream == null || stream.wanted().isEmpty() ? null : stream;
@@ -89,15 +145,69 @@ public final class Streams {
     return bytesMax;
   }
 
-  /// The size that each stream may keep, however large the other streams are.
+  /// The size that all streams together can reach without losing or refusing messages.
+  public long capacityBytes() {
+    return Math.min(bytesMax, Math.max(reserveBytes(), sizes.roomBytes()));
+  }
+
+  /// The size that each stream can reach, however large the other streams are.
   public long fairShareBytes() {
-    return bytesMax / Math.max(1, published.size());
+    return capacityBytes() / Math.max(1, published.size());
+  }
+
+  /// The value of [StreamState#activeBytes] at which a stream becomes full.
+  public double fullBytes(StreamState stream) {
+    long roomBytes = forReplay ? sizes.physicalRoomBytes() : sizes.roomBytes();
+    return Math.max((double) reserveBytes(), StateSizes.fullBytes(stream.activeBytes(), roomBytes));
+  }
+
+  /// Returns the usage of the tenant for which a stream counts, or null.
+  public @Nullable MountUsage tenantOf(StreamState stream) {
+    return tenants.get(stream.id());
+  }
+
+  /// Whether a command has stopped deleting at its limit, so that a trim command should follow.
+  public boolean hasLeftovers() {
+    return hasLeftovers;
+  }
+
+  /// @param callback receives each QoS 0 message that a full backlog or disk does not record. It
+  ///   runs on the applier, so it must return quickly
+  public void whenNotRecorded(BiConsumer<StreamState, StreamBlock.Entry> callback) {
+    unrecorded = callback;
   }
 
   /// @param callback runs on the applier after each batch of commands that has changed a stream, so
   ///   it must return quickly
   public void whenChanged(Runnable callback) {
     listener = callback;
+  }
+
+  /// Reports a command that a full disk has kept from being applied, see [#whenNotRecorded].
+  void onRefused(Command command) {
+    if (command instanceof Command.RecordMessage c) {
+      onRefused(c.message(), c.arrivalMillis());
+    } else if (command instanceof Command.Append c && c.message().qos() == 0) {
+      onRefused(c.message(), c.arrivalMillis());
+    }
+  }
+
+  private void onRefused(Message message, long arrivalMillis) {
+    for (StoredStream stream : subscriptions.streams(message.topic())) {
+      if (!stream.forReplay) {
+        reportNotRecorded(stream, message, arrivalMillis);
+      }
+    }
+  }
+
+  private void reportNotRecorded(StoredStream stream, Message message, long arrivalMillis) {
+    StreamState state = stream.state();
+    unrecorded.accept(state, new StreamBlock.Entry(state.next(), arrivalMillis, message));
+  }
+
+  /// Like [#whenChanged], but the callback is never replaced, and replaces no other.
+  public void alsoWhenChanged(Runnable callback) {
+    otherListeners.add(callback);
   }
 
   void restore(Restoration from) {
@@ -123,11 +233,12 @@ public final class Streams {
         });
   }
 
-  Outcome want(String node, List<Command.WantedStream> streams) {
+  /// @param prefix selects the streams that the request replaces, see [#prefixOf]
+  Outcome want(String prefix, String node, List<Command.WantedStream> streams) {
     Map<String, Command.WantedStream> left = new TreeMap<>();
     streams.forEach(request -> left.put(request.name(), request));
     for (StoredStream stream : byId.values()) {
-      if (stream.hasEnded()) {
+      if (stream.hasEnded() || !stream.prefix.equals(prefix)) {
         continue;
       }
       Command.WantedStream request = left.remove(stream.name);
@@ -136,11 +247,12 @@ public final class Streams {
           && (request == null || request.filter().equals(stream.filter))) {
         continue;
       }
-      stream.setFollowers(node, followers);
-      changed.add(stream);
       List<String> before = stream.filters();
-      if (request != null && !stream.hasEnded()) {
+      stream.setFollowers(node, followers, progress.format() >= ClusterFormats.NINTH);
+      onChanged(stream);
+      if (request != null && stream.isRecording()) {
         stream.filter = request.filter();
+        assignTenant(stream);
       }
       resubscribe(stream, before);
     }
@@ -149,7 +261,7 @@ public final class Streams {
   }
 
   private void resubscribe(StoredStream stream, List<String> before) {
-    List<String> now = stream.hasEnded() ? List.of() : stream.filters();
+    List<String> now = stream.filters();
     // Add before removing, so that loops always find the stream for a topic that matches both an
     // old and a new filter.
     now.stream()
@@ -170,34 +282,138 @@ public final class Streams {
         new StoredStream(
             batch,
             new StreamState(
-                request.id(), request.name(), request.filter(), 0, 0, 0, 0, Map.of(), Map.of()));
-    stream.setFollowers(node, request.followers());
+                request.id(),
+                request.name(),
+                request.filter(),
+                0,
+                0,
+                0,
+                0,
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                OffsetRanges.NONE));
+    stream.setFollowers(node, request.followers(), false);
     byId.put(stream.id, stream);
     resubscribe(stream, List.of());
+    assignTenant(stream);
     changed.add(stream);
   }
 
+  void onTenantsChanged() {
+    byId.values().forEach(this::assignTenant);
+  }
+
+  private void assignTenant(StoredStream stream) {
+    if (stream.tenant != null) {
+      stream.tenant.add(-stream.countedBytes, false);
+    }
+    stream.tenant = usage.mounts.tenantOf(stream);
+    if (stream.tenant == null) {
+      tenants.remove(stream.id);
+    } else {
+      stream.tenant.add(stream.countedBytes, false);
+      tenants.put(stream.id, stream.tenant);
+    }
+  }
+
+  /// Returns the refusal for a new message that matches a full stream, or null if there is none.
+  /// Call this only for messages that have not been acknowledged yet.
+  @Nullable Outcome refusal(Message message) {
+    return message.qos() > 0 && (mayBeFull() || !refusals.isEmpty())
+        ? refusal(message, Long.MAX_VALUE)
+        : null;
+  }
+
+  /// Like [#refusal(Message)], in any cluster format.
+  ///
+  /// @param spareBytes an upper bound for the room
+  @Nullable Outcome refusal(Message message, long spareBytes) {
+    long roomBytes = Math.min(spareBytes, roomBytes());
+    for (StoredStream stream : subscriptions.streams(message.topic())) {
+      if (stream.forReplay == forReplay
+          && (isFull(stream, roomBytes) || refusals.causeOf(stream) != null)) {
+        refusals.add(stream, DropReason.NO_ROOM);
+        return refusal(stream);
+      }
+    }
+    return null;
+  }
+
+  private static Outcome refusal(StoredStream stream) {
+    String owner = (stream.prefix.isEmpty() ? "rule " : "") + labelOf(stream.name);
+    return new Outcome.Refused(
+        ReasonCode.QUOTA_EXCEEDED,
+        DropReason.NO_ROOM,
+        "The %s%s is full: it holds four times the room that is left"
+            .formatted(stream.forReplay ? "" : "backlog of the ", owner));
+  }
+
+  private long roomBytes() {
+    return forReplay ? usage.physicalRoomBytes() : usage.roomBytes();
+  }
+
+  private boolean mayBeFull() {
+    return totalBytes > 0
+        && isFull(totalBytes, roomBytes())
+        && progress.format() >= ClusterFormats.NINTH;
+  }
+
+  /// Whether one stream with twice the messages of all streams would be full.
+  boolean mayBeFullSoon() {
+    return totalBytes > 0 && isFull(2 * totalBytes, roomBytes());
+  }
+
+  /// The size below which a backlog is never full.
+  public long reserveBytes() {
+    return Math.min(RESERVE_BYTES, usage.limits().totalBytes() / 16);
+  }
+
+  private boolean isFull(StoredStream stream) {
+    return mayBeFull() && isFull(stream, roomBytes());
+  }
+
+  private boolean isFull(StoredStream stream, long roomBytes) {
+    return isFull(stream.bytes, roomBytes) && isFull(stream.state().activeBytes(), roomBytes);
+  }
+
+  private boolean isFull(long backlogBytes, long roomBytes) {
+    return backlogBytes >= reserveBytes() && StateSizes.isFull(backlogBytes, roomBytes);
+  }
+
+  /// Records a message in the matching streams. A QoS 1 or 2 message is recorded even in a full
+  /// backlog, so check [#refusal] first.
+  ///
   /// @param arrivalMillis the arrival time, or 0 to use the time of the batch
   void add(Message message, long arrivalMillis) {
     if (byId.isEmpty()) {
       return;
     }
+    long atMillis = arrivalMillis == 0 ? wallMillis : arrivalMillis;
     for (StoredStream stream : subscriptions.streams(message.topic())) {
-      if (stream.forReplay != forReplay) {
+      if (stream.forReplay != forReplay || (message.qos() == 0 && stream.isOfFeature())) {
         continue;
       }
-      stream.add(message, arrivalMillis == 0 ? wallMillis : arrivalMillis, progress.nowMillis());
-      changed.add(stream);
+      if (message.qos() == 0 && isFull(stream)) {
+        effects.dropped("", message, DropReason.NOT_RECORDED);
+        reportNotRecorded(stream, message, atMillis);
+      } else {
+        stream.add(message, atMillis, progress.nowMillis());
+        onChanged(stream);
+      }
     }
   }
 
   Outcome add(Command.AddToStream c) {
     StoredStream stream = byId.get(c.stream());
-    if (stream == null || stream.hasEnded()) {
+    if (stream == null || !stream.isRecording()) {
       return new Outcome.Found(false);
     }
+    if (isFull(stream) && !c.message().topic().equals(DELETION_TOPIC)) {
+      return refusal(stream);
+    }
     stream.add(c.message(), wallMillis, progress.nowMillis());
-    changed.add(stream);
+    onChanged(stream);
     return new Outcome.Found(true);
   }
 
@@ -228,14 +444,35 @@ public final class Streams {
     StoredStream stream = byId.get(c.stream());
     if (stream != null) {
       stream.onFollowed(c);
-      stream.trim(Long.MAX_VALUE, 0, TRIMMED_BLOCKS_MAX);
-      changed.add(stream);
+      deleteUnneeded(stream);
     }
     return Outcome.DONE;
   }
 
+  boolean has(long id) {
+    return byId.containsKey(id);
+  }
+
+  Outcome discard(Command.DiscardBacklog c) {
+    StoredStream stream = byId.get(c.stream());
+    if (stream == null || !stream.state().paused().contains(c.follower())) {
+      return new Outcome.Found(false);
+    }
+    long messages = stream.state().waiting(c.follower());
+    stream.discard(c.follower());
+    deleteUnneeded(stream);
+    return new Outcome.Discarded(messages);
+  }
+
+  private void deleteUnneeded(StoredStream stream) {
+    if (stream.trim(Long.MAX_VALUE, 0, TRIMMED_BLOCKS_MAX) == TRIMMED_BLOCKS_MAX) {
+      hasLeftovers = true;
+    }
+    onChanged(stream);
+  }
+
   Outcome trim(Command.TrimStreams c) {
-    return trim(c.bytesMax(), unused -> c.oldestMillis());
+    return trim(c.bytesMax(), stream -> stream.isLimited() ? c.oldestMillis() : 0);
   }
 
   Outcome trim(Command.TrimReplayStreams c) {
@@ -253,9 +490,10 @@ public final class Streams {
     for (StoredStream stream : byId.values()) {
       if (stream.bytes > 0 || stream.hasEnded()) {
         left -= stream.trim(Long.MAX_VALUE, oldestMillis.applyAsLong(stream), left);
-        changed.add(stream);
+        onChanged(stream);
       }
     }
+    hasLeftovers = left == 0;
     return Outcome.DONE;
   }
 
@@ -281,13 +519,12 @@ public final class Streams {
   /// Trims the streams to the total size limit. Each stream may keep an equal share, and larger
   /// streams also get the space that smaller streams do not use.
   private void enforceLimit() {
-    changed.forEach(this::count);
-    if (totalBytes <= bytesMax) {
+    if (limitedBytes <= bytesMax) {
       return;
     }
     List<StoredStream> bySize =
         byId.values().stream()
-            .filter(stream -> !stream.hasEnded())
+            .filter(stream -> !stream.hasEnded() && stream.isLimited())
             .sorted(Comparator.comparingLong(stream -> stream.bytes))
             .toList();
     long left = bytesMax;
@@ -297,8 +534,7 @@ public final class Streams {
       left -= Math.min(share, stream.bytes);
       if (stream.bytes > share) {
         stream.trim(share, 0, TRIMMED_BLOCKS_MAX);
-        count(stream);
-        changed.add(stream);
+        onChanged(stream);
       }
     }
   }
@@ -329,6 +565,7 @@ public final class Streams {
     }
     changed.clear();
     listener.run();
+    otherListeners.forEach(Runnable::run);
     return true;
   }
 
@@ -338,6 +575,7 @@ public final class Streams {
       byId.remove(stream.id);
       published.remove(stream.id);
       firstUnsynced.remove(stream.id);
+      tenants.remove(stream.id);
     } else {
       published.put(stream.id, state);
     }
@@ -349,8 +587,23 @@ public final class Streams {
     }
   }
 
+  private void onChanged(StoredStream stream) {
+    changed.add(stream);
+    count(stream);
+  }
+
   private void count(StoredStream stream) {
-    totalBytes += stream.bytes - stream.countedBytes;
+    long grownBytes = stream.bytes - stream.countedBytes;
+    totalBytes += grownBytes;
+    if (stream.tenant != null) {
+      stream.tenant.add(grownBytes, false);
+    }
     stream.countedBytes = stream.bytes;
+    long limited = stream.isLimited() ? stream.bytes : 0;
+    limitedBytes += limited - stream.countedLimitedBytes;
+    stream.countedLimitedBytes = limited;
+    if (!forReplay) {
+      usage.setBacklogBytes(totalBytes);
+    }
   }
 }

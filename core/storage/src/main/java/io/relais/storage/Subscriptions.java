@@ -221,7 +221,15 @@ final class Subscriptions {
     if (group == null) {
       return new Outcome.Found(false);
     }
-    for (String clientId : group.members.clientIds().stream().sorted().toList()) {
+    List<String> members = group.members.clientIds().stream().sorted().toList();
+    // Only the consumers of a `$queue` filter learn that their subscription has ended.
+    if (!group.isNamed() && members.stream().anyMatch(id -> sessions.ownerOf(id) != null)) {
+      return new Outcome.Refused(
+          ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+          DropReason.SESSION_ENDED,
+          "A member of the group is connected; remove its subscription first");
+    }
+    for (String clientId : members) {
       remove(requireNonNull(sessions.get(clientId)), c.filter());
     }
     return sharedQueues.drop(group);

@@ -28,7 +28,7 @@ final class Usage {
   // a shared queue with its dispatcher, which every node has
   private static final int SHARED_QUEUE_BYTES = 1_200;
 
-  static final Outcome TABLES_FULL =
+  static final Outcome.Refused TABLES_FULL =
       new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.STORE_FULL,
@@ -38,9 +38,13 @@ final class Usage {
   final QueueCaches queueCaches = new QueueCaches(StoreLimits.defaults().queueCacheBytes());
   private final Batch batch;
   private volatile StoreLimits limits = StoreLimits.defaults();
-  private volatile LongSupplier clientBytes = () -> 0;
+  private volatile LongSupplier heapBytesLeft = () -> Long.MAX_VALUE;
+  private volatile long heapReserveBytes;
   private boolean limited; // whether a command has ever set the limits
   private long messageBytes;
+  private long backlogBytes;
+  private volatile long diskCapacityBytes = Long.MAX_VALUE;
+  private long inheritedBytes; // see InheritedBytes
   private long heapBytes;
   // No command depends on these two sizes.
   private long sharedQueueBytes;
@@ -51,8 +55,13 @@ final class Usage {
     this.batch = batch;
   }
 
-  void restore(Meta meta, byte @Nullable [] storedLimits) {
+  void restore(Meta meta, byte @Nullable [] storedLimits, byte @Nullable [] storedCapacity) {
     messageBytes = meta.bytes();
+    if (storedCapacity != null) {
+      var from = new ByteReader(storedCapacity);
+      diskCapacityBytes = from.variable();
+      inheritedBytes = from.isAtEnd() ? 0 : from.variable();
+    }
     if (storedLimits != null) {
       limits = StoreLimits.read(new ByteReader(storedLimits));
       limited = true;
@@ -75,6 +84,65 @@ final class Usage {
     Keys.start(batch.key, Keys.LIMITS);
     newLimits.write(batch.value.clear());
     batch.put();
+  }
+
+  // ---- the room
+
+  long diskCapacityBytes() {
+    return diskCapacityBytes;
+  }
+
+  /// See [Command.SetDiskCapacity].
+  void setDiskCapacity(long bytes) {
+    if (diskCapacityBytes == Long.MAX_VALUE) {
+      inheritedBytes = heldBytes();
+    }
+    diskCapacityBytes = bytes;
+    writeDiskCapacity();
+  }
+
+  /// Called before each command, so that all nodes lower the [InheritedBytes] at the same point.
+  void beforeCommand() {
+    if (inheritedBytes > 0 && InheritedBytes.hasShrunk(heldBytes(), inheritedBytes)) {
+      inheritedBytes = heldBytes();
+      writeDiskCapacity();
+    }
+  }
+
+  private void writeDiskCapacity() {
+    Keys.diskCapacity(batch.key);
+    batch.value.clear().variable(diskCapacityBytes);
+    if (inheritedBytes > 0) {
+      batch.value.variable(inheritedBytes);
+    }
+    batch.put();
+  }
+
+  /// Sets the size of all backlogs of data rules. Commands depend on it, so it must be the same on
+  /// all nodes, and after a restart.
+  void setBacklogBytes(long bytes) {
+    backlogBytes = bytes;
+  }
+
+  /// The size of all messages, wills and backlogs.
+  long heldBytes() {
+    return messageBytes + backlogBytes;
+  }
+
+  /// How many more bytes the store can hold: the smaller of what `limits.store-bytes` and the disk
+  /// leave. A store in memory has its part of the heap in place of a disk.
+  long roomBytes() {
+    long maxBytes = InheritedBytes.raisedLimit(limits.totalBytes(), inheritedBytes);
+    return Math.min(Math.max(0, maxBytes - heldBytes()), physicalRoomBytes());
+  }
+
+  /// What the disk leaves, or the heap of a store in memory.
+  long physicalRoomBytes() {
+    long bytes =
+        Math.min(diskCapacityBytes - heldBytes(), tablesHeapBytesMax() - batch.tablesHeapBytes());
+    return inheritedBytes == 0
+        ? Math.max(0, bytes)
+        : InheritedBytes.raisedRoom(Math.max(0, bytes), inheritedBytes);
   }
 
   // ---- messages and wills
@@ -102,25 +170,40 @@ final class Usage {
   /// A store in memory shares its part of the heap with sessions and connected clients, but always
   /// gets an eighth of that part.
   long tablesHeapBytesMax() {
+    return tablesHeapBytesMax(0);
+  }
+
+  private long tablesHeapBytesMax(long extraBytes) {
     long max = batch.tablesHeapBytesMax();
     return max == Long.MAX_VALUE
         ? max
-        : Math.max(max / 8, max - heapBytes() - clientBytes.getAsLong());
+        : Math.max(
+            max / 8,
+            Math.min(max - extraBytes, heapBytesLeft.getAsLong()) + extraBytes - heapBytes());
   }
 
-  void shareHeapWith(LongSupplier connectedClientBytes) {
-    clientBytes = connectedClientBytes;
+  void limitHeap(LongSupplier bytesLeft, long reserveBytes) {
+    heapBytesLeft = bytesLeft;
+    heapReserveBytes = reserveBytes;
   }
 
   /// Sessions, subscriptions with their retained messages, wills, and deletions of retained
-  /// messages may exceed the heap of the tables by an eighth, so that clients can still empty the
-  /// store.
+  /// messages may exceed the heap of the tables by an eighth, or use the heap that is kept for
+  /// clients, so that clients can still empty the store.
   boolean haveTablesReserve() {
-    return batch.tablesHeapBytes() / 9 * 8 < tablesHeapBytesMax();
+    long used = batch.tablesHeapBytes();
+    return used / 9 * 8 < tablesHeapBytesMax() || used < tablesHeapBytesMax(heapReserveBytes);
   }
 
   boolean hasRoomFor(Message message) {
-    return messageBytes + message.bytes() <= limits.totalBytes();
+    return messageBytes + message.bytes() <= messageBytesMax();
+  }
+
+  /// With `limits.queue-full`, the limit on messages means the same as in earlier releases.
+  private long messageBytesMax() {
+    return inheritedBytes == 0 || limits.hasQueueLimits()
+        ? limits.totalBytes()
+        : InheritedBytes.raisedLimit(limits.totalBytes(), inheritedBytes);
   }
 
   /// Whether there is room for a will. Wills may exceed the byte limit by a sixteenth, so that
@@ -128,7 +211,7 @@ final class Usage {
   ///
   /// @param freed the size of the old will that this one replaces
   boolean hasRoomForWill(Message message, int freed) {
-    long maxBytes = limits.totalBytes() + limits.totalBytes() / 16;
+    long maxBytes = messageBytesMax() + messageBytesMax() / 16;
     return messageBytes - freed + message.bytes() <= maxBytes && haveTablesReserve();
   }
 
@@ -136,6 +219,11 @@ final class Usage {
 
   long heapBytes() {
     return heapBytes + sharedQueueBytes;
+  }
+
+  /// The part of [#heapBytes] on which commands may depend.
+  long sessionBytes() {
+    return heapBytes;
   }
 
   long deliveryBytes() {
@@ -181,7 +269,7 @@ final class Usage {
   }
 
   private static long userBytes(@Nullable SessionUser user) {
-    return user == null ? 0 : SESSION_USER_BYTES + textBytes(user.name());
+    return user == null || user.isNameless() ? 0 : SESSION_USER_BYTES + textBytes(user.name());
   }
 
   /// Counts the current state of a session's unfinished deliveries.

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The stored users, with their password hashes and groups.
@@ -48,6 +49,7 @@ public final class Users {
   private final Usage usage;
   private final Effects effects;
   private long bytes; // accessed only by the applier
+  private final AtomicLong groupChanges = new AtomicLong();
 
   Users(Batch batch, Usage usage, Effects effects) {
     this.batch = batch;
@@ -86,6 +88,11 @@ public final class Users {
   public List<String> groups(String username) {
     Kept user = find(username);
     return user == null ? List.of() : user.groups();
+  }
+
+  /// A number that increases whenever a user's groups change.
+  public long groupChanges() {
+    return groupChanges.get();
   }
 
   /// A live view of all names, sorted.
@@ -127,6 +134,9 @@ public final class Users {
             ? before.originalHash
             : hash;
     keep(username, new Entry(user, originalHash));
+    if (before != null && !before.user.groups().equals(user.groups())) {
+      groupChanges.incrementAndGet();
+    }
     Keys.text(batch.key, Keys.USER, username);
     Records.user(batch.value.clear(), user);
     batch.put();

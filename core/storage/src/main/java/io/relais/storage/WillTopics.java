@@ -1,10 +1,8 @@
 package io.relais.storage;
 
+import io.relais.formats.Sha256;
 import io.relais.storage.table.ByteReader;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -119,12 +117,6 @@ final class WillTopics {
     if (message.topic().length() <= NAME_CHARS_MAX) {
       return message.topic();
     }
-    try {
-      return "#"
-          + HexFormat.of()
-              .formatHex(MessageDigest.getInstance("SHA-256").digest(message.topicBytes()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
+    return "#" + Sha256.hex(message.topicBytes());
   }
 }

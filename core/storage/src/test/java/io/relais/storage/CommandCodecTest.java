@@ -98,8 +98,20 @@ class CommandCodecTest {
             new Command.Claim("c", "n1", 3, false, true, 0, 1, null, true), "u", true, false),
         new Command.ClaimAs(
             new Command.Claim("c", "n1", 3, true, false, 0, 1, null), null, false, true),
+        new Command.SetRights("c", 9, new SessionRights("l", List.of("+t"), true), null),
+        new Command.SetRights("c", 9, SessionRights.NONE, SessionRights.NONE),
+        new Command.SweepQueue("c", 4, 5, 6),
+        new Command.SweepQueue(null, 4, 1L << 62, Long.MAX_VALUE),
+        new Command.DiscardBacklog(7, "a"),
+        new Command.WantFeatureStreams(
+            "$f/", "n1", List.of(new Command.WantedStream("$f/s", 7, "t/#", List.of("a")))),
+        new Command.PauseQueue(SubscriptionFilter.parse("$queue/q/t")),
+        new Command.ReturnShared("c", 9, new long[] {1, 2}),
+        new Command.DropQueue(SubscriptionFilter.parse("$share/g/t")),
         new Command.ReleaseSession("c"),
-        new Command.ReleaseSessionsOf(List.of("u", "v")));
+        new Command.ReleaseSessionsOf(List.of("u", "v")),
+        new Command.Append(MESSAGE, "c", 9, 0, List.of(), 0, true),
+        new Command.SetDiskCapacity(300));
   }
 
   @Test

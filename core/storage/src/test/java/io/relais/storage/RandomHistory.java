@@ -51,6 +51,9 @@ final class RandomHistory {
     for (int i = 0; i < commands; i++) {
       batch.add(command(random, state, now));
     }
+    // These choices have their own generator, so that they do not change those of the others.
+    var sweeps = new Random(now * 31 + commands);
+    batch.add(batch.size() - sweeps.nextInt(commands + 1), sweepCommand(sweeps, state));
     return batch;
   }
 
@@ -64,6 +67,23 @@ final class RandomHistory {
       batch.add(1 + random.nextInt(batch.size()), streamCommand(random, state, now));
     }
     return batch;
+  }
+
+  private static Command sweepCommand(Random random, State state) throws MalformedPacket {
+    String client = CLIENTS[random.nextInt(CLIENTS.length)];
+    StoredSession session = state.session(client);
+    SharedQueue group = state.durable().queue(SubscriptionFilter.parse(GROUPS[random.nextInt(2)]));
+    return switch (random.nextInt(4)) {
+      case 0 ->
+          new Command.SetRights(
+              client,
+              currentEpoch(state, client),
+              new SessionRights("login", List.of("-t/2/#", "+t/#"), random.nextBoolean()),
+              null);
+      case 1 -> new Command.SweepQueue(null, group == null ? 0 : group.queue.id, 0, Long.MAX_VALUE);
+      default ->
+          new Command.SweepQueue(client, session == null ? 0 : session.queue.id, 0, Long.MAX_VALUE);
+    };
   }
 
   private static Command streamCommand(Random random, State state, long now) {
@@ -125,7 +145,12 @@ final class RandomHistory {
             ? new Command.Withdraw(client, filters)
             : new Command.Unsubscribe(client, epoch, filters);
       }
-      case 5 -> new Command.Acknowledge(client, epoch, someSequences(random, state, client));
+      case 5 -> {
+        long[] sequences = someSequences(random, state, client);
+        yield sequences.length % 4 == 3
+            ? new Command.ReturnShared(client, epoch, sequences)
+            : new Command.Acknowledge(client, epoch, sequences);
+      }
       case 6 -> {
         long[] sequences = someSequences(random, state, client);
         long first = sequences.length == 0 ? 0 : sequences[0];

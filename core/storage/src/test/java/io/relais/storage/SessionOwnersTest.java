@@ -92,6 +92,40 @@ class SessionOwnersTest {
   }
 
   @Test
+  void a_persistent_login_of_a_user_does_not_displace_a_nameless_client() {
+    for (Command.Claim claim : List.of(clean("a"), persistent("b"))) {
+      String id = claim.clientId();
+      logIn(null, claim);
+
+      assertRefused(logIn("bob", persistent(id)));
+      assertThat(logIn(null, persistent(id))).isInstanceOf(Outcome.Claimed.class);
+      assertThat(apply(new Command.ClaimAs(persistent(id), "bob", false, true)))
+          .isInstanceOf(Outcome.Claimed.class);
+    }
+  }
+
+  @Test
+  void a_session_that_was_claimed_before_the_upgrade_is_not_refused_to_its_user() {
+    apply(persistent("c")); // its node fails, so the client still counts as connected
+
+    assertThat(((Outcome.Claimed) logIn("ann", persistent("c"))).sessionPresent()).isTrue();
+  }
+
+  @Test
+  void a_nameless_client_survives_a_restart_and_takes_no_heap() {
+    apply(persistent("c"));
+    state.commit(1);
+    long withoutUser = state.sizes().heapBytes();
+    logIn(null, persistent("c"));
+    state.commit(1);
+
+    State restarted = State.open(tables, new RecordedEffects(), _ -> {});
+
+    assertThat(restarted.userOf("c")).isSameAs(SessionUser.NAMELESS);
+    assertThat(state.sizes().heapBytes()).isEqualTo(withoutUser);
+  }
+
+  @Test
   void a_bound_login_gets_the_session_of_another_user() throws MalformedPacket {
     offlineWithOneMessage("bob", "c");
 

@@ -62,8 +62,7 @@ class StoreHeapTest {
 
     assertThat(accepted).isBetween(50L, 150L);
     assertThat(state.sizes().queuedMessages()).isEqualTo(20 * accepted);
-    assertThat(publish("other", true)).isEqualTo(Usage.TABLES_FULL);
-    assertThat(publish("other", false)).isInstanceOf(Outcome.Appended.class);
+    assertThat(publish("other", true)).isInstanceOf(Outcome.Appended.class);
     long epoch = subscribe("c0", "more");
     apply(new Command.Acknowledge("c0", epoch, LongStream.range(0, accepted).toArray()));
     assertThat(publish("more", false)).isEqualTo(new Outcome.Appended(1, false, List.of()));
@@ -74,12 +73,14 @@ class StoreHeapTest {
       throws MalformedPacket {
     tables = new HeapTables(200_000);
     state = open();
-    state.shareHeapWith(() -> 150_000);
+    state.limitHeap(() -> 50_000, 0);
     long epoch = subscribe("c", "r/0");
 
     IntStream.range(0, 2_000).forEach(n -> publish("r/" + n, true));
 
     assertThat(tables.heapBytes()).isBetween(45_000L, 50_000L);
+    assertThat(publish("other", true)).isEqualTo(Usage.TABLES_FULL);
+    assertThat(publish("other", false)).isInstanceOf(Outcome.Appended.class);
     apply(new Command.QueueRetained("c", epoch, subscription("r/0"), null));
     Message deletion = Message.of("r/0", new byte[0], 1, true);
     apply(new Command.Append(deletion, null, 0, 0, List.of(), 0));

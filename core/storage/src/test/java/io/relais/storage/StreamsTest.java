@@ -89,7 +89,8 @@ class StreamsTest {
   }
 
   @Test
-  void a_stream_ends_only_when_no_node_wants_it() {
+  void before_the_ninth_format_a_stream_ends_when_no_node_wants_it() {
+    state.useFormat(ClusterFormats.EIGHTH);
     batch(want("n1", wanted("a", "db")), want("n2", wanted("a", "db")), message("a/0", 1));
 
     batch(want("n1"), new Command.TrimStreams(1 << 20, 0));
@@ -192,8 +193,8 @@ class StreamsTest {
 
     batch(want("n1", wanted("a", "old", "added")), want("n1", wanted("a", "renamed", "added")));
 
-    assertThat(stream("a").followers().values())
-        .extracting(StreamState.Position::offset)
-        .containsExactly(1L, 0L);
+    assertThat(stream("a").waiting("added")).isZero();
+    assertThat(stream("a").waiting("renamed")).isOne();
+    assertThat(stream("a").paused()).containsExactly("old");
   }
 }

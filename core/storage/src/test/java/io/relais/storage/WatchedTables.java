@@ -17,6 +17,7 @@ final class WatchedTables implements Tables {
   final List<Reach> cursors = new ArrayList<>();
   Consumer<Writes> beforeWrite = writes -> {};
   Runnable afterWrite = () -> {};
+  Runnable beforeCursor = () -> {};
 
   WatchedTables(Tables tables) {
     this.tables = tables;
@@ -42,6 +43,7 @@ final class WatchedTables implements Tables {
 
   @Override
   public Cursor cursor(byte[] from, byte[] below) {
+    beforeCursor.run();
     cursors.add(new Reach(from, below));
     Cursor cursor = tables.cursor(from, below);
     return new Cursor() {

@@ -2,7 +2,7 @@ package io.relais.embedded;
 
 import io.relais.api.ExplainPublish;
 import io.relais.api.Explanation;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.Audience;
 import io.relais.broker.control.Explainer;
 import io.relais.broker.device.DeviceFacts;

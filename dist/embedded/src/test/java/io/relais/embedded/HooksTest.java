@@ -143,7 +143,9 @@ class HooksTest {
 
   @Test
   void publish_to_reaches_one_client_even_offline_until_its_session_ends() {
-    Relais broker = running.start(Relais.builder().set("limits.queue-messages", 1));
+    Relais broker =
+        running.start(
+            Relais.builder().set("limits.queue-messages", 1).set("limits.queue-full", "reject"));
     MqttSocket online = running.connected("near").subscribe("#", 1);
     MqttSocket offline = running.open();
     offline.connect("away", Connecting::persistent);

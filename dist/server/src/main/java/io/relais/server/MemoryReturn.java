@@ -1,7 +1,7 @@
 package io.relais.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.view.BudgetUsage;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -8,6 +8,7 @@ import io.relais.cluster.log.Consensus;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.membership.Membership;
+import io.relais.cluster.ordering.Lane;
 import io.relais.cluster.peer.Roster;
 import io.relais.cluster.startup.Engines;
 import io.relais.cluster.startup.MembershipFiles;

@@ -269,7 +269,9 @@ class StateTest {
     }
     apply(new Command.Unsubscribe("c", epoch, List.of(group)));
 
-    apply(new Command.EndShared(group, queueOf(group), Long.MAX_VALUE));
+    var end = new Command.EndShared(group, queueOf(group), Long.MAX_VALUE);
+    apply(end);
+    apply(end); // one command drops at most 64 MiB
 
     assertThat(effects.dropped.stream().filter(drop -> drop.endsWith("no-member")).count())
         .isEqualTo(66);

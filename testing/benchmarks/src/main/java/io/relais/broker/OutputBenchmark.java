@@ -7,14 +7,16 @@ import io.relais.broker.count.Drops;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.loop.Outbox;
-import io.relais.broker.rate.RateSettings;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Route;
 import io.relais.broker.routing.Router;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.session.SessionRegistry;
+import io.relais.broker.settings.NodeSettings;
+import io.relais.broker.settings.RatesConfiguration;
+import io.relais.broker.settings.SharedPolicy;
+import io.relais.broker.settings.TracesConfiguration;
 import io.relais.broker.tenant.Tenancy;
-import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
@@ -57,8 +59,8 @@ public class OutputBenchmark {
           "micro",
           1,
           SharedPolicy.ROUND_ROBIN,
-          RateSettings.OFF,
-          TraceLimits.STANDARD,
+          RatesConfiguration.OFF,
+          new TracesConfiguration(4_000, 1_000, 100),
           List.of(),
           1 << 30,
           false);
@@ -81,7 +83,7 @@ public class OutputBenchmark {
           store.node(),
           channel.eventLoop(),
           store.lane(channel.eventLoop()),
-          new NodeBudgets(SETTINGS.memoryBytes()),
+          new NodeBudgets(SETTINGS.memoryBytes(), false),
           store::logTimeMillis,
           drops,
           tree::meterDrop,

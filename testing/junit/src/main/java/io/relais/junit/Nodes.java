@@ -42,7 +42,6 @@ final class Nodes {
   private static final int PORTS_FROM = 10_000;
 
   private static final int PORTS_BELOW = 30_000;
-  private static final int LOG_PORT_OFFSET = 100;
   private static final Duration STARTING = Duration.ofMinutes(2);
 
   private final Consumer<RelaisBuilder> settings;
@@ -69,16 +68,13 @@ final class Nodes {
     return "node-" + index;
   }
 
-  /// Chooses a free port on which a node communicates with the other nodes. The node also binds
-  /// that port plus [#LOG_PORT_OFFSET] for the cluster's replicated log, so both ports must be
-  /// free.
+  /// Chooses a free port on which a node communicates with the other nodes.
   private int freePort() {
     IOException last = null;
     for (int attempt = 0; attempt < 1_000; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(PORTS_FROM, PORTS_BELOW);
-      try (var unused = new ServerSocket(port, 1, loopback());
-          var unused2 = new ServerSocket(port + LOG_PORT_OFFSET, 1, loopback())) {
-        if (chosenPorts.add(port) && chosenPorts.add(port + LOG_PORT_OFFSET)) {
+      try (var unused = new ServerSocket(port, 1, loopback())) {
+        if (chosenPorts.add(port)) {
           return port;
         }
       } catch (IOException e) {

@@ -62,8 +62,7 @@ final class Build {
         upstream.addAll(update(maven.moduleOf(entry), entry.endsWith("test-classes")).files());
       }
     }
-    List<Path> folders = List.of(folder, folder.resolveSibling("compat"));
-    var set = new SourceSet(folders, output(module, isTest), withoutPoms(dependencies), upstream);
+    var set = new SourceSet(folder, output(module, isTest), withoutPoms(dependencies), upstream);
     int count = set.update().size();
     if (count > 0) {
       System.err.printf(

@@ -73,10 +73,7 @@ final class Maven {
               + generatorStamp(module)
               + stamp(
                   module,
-                  path ->
-                      path.endsWith("src/main/java")
-                          || path.endsWith("src/main/compat")
-                          || path.endsWith("src/test/java"),
+                  path -> path.endsWith("src/main/java") || path.endsWith("src/test/java"),
                   _ -> true);
       if (!has(resourcesStamp(module), now)) {
         changed.put(module, now);

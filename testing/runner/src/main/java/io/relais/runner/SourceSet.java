@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Incrementally compiles some source folders, with the same result as a clean build. A file is
+/// Incrementally compiles a source folder, with the same result as a clean build. A file is
 /// recompiled if its text has changed, or if a declaration that it can reach has changed.
 ///
 /// Owner: the holder of the build's lock.
@@ -36,18 +36,15 @@ final class SourceSet {
   /// @param libraries the class path: jars, which are assumed never to change, and the output
   ///   folders of other source sets
   /// @param upstream the compiled files ([#files]) of those other source sets
-  SourceSet(
-      List<Path> folders, Path output, List<Path> libraries, Collection<CompiledFile> upstream)
+  SourceSet(Path folder, Path output, List<Path> libraries, Collection<CompiledFile> upstream)
       throws IOException {
     this.output = Files.createDirectories(output);
     this.index = Path.of(output + ".index");
     this.classPath = Stream.concat(Stream.of(output), libraries.stream()).toList();
     this.upstream = upstream;
     this.header = FORMAT + " " + Runtime.version() + " " + classPath;
-    for (Path folder : folders) {
-      for (Path source : find(folder, name -> name.endsWith(".java") && !name.startsWith("."))) {
-        sources.put(source, Files.readAllBytes(source));
-      }
+    for (Path source : find(folder, name -> name.endsWith(".java") && !name.startsWith("."))) {
+      sources.put(source, Files.readAllBytes(source));
     }
     readIndex();
   }

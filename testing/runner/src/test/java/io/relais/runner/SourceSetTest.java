@@ -67,8 +67,7 @@ class SourceSetTest {
     build();
     write("lib/A", "class A { static final int X = 2; }");
 
-    new SourceSet(List.of(root.resolve("lib")), root.resolve("out/lib"), List.of(), List.of())
-        .update();
+    new SourceSet(root.resolve("lib"), root.resolve("out/lib"), List.of(), List.of()).update();
 
     assertThat(build()).containsExactly("B");
   }
@@ -189,12 +188,11 @@ class SourceSetTest {
   }
 
   private List<Path> buildInto(Path output) throws IOException, BuildException {
-    var lib =
-        new SourceSet(List.of(root.resolve("lib")), output.resolve("lib"), List.of(), List.of());
+    var lib = new SourceSet(root.resolve("lib"), output.resolve("lib"), List.of(), List.of());
     List<Path> compiled = new ArrayList<>(lib.update());
     compiled.addAll(
         new SourceSet(
-                List.of(root.resolve("app")),
+                root.resolve("app"),
                 output.resolve("app"),
                 List.of(output.resolve("lib")),
                 lib.files())

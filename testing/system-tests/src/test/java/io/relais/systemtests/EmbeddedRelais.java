@@ -1,15 +1,15 @@
 package io.relais.systemtests;
 
-import io.relais.broker.Administration;
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Policy;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.count.Counter;
+import io.relais.broker.settings.Transport;
 import io.relais.cluster.log.ReplicatedLog;
-import io.relais.server.Relais;
-import io.relais.server.Relais.Extensions;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.ConfigurationLoader.Sources;
-import io.relais.server.config.Transport;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader.Sources;
+import io.relais.server.ServerNode;
+import io.relais.server.ServerNode.Extensions;
 import io.relais.systemtests.cluster.MemoryCluster;
 import io.relais.testkit.BrokerUnderTest;
 import io.relais.testkit.Clients;
@@ -67,7 +67,7 @@ public final class EmbeddedRelais
   /// @param data the temporary data directory, which is deleted on close, or null if there is none
   ///   or the test manages its own
   private record Run(
-      Relais relais,
+      ServerNode relais,
       AtomicReference<Throwable> failed,
       @Nullable Path data,
       List<String> settings,
@@ -125,8 +125,8 @@ public final class EmbeddedRelais
     var sources = new Sources(null, Map.of(), listeners, set);
     AtomicReference<Throwable> failed = new AtomicReference<>();
     try {
-      Relais relais =
-          Relais.start(ConfigurationLoader.load(sources), extensions, "test", failed::set);
+      ServerNode relais =
+          ServerNode.start(ConfigurationLoader.load(sources), extensions, "test", failed::set);
       return new Run(relais, failed, data, List.of(settings), hasTenants);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -212,7 +212,7 @@ public final class EmbeddedRelais
   }
 
   private InetSocketAddress address(Transport transport) {
-    for (Relais.Serving serving : run.relais.serving()) {
+    for (ServerNode.Serving serving : run.relais.serving()) {
       SocketAddress address = serving.address();
       if (serving.listener().transport() == transport
           && address instanceof InetSocketAddress internet) {

@@ -175,9 +175,8 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /// Returns a free loopback port. The port 100 above it is free too, for a cluster's replicated
-  /// log. Both are below the system's ephemeral port range, so they stay free while a server
-  /// restarts.
+  /// Returns a free loopback port. The port 100 above it is free too, for a server that needs two.
+  /// Both are below the system's ephemeral port range, so they stay free while a server restarts.
   public static int freePort() {
     return PortRange.OWN.next();
   }

@@ -1,8 +1,8 @@
 package io.relais.cli;
 
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.ConfigurationLoader.Sources;
-import io.relais.server.config.Loaded;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader.Sources;
+import io.relais.node.loader.Loaded;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,8 +5,8 @@ import io.relais.cli.manager.ManagerCommand;
 import io.relais.cli.text.Printable;
 import io.relais.manager.group.GroupBusyException;
 import io.relais.manager.group.InvalidInputException;
-import io.relais.server.Relais;
-import io.relais.server.config.InvalidConfiguration;
+import io.relais.node.loader.InvalidConfiguration;
+import io.relais.server.ServerNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -65,7 +65,7 @@ final class Failures implements IExecutionExceptionHandler {
           }
           case IOException failure -> {
             err.println("relais: " + sentence(failure));
-            yield Relais.isRemoval(failure) ? Systemd.exitCodeWithoutRestart(FAILED) : FAILED;
+            yield ServerNode.isRemoval(failure) ? Systemd.exitCodeWithoutRestart(FAILED) : FAILED;
           }
           default -> {
             err.println("relais: unexpected error. Please report it with these details:");

@@ -1,12 +1,12 @@
 package io.relais.cli;
 
+import io.relais.broker.settings.HostPort;
 import io.relais.cli.text.Windows;
+import io.relais.node.config.ListenerConfiguration;
 import io.relais.node.listener.OwnAddresses;
-import io.relais.server.Relais;
-import io.relais.server.config.HostPort;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.Loaded;
-import io.relais.server.config.Origin;
+import io.relais.node.loader.Loaded;
+import io.relais.node.loader.Origin;
+import io.relais.server.ServerNode;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,12 +21,12 @@ import java.util.Optional;
 final class LanGuide {
   private LanGuide() {}
 
-  static void print(Relais node, PrintWriter out) {
+  static void print(ServerNode node, PrintWriter out) {
     out.println();
     List<InetAddress> hostAddresses = ownAddresses(out);
     String http = NodeProcess.scheme(node.isApiSecure());
     out.println("Dashboard:  " + urls(http, node.api(), "/", hostAddresses, "admin.bind"));
-    for (Relais.Serving serving : node.serving()) {
+    for (ServerNode.Serving serving : node.serving()) {
       if (serving.address() instanceof InetSocketAddress at) {
         ListenerConfiguration listener = serving.listener();
         String label = listener.transport().isWebSocket() ? "WebSocket:  " : "MQTT:       ";
@@ -132,7 +132,7 @@ final class LanGuide {
         : " (needs a user)";
   }
 
-  private static String signIn(Relais node) {
+  private static String signIn(ServerNode node) {
     String first = node.firstSignIn();
     if (first != null) {
       return first;
@@ -143,7 +143,7 @@ final class LanGuide {
         : "Unless you changed it, the password of the 'admin' account is in " + file;
   }
 
-  private static String addUser(Relais node) {
+  private static String addUser(ServerNode node) {
     String url = NodeProcess.scheme(node.isApiSecure()) + local(node.api());
     return "relais ctl users add NAME"
         + (url.equals("http://127.0.0.1:18083") ? "" : " --url " + url);

@@ -1,11 +1,11 @@
 package io.relais.cli;
 
+import io.relais.broker.settings.HostPort;
+import io.relais.broker.settings.Transport;
 import io.relais.cli.text.Windows;
-import io.relais.server.Relais;
-import io.relais.server.config.HostPort;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.Loaded;
-import io.relais.server.config.Transport;
+import io.relais.node.config.ListenerConfiguration;
+import io.relais.node.loader.Loaded;
+import io.relais.server.ServerNode;
 import io.relais.server.log.StderrLog;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,16 +45,16 @@ final class NodeProcess {
     CountDownLatch broken = new CountDownLatch(1);
     AtomicReference<Throwable> failure = new AtomicReference<>();
     var hasStarted = new AtomicBoolean();
-    Relais node =
-        Relais.start(
+    ServerNode node =
+        ServerNode.start(
             loaded,
-            Relais.Extensions.NONE,
+            ServerNode.Extensions.NONE,
             Version.withCommit(),
             Supervision.isService(System.getenv(), ProcessHandle.current().pid()),
             cause -> {
               // Halt at once if the failure happens during startup, because the startup would
               // otherwise wait forever for the failed store.
-              if (Relais.isUrgent(cause) || !hasStarted.get()) {
+              if (ServerNode.isUrgent(cause) || !hasStarted.get()) {
                 halt(cause, err);
               }
               failure.set(cause);
@@ -100,7 +100,7 @@ final class NodeProcess {
   /// plus the signal number, but a clean shutdown must exit with 0.
   ///
   /// @param failure the reason why the node can no longer store data, or null if nothing has failed
-  private static void shutDown(Relais node, @Nullable Throwable failure, PrintWriter err) {
+  private static void shutDown(ServerNode node, @Nullable Throwable failure, PrintWriter err) {
     try {
       node.close();
     } finally {
@@ -109,7 +109,7 @@ final class NodeProcess {
   }
 
   private static void halt(@Nullable Throwable failure, PrintWriter err) {
-    boolean isBroken = failure != null && !Relais.isRemoval(failure);
+    boolean isBroken = failure != null && !ServerNode.isRemoval(failure);
     if (failure != null) {
       String prefix =
           isBroken ? "stopped, because it can no longer store what it acknowledges: " : "";
@@ -119,7 +119,7 @@ final class NodeProcess {
     Runtime.getRuntime().halt(isBroken ? Failures.FAILED : 0);
   }
 
-  private static String dashboard(Relais node) {
+  private static String dashboard(ServerNode node) {
     return scheme(node.isApiSecure()) + LanGuide.local(node.api()) + "/";
   }
 
@@ -129,10 +129,11 @@ final class NodeProcess {
 
   /// Builds the line `Relais is ready on ...`, which lists the node's addresses. Other programs
   /// wait for the beginning of this line.
-  static String readyMessage(List<Relais.Serving> serving, InetSocketAddress api, boolean secure) {
+  static String readyMessage(
+      List<ServerNode.Serving> serving, InetSocketAddress api, boolean secure) {
     List<String> all = new ArrayList<>();
     List<String> local = new ArrayList<>();
-    for (Relais.Serving endpoint : serving) {
+    for (ServerNode.Serving endpoint : serving) {
       all.add(url(endpoint));
       if (endpoint.listener().isLocal()) {
         local.add(url(endpoint));
@@ -155,7 +156,7 @@ final class NodeProcess {
                 : String.join(", ", local) + (local.size() == 1 ? " is" : " are"));
   }
 
-  private static String url(Relais.Serving serving) {
+  private static String url(ServerNode.Serving serving) {
     ListenerConfiguration listener = serving.listener();
     String transport = listener.transport().name().toLowerCase(Locale.ROOT).replace('_', '-');
     if (listener.transport() == Transport.UNIX

@@ -1,6 +1,6 @@
 package io.relais.cli;
 
-import io.relais.server.config.Configuration;
+import io.relais.node.config.Configuration;
 import io.relais.server.store.ClusterRecovery;
 import io.relais.server.store.StoreFiles;
 import java.io.IOException;
@@ -89,7 +89,6 @@ final class RecoverCommand implements Callable<Integer> {
     return isSound ? 0 : Failures.FAILED;
   }
 
-  /// Managers before 1.4.0 read this output, so `RecoverTest` pins it.
   private void print(
       ClusterRecovery.Recovered recovered, @Nullable Long points, Configuration configuration) {
     PrintWriter out = spec.commandLine().getOut();

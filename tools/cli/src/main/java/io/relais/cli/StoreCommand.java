@@ -5,8 +5,8 @@ import io.relais.cli.ctl.PassphraseOption;
 import io.relais.cli.text.FileArguments;
 import io.relais.cli.text.Printable;
 import io.relais.manager.group.PrivateFile;
+import io.relais.node.config.SecretsConfiguration;
 import io.relais.node.secrets.WrongPassphraseException;
-import io.relais.server.config.SecretsConfiguration;
 import io.relais.server.store.PasswordReset;
 import io.relais.server.store.StoreFiles;
 import java.io.BufferedReader;
@@ -222,7 +222,6 @@ final class StoreCommand implements Runnable {
     return restored.checked().isSound() ? 0 : Failures.FAILED;
   }
 
-  /// Managers before 1.4.0 read this output, so `SecretsTest` pins it.
   private void printRestored(StoreFiles.Restored restored, Path into, boolean isIsolated)
       throws IOException {
     StoreFiles.Checked checked = restored.checked();

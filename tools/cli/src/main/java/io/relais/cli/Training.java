@@ -1,7 +1,7 @@
 package io.relais.cli;
 
-import io.relais.server.Relais;
-import io.relais.server.config.Loaded;
+import io.relais.node.loader.Loaded;
+import io.relais.server.ServerNode;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -66,7 +66,7 @@ final class Training {
     Main.commandLine("start").parseArgs("start", "--set=store=disk");
     var _ = PlainStart.parse("start"); // only to load its classes
     Files.writeString(Path.of("users"), TrainingFleet.PASSWORD_FILE);
-    try (Relais single = start("data=single", "authentication.password-file=users").get()) {
+    try (ServerNode single = start("data=single", "authentication.password-file=users").get()) {
       System.out.println(NodeProcess.readyMessage(single.serving(), single.api(), false));
       TrainingFleet.visit(port(single));
       sendMessages(port(single), optimizes);
@@ -76,6 +76,7 @@ final class Training {
 
   private static void sendMessages(int port, boolean optimizes) throws IOException {
     try (var traffic = new TrainingTraffic(port, false)) {
+      traffic.leaveMessage();
       traffic.broadcast(FEW_MESSAGES); // exercises all branches before any code is optimized
       traffic.sendInPairs(FEW_MESSAGES);
       if (optimizes) {
@@ -92,9 +93,9 @@ final class Training {
     run("certs --cluster a,b");
     int port = freePorts();
     String members = "a=127.0.0.1:%s,b=127.0.0.1:%s".formatted(port, port + 1);
-    Future<Relais> a = startMember("a", members);
-    Relais b = startMember("b", members).get();
-    Relais leader = a.get();
+    Future<ServerNode> a = startMember("a", members);
+    ServerNode b = startMember("b", members).get();
+    ServerNode leader = a.get();
     TrainingFleet.visit(port(b));
     TrainingFleet.visit(port(leader)); // the same devices reconnect
     TrainingFleet.exchange(port(b), port(leader));
@@ -103,11 +104,11 @@ final class Training {
     leader.close();
   }
 
-  private static int port(Relais node) {
+  private static int port(ServerNode node) {
     return ((InetSocketAddress) node.serving().getFirst().address()).getPort();
   }
 
-  private static Future<Relais> startMember(String name, String members) {
+  private static Future<ServerNode> startMember(String name, String members) {
     return start(
         "node.id=" + name,
         "data=" + name,
@@ -118,7 +119,7 @@ final class Training {
         "cluster.tls.key=certs/cluster-" + name + ".key");
   }
 
-  private static Future<Relais> start(String... settings) {
+  private static Future<ServerNode> start(String... settings) {
     var options = new ConfigurationOptions();
     options.file = Path.of("relais.yaml");
     options.listen = List.of("127.0.0.1:0", "websocket://127.0.0.1:0");
@@ -126,7 +127,9 @@ final class Training {
     Loaded loaded = options.load();
     var node =
         new FutureTask<>(
-            () -> Relais.start(loaded, Relais.Extensions.NONE, Version.ofRelais(), Training::fail));
+            () ->
+                ServerNode.start(
+                    loaded, ServerNode.Extensions.NONE, Version.ofRelais(), Training::fail));
     Thread.ofPlatform().start(node);
     return node;
   }

@@ -34,6 +34,7 @@ final class TrainingTraffic implements AutoCloseable {
   private static final int SMALL_PAYLOAD_BYTES = 20;
   private static final int LARGE_PAYLOAD_BYTES = 200;
 
+  private final int port;
   private final List<Client> publishers = new ArrayList<>();
   private final List<Client> subscribers = new ArrayList<>();
   private final Future<Boolean> timeout;
@@ -44,6 +45,7 @@ final class TrainingTraffic implements AutoCloseable {
   }
 
   TrainingTraffic(int port, boolean persistent, Duration timeMax) throws IOException {
+    this.port = port;
     timeout =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, timeMax.toMillis(), TimeUnit.MILLISECONDS);
@@ -57,6 +59,18 @@ final class TrainingTraffic implements AutoCloseable {
       subscriber.subscribe(pair < GROUP_MEMBERS ? "$share/group/" + topic(pair) : topic(pair));
       subscriber.subscribe(BROADCAST_TOPIC);
     }
+  }
+
+  /// Leaves a message in the queue of an offline session. The node then looks for long queues each
+  /// second, as nearly every real node does.
+  void leaveMessage() throws IOException {
+    var offline = new Client(port, true);
+    try (TrainingClient _ = offline.connection) {
+      offline.connect("offline", true);
+      offline.subscribe("queued");
+    }
+    Client publisher = publishers.getFirst();
+    publisher.publish(publisher.encodePublish("queued", 1, SMALL_PAYLOAD_BYTES), 1);
   }
 
   /// Sends each message to all subscribers.

@@ -1,7 +1,7 @@
 package io.relais.cli;
 
 import io.relais.cli.text.Windows;
-import io.relais.server.config.Spelling;
+import io.relais.runtime.settings.Spelling;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Optional;

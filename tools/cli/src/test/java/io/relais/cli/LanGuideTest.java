@@ -2,7 +2,7 @@ package io.relais.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.server.config.Loaded;
+import io.relais.node.loader.Loaded;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

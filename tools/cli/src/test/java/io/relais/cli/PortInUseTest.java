@@ -3,8 +3,8 @@ package io.relais.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.relais.server.Relais;
-import io.relais.server.config.Loaded;
+import io.relais.node.loader.Loaded;
+import io.relais.server.ServerNode;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -69,7 +69,7 @@ class PortInUseTest {
     String advice = advice(failure("-c " + file));
 
     assertThat(advice).matches("--set listeners\\.1\\.bind=127\\.0\\.0\\.1:\\d+");
-    try (Relais node = start("-c " + file + " " + advice)) {
+    try (ServerNode node = start("-c " + file + " " + advice)) {
       assertThat(node.serving()).hasSize(2);
       assertThat(node.serving().getLast().listener().name()).isEqualTo("web");
     }
@@ -138,9 +138,9 @@ class PortInUseTest {
     return message.substring(message.indexOf(BEFORE_OPTIONS) + BEFORE_OPTIONS.length());
   }
 
-  private static Relais start(String options) throws IOException {
+  private static ServerNode start(String options) throws IOException {
     Loaded loaded =
         CommandLine.populateCommand(new ConfigurationOptions(), options.split(" ", -1)).load();
-    return Relais.start(loaded, Relais.Extensions.NONE, "test", _ -> {});
+    return ServerNode.start(loaded, ServerNode.Extensions.NONE, "test", _ -> {});
   }
 }

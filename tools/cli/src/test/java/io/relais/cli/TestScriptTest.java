@@ -95,9 +95,9 @@ class TestScriptTest {
           --suite=browser,servers          | false | -Pservers,browser,without-default
           --suite browser --suite default  | false | -Pbrowser
           --suite lint                     | true  | -Plint,without-default
-          --all                            | true  | -Pservers,browser,lint,release
-          --skip default --all             | true  | -Pservers,browser,lint,release,without-default
-          --all --skip lint,servers        | false | -Pbrowser,release
+          --all                            | true  | -Pservers,browser,lint,release,documented
+          --skip default --all             | true  | -Pservers,browser,lint,release,without-default,documented
+          --all --skip lint,servers        | false | -Pbrowser,release,documented
           """)
   void suites_are_maven_profiles_and_only_lint_runs_the_checkers(
       String arguments, boolean isChecked, String profiles)

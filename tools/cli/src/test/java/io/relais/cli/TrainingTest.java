@@ -2,7 +2,7 @@ package io.relais.cli;
 
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import io.relais.server.Relais;
+import io.relais.server.ServerNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TrainingTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  @AutoClose private final Relais node;
+  @AutoClose private final ServerNode node;
   private final int port;
 
   TrainingTest(@TempDir Path folder) throws IOException {
@@ -29,7 +29,7 @@ class TrainingTest {
     options.listen = List.of("127.0.0.1:0");
     options.set =
         List.of("store=memory", "admin.bind=127.0.0.1:0", "authentication.password-file=" + users);
-    node = Relais.start(options.load(), Relais.Extensions.NONE, "test", _ -> {});
+    node = ServerNode.start(options.load(), ServerNode.Extensions.NONE, "test", _ -> {});
     port = ((InetSocketAddress) node.serving().getFirst().address()).getPort();
   }
 
@@ -41,6 +41,7 @@ class TrainingTest {
           TrainingFleet.visit(port);
           TrainingFleet.exchange(port, port);
           try (var traffic = new TrainingTraffic(port, false)) {
+            traffic.leaveMessage();
             traffic.broadcast(600);
             traffic.sendInPairs(600);
           }

@@ -1,4 +1,5 @@
-/// Installs, upgrades and repairs groups of nodes. `ManagedGroup` has one method for each command.
+/// Installs, upgrades and repairs groups of nodes. `ManagedGroup` has one method for each command,
+/// and `OpenGroup` has the state that the commands share.
 ///
 /// The subpackages are layers. ARCHITECTURE.md lists them, and `LayersTest` checks their order.
 @NullMarked

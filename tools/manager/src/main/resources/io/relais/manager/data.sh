@@ -10,9 +10,6 @@
 # shellcheck disable=SC2086
 in_data() (cd "$data" && ${as_service-} "$@")
 
-# json_option PACKAGE COMMAND... Prints --json, unless the package is older than that option.
-json_option() { ! run_relais "$@" --help </dev/null 2>&1 | grep -e --json >/dev/null || echo --json; }
-
 # stage_backup PACKAGE PASSPHRASE KEYS, with the backup as input. Without a passphrase and keys, secrets may be lost.
 # The first line of its output says whether it has worked.
 stage_backup() {
@@ -27,8 +24,7 @@ stage_backup() {
   printf %s "$passphrase" >"$secrets/passphrase"
   printf %s "$keys" >"$secrets/keys"
   share "$secrets" "$secrets/passphrase" "$secrets/keys"
-  json=$(json_option "$package" store restore)
-  if said=$(run_relais "$package" store restore - "$data/restore.new" ${json:+"$json"} \
+  if said=$(run_relais "$package" store restore - "$data/restore.new" --json \
     ${passphrase:+--passphrase-file "$secrets/passphrase"} ${keys:+--key-file "$secrets/keys"} 2>&1); then
     in_data mv restore.new restore.ready
     echo succeeded
@@ -46,8 +42,7 @@ suspend_node() {
 
 # recover_data PACKAGE RELEASE. The first line of its output says whether it has worked.
 recover_data() {
-  json=$(json_option "$1" cluster recover)
-  if said=$(run_relais "$1" cluster recover "$data" ${json:+"$json"} -c "$base/releases/$2/relais.yaml" </dev/null 2>&1); then
+  if said=$(run_relais "$1" cluster recover "$data" --json -c "$base/releases/$2/relais.yaml" </dev/null 2>&1); then
     echo succeeded
   else
     echo failed

@@ -29,7 +29,7 @@ class AdoptionTest {
   private void install(String lines, String... hosts) throws IOException {
     user.creates(hosts);
     user.edits(text -> text + lines);
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
   }
 
   private void loseEverything() throws IOException {
@@ -65,7 +65,7 @@ class AdoptionTest {
   void the_definition_is_rebuilt_and_applying_it_restarts_no_node(String lines) throws IOException {
     user.creates("a", "b", "c");
     user.edits(text -> text.replace("cluster: 7883", "cluster: 7000") + lines);
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     Group before = user.files.read();
     String password = Files.readString(user.files.firstPassword());
     loseEverything();
@@ -192,8 +192,8 @@ class AdoptionTest {
     user.host("a").destroy();
     user.host("b").destroy();
     Home.delete(user.files.home().cache());
-    user.upgrade("2.0");
-    Path archive = user.folder.resolve("2.0.tar.gz");
+    user.upgrade("9.0");
+    Path archive = user.folder.resolve("9.0.tar.gz");
     var backup = new Backup(file, new Backup.Passphrase(null));
     List<String> hosts = User.destinations("c", "d");
 
@@ -203,7 +203,7 @@ class AdoptionTest {
     user.runs(group -> group.restore(backup, List.of("lyon-1", "lyon-2"), false, hosts, archive));
 
     assertThat(user.names()).containsExactly("lyon-3", "lyon-4");
-    assertThat(user.versions()).containsOnly("2.0");
+    assertThat(user.versions()).containsOnly("9.0");
     assertThat(user.host("d").messages).isOne();
     assertThat(user.host("c").file("relais.yaml")).contains("max-qos").doesNotContain("debug");
     assertThat(user.host("d").file("relais.yaml")).contains("max-qos", "debug");
@@ -218,7 +218,7 @@ class AdoptionTest {
     user.creates("a");
     User.Command importing = importing();
     user.edits(text -> text + TLS);
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     loseEverything();
 
     user.runs(importing);
@@ -285,20 +285,20 @@ class AdoptionTest {
   @Test
   void a_failed_restore_does_not_keep_its_package() throws IOException {
     user.installs("a");
-    user.upgrade("2.0");
+    user.upgrade("9.0");
     var wrong = new Backup(user.files.file(), new Backup.NoKey());
-    Path archive = user.folder.resolve("2.0.tar.gz");
+    Path archive = user.folder.resolve("9.0.tar.gz");
 
     assertThat(user.fails(group -> group.restore(wrong, List.of(), false, List.of(), archive)))
-        .contains("an unknown date", "Relais 2.0", "not a backup");
-    assertThat(user.files.read().packageId()).startsWith("1.0-");
+        .contains("an unknown date", "Relais 9.0", "not a backup");
+    assertThat(user.files.read().packageId()).startsWith("8.0-");
   }
 
   @Test
   void a_cloud_group_needs_its_ssh_key_and_state_which_an_export_has() throws IOException {
     Group first = Group.of(Group.Provider.SCALEWAY, null, Group.Software.DOCKER, null);
     user.runs(group -> group.create(first, 1, List.of()));
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     User.Command importing = importing();
     Home.delete(user.files.folder());
     assertThat(user.fails(adopt()))

@@ -32,7 +32,7 @@ class CloudTest {
 
   private void install(int count) throws IOException {
     create(count);
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
   }
 
   private static void addOne(ManagedGroup group) throws IOException {
@@ -43,10 +43,10 @@ class CloudTest {
   @Test
   void machines_are_created_after_the_user_has_seen_the_plan_and_get_docker() throws IOException {
     create(2);
-    assertThat(user.plans(user.upgrade("1.0"))).contains("create  server[\"lyon-2\"]");
+    assertThat(user.plans(user.upgrade("8.0"))).contains("create  server[\"lyon-2\"]");
     assertThat(cloud.machines).isEmpty();
 
-    String output = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("8.0"));
 
     assertThat(output)
         .containsSubsequence(
@@ -92,7 +92,7 @@ class CloudTest {
   void removing_an_instance_that_got_no_machine_deletes_no_other_machine() throws IOException {
     create(3);
     cloud.quota = 2;
-    user.fails(user.upgrade("1.0"));
+    user.fails(user.upgrade("8.0"));
 
     String output = user.runs(group -> group.remove("lyon-3", false));
 

@@ -57,7 +57,7 @@ class CommandSequencesTest {
   private Random random = new Random(0);
   private int hostsUsed;
   private int messages;
-  private int version = 1;
+  private int version = 8;
 
   static LongStream seeds() {
     long first = 1_000 * Long.getLong("relais.seed", 1);
@@ -116,7 +116,7 @@ class CommandSequencesTest {
   }
 
   private User.Command createAndInstall(String[] hosts) throws IOException {
-    User.Command install = user.upgrade("1.0");
+    User.Command install = user.upgrade("8.0");
     return group -> {
       Group first = Group.of(Group.Provider.SSH, null, Group.Software.PACKAGE, null);
       group.create(first, 0, User.destinations(hosts));
@@ -317,7 +317,7 @@ class CommandSequencesTest {
         group -> group.destroy(false, false),
         group -> group.restart(List.of()),
         ManagedGroup::apply,
-        user.upgrade("0.9"));
+        user.upgrade("7.9"));
   }
 
   private void assertRefused(List<User.Command> commands, List<FakeHost> all) {

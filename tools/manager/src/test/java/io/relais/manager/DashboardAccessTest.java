@@ -80,7 +80,7 @@ class DashboardAccessTest {
         "a");
     user.host("a").hasFirewall = true;
 
-    String output = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("8.0"));
 
     assertThat(output).contains("warning: lyon-1: connect to https://a:18083 from here");
     assertThat(user.host("a").configured)
@@ -155,7 +155,7 @@ class DashboardAccessTest {
   void a_cloud_admits_only_the_named_networks_even_with_an_older_module() throws IOException {
     Group first = Group.of(Group.Provider.SCALEWAY, null, Group.Software.DOCKER, null);
     user.runs(group -> group.create(first, 1, List.of()));
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     Path module = user.files.folder().resolve("terraform/scaleway/main.tf");
     Files.writeString(
         module,

@@ -57,7 +57,7 @@ class DisasterTest {
     for (int i = 0; i < 4; i++) {
       Files.createFile(manual.resolveSibling("2020-01-0" + i + "T00-00-00Z.zip"));
     }
-    user.runs(user.upgrade("2.0"));
+    user.runs(user.upgrade("9.0"));
     assertThat(user.backups()).hasSize(4).contains(manual);
   }
 

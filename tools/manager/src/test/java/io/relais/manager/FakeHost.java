@@ -23,7 +23,6 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
@@ -55,6 +54,14 @@ public final class FakeHost implements Host {
 
   private static final Pattern FRAMED =
       Pattern.compile("(?s)echo (?<begin>\\S+)\n\\(\n(?<text>.*)\n\\)\n.*echo (?<end>\\S+)\n.*");
+
+  private static final List<String> READ_ONLY =
+      List.of(
+          ("survey describe require_programs require_free process owns_port reaches listens logs"
+                  + " last_words docker_state docker_version await_boot")
+              .split(" "));
+
+  private static final String NO_JSON = "failed\nUnknown option: '--json'";
 
   private record Folder(String packageId, String stamp, Map<String, String> files) {}
 
@@ -238,6 +245,9 @@ public final class FakeHost implements Host {
   }
 
   private String perform(String instance, List<String> call) throws IOException {
+    if (!READ_ONLY.contains(call.getFirst())) {
+      nodes.changes.add(address + ": " + call.getFirst());
+    }
     return switch (call.getFirst()) {
       case "survey" -> owner.equals(instance) ? survey() : surveyOther();
       case "describe" -> owner.isEmpty() ? "" : describe();
@@ -249,8 +259,8 @@ public final class FakeHost implements Host {
       case "logs", "last_words" -> log;
       case "docker_state" -> docker.matches("missing|stopped|held") ? docker : "running";
       case "docker_version" -> docker;
-      case "stage_backup" -> stageBackup(call.get(2), call.get(3));
-      case "recover_data" -> recoverData();
+      case "stage_backup" -> isOld(call.get(1)) ? NO_JSON : stageBackup(call.get(2), call.get(3));
+      case "recover_data" -> isOld(call.get(1)) ? NO_JSON : recoverData();
       default -> {
         change(instance, call);
         yield "";
@@ -357,30 +367,24 @@ public final class FakeHost implements Host {
         Pattern.compile("with (\\d+) messages and the passphrase (\\w+)")
             .matcher(Files.readString(requireNonNull(input)));
     if (!backup.find()) {
-      return said(
-          false,
-          "relais: This is not a backup",
-          Map.of("result", "failed", "message", "This is not a backup"));
+      return said(false, Map.of("result", "failed", "message", "This is not a backup"));
     }
     if (!passphrase.isEmpty() && !passphrase.equals(backup.group(2))) {
       return said(
-          false,
-          "relais: The passphrase is wrong",
-          Map.of("result", "wrong-passphrase", "message", "The passphrase is wrong"));
+          false, Map.of("result", "wrong-passphrase", "message", "The passphrase is wrong"));
     }
     stagedMessages = Integer.parseInt(backup.group(1));
     boolean hasKeys = !passphrase.isEmpty() || !keys.isEmpty();
-    return said(
-        true,
-        hasKeys ? "OK" : "secrets  encryption key is missing",
-        Map.of("result", "restored", "hasAllKeys", hasKeys));
+    return said(true, Map.of("result", "restored", "hasAllKeys", hasKeys));
   }
 
-  /// Version 1.0 prints sentences, and later versions print JSON.
-  private String said(boolean succeeded, String text, Map<String, Object> json) {
-    boolean isOld = packages.stream().allMatch(id -> id.startsWith("1.0-"));
-    return (succeeded ? "succeeded\n" : "failed\n")
-        + (isOld ? text : Json.MAPPER.writeValueAsString(json));
+  private static String said(boolean succeeded, Map<String, Object> json) {
+    return (succeeded ? "succeeded\n" : "failed\n") + Json.MAPPER.writeValueAsString(json);
+  }
+
+  /// Whether a version or a package ID is from 1.0 to 1.3.
+  static boolean isOld(String version) {
+    return version.matches("1\\.[0-3]\\b.*");
   }
 
   private void useBackup() {
@@ -396,14 +400,12 @@ public final class FakeHost implements Host {
     assertThat(isRunning()).as("%s runs", address).isFalse();
     if (isDataCorrupt) {
       String reason = "The data of this node cannot be recovered";
-      return said(false, "relais: " + reason, Map.of("result", "failed", "message", reason));
+      return said(false, Map.of("result", "failed", "message", reason));
     }
     hasRecovered = true;
     nodes.members.clear();
     return said(
         true,
-        "history points   %d\nposition   %d\nlog time   %s\n\nThe previous files are kept"
-            .formatted(historyPoints, messages, Instant.ofEpochSecond(messages)),
         Map.of(
             "result",
             "recovered",

@@ -43,10 +43,16 @@ final class FakeNodes {
   /// nodes were serving clients.
   final List<String> restartedWithClients = new ArrayList<>();
 
+  /// The script functions and API requests that have changed a host or the cluster.
+  final List<String> changes = new ArrayList<>();
+
+  /// Whether a node older than 1.4 has run at the same time as a node of another version.
+  boolean hasMixedOldNodes;
+
   volatile boolean wasRebalanced;
 
   /// The version whose cluster format the cluster writes.
-  volatile String finalizedVersion = "1.0";
+  volatile String finalizedVersion = "8.0";
 
   /// The number of log entries by which each member lags behind, by name.
   final Map<String, Integer> lags = new HashMap<>();
@@ -74,8 +80,8 @@ final class FakeNodes {
   /// The number of upcoming membership changes that will be refused.
   int refusals;
 
-  /// Nodes of this version receive no messages.
-  String deafVersion = "";
+  /// Nodes of this version receive no messages. A host without a node has the empty version.
+  @Nullable String deafVersion;
 
   /// The number of requests that carried an API key or a password.
   int secretsReceived;
@@ -104,6 +110,9 @@ final class FakeNodes {
 
   /// Called when a node starts. A new cluster forms once all of its nodes are running.
   void onStart(FakeHost host) {
+    hasMixedOldNodes |=
+        running().stream().anyMatch(node -> FakeHost.isOld(node.version()))
+            && running().stream().map(FakeHost::version).distinct().count() > 1;
     List<FakeHost> clustered =
         running().stream().filter(node -> node.isClustered() && !node.blocksCluster).toList();
     if (members.isEmpty()
@@ -238,11 +247,19 @@ final class FakeNodes {
       }
       case "PUT /api/v1/cluster/finalize" -> {
         assertThat(isUpgradePending()).isTrue();
+        changes.add(call);
         finalizedVersion = host.version();
         send(exchange, 200, Map.of());
       }
-      case "GET /api/v1/store/secrets" ->
+      case "GET /api/v1/store/secrets" -> {
+        if (host.version().equals("1.0")) {
+          refuse(exchange, 404, "Not found");
+        } else {
           send(exchange, 200, new StoredSecrets(true, false, List.of()));
+        }
+      }
+      case "GET /api/v1/store/backup" ->
+          send(exchange, host.version().equals("1.0") ? 200 : 400, "written by 1.0");
       case "POST /api/v1/store/backup" ->
           send(
               exchange,
@@ -283,7 +300,9 @@ final class FakeNodes {
             host ->
                 node.putAll(Map.of("state", state(host), "version", host.version() + "+2f0cfae3")));
     if (!role.equals("single") && !"gone".equals(node.get("state"))) {
-      node.put("history", nextHistory(name));
+      if (named(name).stream().noneMatch(host -> FakeHost.isOld(host.version()))) {
+        node.put("history", nextHistory(name));
+      }
       node.put("upgradePending", isUpgradePending());
     }
     return node;
@@ -340,6 +359,7 @@ final class FakeNodes {
 
   private void changeMembers(String call, JsonNode body, HttpExchange exchange) throws IOException {
     String name = call.replaceFirst(".*" + NODES + "/?([^/]*).*", "$1");
+    changes.add(call);
     if (refusals > 0) {
       refusals--;
       refuse(exchange, 503, "There is no leader");

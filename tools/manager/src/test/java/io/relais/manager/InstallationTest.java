@@ -28,13 +28,13 @@ class InstallationTest {
     user.creates("a");
     String file = Files.readString(user.files.file());
 
-    String plan = user.plans(user.upgrade("1.0"));
+    String plan = user.plans(user.upgrade("8.0"));
 
     assertThat(plan.lines())
         .containsExactly(
             "lyon-1: check the machine",
             "lyon-1: create /etc/relais",
-            "lyon-1: install Relais 1.0",
+            "lyon-1: install Relais 8.0",
             "lyon-1: write the configuration",
             "lyon-1: start",
             "wait until ready",
@@ -44,14 +44,14 @@ class InstallationTest {
     assertThat(user.host("a").isBare()).isTrue();
     assertThat(user.states()).containsExactly("not-installed");
     assertThat(user.files.file()).hasContent(file);
-    assertThat(user.runs(user.upgrade("1.0"))).isEqualTo(plan);
+    assertThat(user.runs(user.upgrade("8.0"))).isEqualTo(plan);
   }
 
   @Test
   void three_hosts_become_a_cluster_with_a_certificate_each() throws IOException {
     user.creates("a", "b", "c");
 
-    String output = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("8.0"));
 
     assertThat(output)
         .containsSubsequence("wait for the cluster", "between every pair of nodes")
@@ -93,7 +93,7 @@ class InstallationTest {
       })
   void an_interrupted_installation_is_continued(String step) throws IOException {
     user.creates("a", "b", "c");
-    user.kills(user.upgrade("1.0"), step);
+    user.kills(user.upgrade("8.0"), step);
 
     user.runs(ManagedGroup::apply);
 
@@ -107,7 +107,7 @@ class InstallationTest {
     user.host("a").isReachable = false;
     user.host("c").allowsSudo = false;
 
-    String output = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("8.0"));
 
     assertThat(output)
         .contains("lyon-1: cannot reach a", "lyon-3: sudo on c needs a password")
@@ -121,7 +121,7 @@ class InstallationTest {
     user.host("a").findings = "warning|the clock is not synchronized|turn on NTP";
     user.host("b").findings = "problem|port 1883 is taken|choose another port";
 
-    String output = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("8.0"));
 
     assertThat(output)
         .contains(
@@ -137,35 +137,35 @@ class InstallationTest {
     Home.delete(user.files.folder());
     user.creates("a");
 
-    String output = user.fails(user.upgrade("2.0"));
+    String output = user.fails(user.upgrade("9.0"));
     user.runs(group -> group.destroy(false, false));
 
     assertThat(output).contains("already belongs to the instance lyon-1.");
     assertThat(user.host("a").isRunning()).isTrue();
-    assertThat(user.host("a").version()).isEqualTo("1.0");
+    assertThat(user.host("a").version()).isEqualTo("8.0");
   }
 
   @Test
   void after_a_full_disk_only_what_is_missing_is_done() throws IOException {
     user.creates("a", "b", "c");
     user.host("b").failures.put("unpack", "tar: No space left on device");
-    assertThat(user.fails(user.upgrade("1.0")))
-        .contains("lyon-2: install Relais 1.0: the disk is full")
+    assertThat(user.fails(user.upgrade("8.0")))
+        .contains("lyon-2: install Relais 8.0: the disk is full")
         .doesNotContain("start");
     user.host("b").failures.clear();
 
     String output = user.runs(ManagedGroup::apply);
 
-    assertThat(output).containsOnlyOnce("install Relais").contains("lyon-2: install Relais 1.0");
+    assertThat(output).containsOnlyOnce("install Relais").contains("lyon-2: install Relais 8.0");
     assertThat(user.states()).containsOnly("running");
   }
 
   @Test
   void a_node_that_fails_to_start_is_reported_with_its_log_before_the_timeout() throws IOException {
     user.creates("a", "b");
-    user.host("b").fatal.add("1.0-");
+    user.host("b").fatal.add("8.0-");
 
-    String output = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("8.0"));
 
     assertThat(output)
         .endsWith("lyon-2 failed to start. Its log ends with:\n  relais: cannot start");
@@ -177,7 +177,7 @@ class InstallationTest {
     user.creates("a");
     user.host("a").hasFirewall = true;
 
-    String output = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("8.0"));
 
     assertThat(output).containsPattern("warning: .*open the port in the firewall");
   }
@@ -187,7 +187,7 @@ class InstallationTest {
     user.creates("a");
     user.host("a").ownsPort = false;
 
-    String output = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("8.0"));
 
     assertThat(output).contains("lyon-1 is not ready after 5 s (--timeout)");
     assertThat(user.nodes.secretsReceived).isZero();
@@ -196,15 +196,15 @@ class InstallationTest {
   @Test
   void a_wiped_host_is_installed_again_while_the_others_keep_running() throws IOException {
     user.installs("a", "b", "c");
-    user.runs(user.upgrade("2.0"));
+    user.runs(user.upgrade("9.0"));
     user.host("b").wipe();
 
     String output = user.runs(ManagedGroup::apply);
 
     assertThat(output)
-        .contains("lyon-2: install Relais 2.0")
+        .contains("lyon-2: install Relais 9.0")
         .doesNotContain("lyon-1: start", "lyon-3: start", "restart");
-    assertThat(user.versions()).containsExactly("2.0", "2.0", "2.0");
+    assertThat(user.versions()).containsExactly("9.0", "9.0", "9.0");
   }
 
   @Test
@@ -242,7 +242,7 @@ class InstallationTest {
   void only_the_user_can_read_the_groups_files_and_the_log_has_no_secrets() throws IOException {
     user.installs("a", "b");
 
-    user.runs(user.upgrade("2.0"));
+    user.runs(user.upgrade("9.0"));
 
     try (Stream<Path> all = Files.walk(user.files.home().state())) {
       assertThat(all)
@@ -293,7 +293,7 @@ class InstallationTest {
   @Test
   void each_host_gets_the_docker_version_that_its_package_manager_offers() throws IOException {
     user.creates(Group.of(Group.Provider.SSH, null, Group.Software.DOCKER, null), "a");
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     user.host("b").offeredDocker = "26.1";
     user.host("c").docker = "stopped";
 
@@ -313,7 +313,7 @@ class InstallationTest {
     user.edits(text -> text + "docker-version: 19.3.1\n");
     user.host("a").docker = "held";
 
-    String output = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("8.0"));
 
     assertThat(output)
         .contains(
@@ -336,6 +336,6 @@ class InstallationTest {
         .contains("a:1883 accepts clients without a password")
         .doesNotContain("back up", "API key");
     assertThat(user.versions()).containsExactly("mosquitto-2.1");
-    assertThat(user.fails(user.upgrade("1.0"))).contains("change the image");
+    assertThat(user.fails(user.upgrade("8.0"))).contains("change the image");
   }
 }

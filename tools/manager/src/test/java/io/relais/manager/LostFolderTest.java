@@ -74,7 +74,7 @@ class LostFolderTest {
   void a_copy_from_before_the_installation_does_not_destroy_the_group() throws IOException {
     user.creates("a");
     Path copy = user.copiesState();
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     user.replacesState(copy);
 
     assertThat(user.fails(group -> group.destroy(false, false))).contains("manager adopt");
@@ -183,7 +183,7 @@ class LostFolderTest {
   void a_copy_does_not_bring_back_renewed_certificates() throws IOException {
     user.creates("a", "b", "c");
     user.edits(text -> text + "devices: tls\n");
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     for (User.Command renew :
         List.<User.Command>of(group -> group.renew(false), ManagedGroup::renewForDevices)) {
       Path copy = user.copiesState();
@@ -309,7 +309,7 @@ class LostFolderTest {
     user.creates("a");
     user.host("a").missingPrograms.add("tar");
 
-    assertThat(user.fails(user.upgrade("1.0"))).contains("lacks programs", "tar");
+    assertThat(user.fails(user.upgrade("8.0"))).contains("lacks programs", "tar");
     assertThat(user.host("a").isBare()).isTrue();
   }
 }

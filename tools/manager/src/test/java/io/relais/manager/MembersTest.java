@@ -51,7 +51,7 @@ class MembersTest {
   void a_newcomer_that_does_not_start_leaves_the_single_node_running_and_can_be_removed()
       throws IOException {
     user.installs("a");
-    user.host("b").fatal.add("1.0-");
+    user.host("b").fatal.add("8.0-");
 
     String output = user.fails(User.add("b"));
 
@@ -188,13 +188,13 @@ class MembersTest {
   void a_removal_does_not_treat_the_package_of_an_interrupted_upgrade_as_installed()
       throws IOException {
     user.installs("a", "b", "c");
-    user.kills(user.upgrade("2.0"), "back up");
+    user.kills(user.upgrade("9.0"), "back up");
     user.runs(remove("lyon-3", false));
-    user.host("b").fatal.add("2.0-");
+    user.host("b").fatal.add("9.0-");
 
-    user.fails(user.upgrade("2.0"));
+    user.fails(user.upgrade("9.0"));
 
-    assertThat(user.files.read().packageId()).startsWith("1.0-");
+    assertThat(user.files.read().packageId()).startsWith("8.0-");
   }
 
   @Test

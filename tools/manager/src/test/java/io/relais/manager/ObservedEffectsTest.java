@@ -86,7 +86,7 @@ class ObservedEffectsTest {
   void a_node_that_fails_is_not_reported_as_started_although_no_majority_runs() throws IOException {
     user.installs("a", "b", "c");
     user.runs(STOP);
-    user.host("a").fatal.add("1.0-");
+    user.host("a").fatal.add("8.0-");
 
     assertThat(user.fails(group -> group.start(List.of("lyon-1")))).contains("failed to start");
   }
@@ -125,7 +125,7 @@ class ObservedEffectsTest {
     user.creates("a", "b", "c");
     user.host("b").blocksCluster = true;
 
-    String output = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("8.0"));
 
     assertThat(output).contains("lyon-1, lyon-3 cannot connect to lyon-2 at b:7883");
     assertThat(Duration.ofNanos(user.surroundings.nanos())).isLessThan(Duration.ofSeconds(40));

@@ -82,10 +82,10 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     return Stream.of(addresses).map(address -> "root@" + address).toList();
   }
 
-  /// Defines the managed broker with one node on each of these hosts, and installs version 1.0.
+  /// Defines the managed broker with one node on each of these hosts, and installs version 8.0.
   void installs(String... addresses) throws IOException {
     creates(addresses);
-    runs(upgrade("1.0"));
+    runs(upgrade("8.0"));
   }
 
   /// Returns a command that upgrades the managed broker to this version, or installs this version
@@ -175,7 +175,7 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
 
   ManagedGroup manager(boolean isDry) {
     return new ManagedGroup(
-        files, this, new ManagedGroup.Options("1.0", timeout, isDry), surroundings);
+        files, this, new ManagedGroup.Options("8.0", timeout, isDry), surroundings);
   }
 
   List<GroupStatus.Entry> status() throws IOException {

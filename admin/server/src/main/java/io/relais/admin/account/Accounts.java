@@ -1,9 +1,9 @@
 package io.relais.admin.account;
 
 import io.relais.api.Role;
-import io.relais.broker.Administration;
 import io.relais.broker.access.FairBudget;
 import io.relais.broker.access.Passwords;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.rest.BearerTokens;
 import io.relais.runtime.problem.ApiException;

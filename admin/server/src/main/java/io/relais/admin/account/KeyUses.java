@@ -1,6 +1,6 @@
 package io.relais.admin.account;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.cluster.Store;
 import java.time.Duration;

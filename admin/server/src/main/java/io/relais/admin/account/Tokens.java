@@ -2,7 +2,7 @@ package io.relais.admin.account;
 
 import io.relais.api.Role;
 import io.relais.api.Session;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.cluster.Store;
 import io.relais.node.feature.SessionProvider;

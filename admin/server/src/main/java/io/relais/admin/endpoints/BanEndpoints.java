@@ -3,7 +3,7 @@ package io.relais.admin.endpoints;
 import io.relais.api.Ban;
 import io.relais.api.BanKind;
 import io.relais.api.Role;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.FieldCheck;
 import io.relais.rest.AuditLog;

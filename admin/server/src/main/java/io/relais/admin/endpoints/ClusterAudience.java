@@ -1,7 +1,7 @@
 package io.relais.admin.endpoints;
 
 import io.relais.api.Explanation;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.Audience;
 import io.relais.broker.control.NearMisses;
 import io.relais.rest.NodeAnswers;

@@ -6,7 +6,6 @@ import io.relais.api.Role;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.ClusterControl.Refused;
 import io.relais.cluster.Store;
-import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.peer.Roster;
 import io.relais.node.feature.HistoryKeeper;
 import io.relais.rest.AuditLog;
@@ -34,7 +33,7 @@ public final class ClusterEndpoints {
   /// another machine.
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|::1");
 
-  private static final int PORT_MAX = 65_535 - ClusterSettings.LOG_PORT_OFFSET;
+  private static final int PORT_MAX = 65_535;
 
   private interface Change {
     @Nullable Object apply(Call call, ClusterControl cluster) throws Refused;

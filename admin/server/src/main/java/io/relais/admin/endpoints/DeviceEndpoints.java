@@ -3,7 +3,7 @@ package io.relais.admin.endpoints;
 import io.relais.api.Device;
 import io.relais.api.Items;
 import io.relais.api.Role;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.rest.AuditLog;

@@ -5,7 +5,7 @@ import io.relais.api.Drop;
 import io.relais.api.DropReason;
 import io.relais.api.Items;
 import io.relais.api.Role;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.count.Counter;
 import io.relais.protocol.Topics;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
 import io.relais.api.Role;
-import io.relais.broker.OpenListener;
+import io.relais.broker.connection.OpenListener;
 import io.relais.broker.listener.RelayedClient;
 import io.relais.rest.Call;
 import io.relais.rest.EventStream;

@@ -4,7 +4,7 @@ import io.relais.admin.trace.WaitingEntries;
 import io.relais.api.Items;
 import io.relais.api.PastMessage;
 import io.relais.api.Role;
-import io.relais.broker.History;
+import io.relais.broker.administration.History;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.trace.MessageTrace;

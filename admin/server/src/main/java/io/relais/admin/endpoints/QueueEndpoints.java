@@ -6,9 +6,10 @@ import io.relais.api.Items;
 import io.relais.api.NamedQueue;
 import io.relais.api.ReplayStream;
 import io.relais.api.Role;
-import io.relais.broker.Administration;
-import io.relais.broker.ReplayStreams;
+import io.relais.broker.administration.Administration;
+import io.relais.broker.administration.ReplayStreams;
 import io.relais.broker.control.BrokerAnswers;
+import io.relais.cluster.Store;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
@@ -16,10 +17,14 @@ import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
 import io.relais.runtime.problem.ApiException;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.KeptQueue;
+import io.relais.storage.StoredQueue;
 import io.relais.storage.StreamState;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// Lists `$queue` queues and replay streams (stored messages that clients can read again), and
 /// deletes queues.
@@ -43,6 +48,11 @@ public final class QueueEndpoints {
             Role.OPERATOR,
             "Delete a queue with its messages, and disconnect its consumers")
         .query("filter", String.class, "The queue's topic filter, if several queues have this name")
+        .query(
+            "share",
+            boolean.class,
+            "true: delete the queue and the stored subscriptions of the shared group with this name."
+                + " No member may be connected")
         .does(this::delete);
     operations
         .get("/api/v1/streams", Role.VIEWER, "List the streams that clients can replay")
@@ -76,12 +86,52 @@ public final class QueueEndpoints {
   }
 
   private void delete(Call call) {
+    if (call.flag("share")) {
+      deleteGroupQueue(call);
+    } else {
+      deleteNamedQueue(call);
+    }
+  }
+
+  private void deleteNamedQueue(Call call) {
+    String name = call.path("name");
+    KeptQueue found = chosen(call, BrokerAnswers.await(broker.queues().list()), KeptQueue::filter);
+    NamedQueue before = queue(found);
+    if (before.configured()) {
+      throw ApiException.conflict(
+          "The queue is configured; remove queues." + name + " from the configuration first");
+    }
+    BrokerAnswers.await(broker.queues().delete(found.filter()));
+    audit.note(call, before, null);
+  }
+
+  private void deleteGroupQueue(Call call) {
+    StoredQueue found =
+        chosen(
+            call,
+            BrokerAnswers.await(broker.queues().ofGroup(call.path("name"))),
+            queue -> requireNonNull(queue.filter()));
+    SubscriptionFilter filter = requireNonNull(found.filter());
+    if (broker.store().format() < ClusterFormats.NINTH) {
+      throw ApiException.conflict(
+          "The queue of a shared group cannot be deleted yet: " + Store.NOT_FINALIZED);
+    }
+    if (broker.queues().consumers(filter) > 0) {
+      throw ApiException.conflict(
+          "The group has connected members. Disconnect them, or remove their subscriptions, first");
+    }
+    BrokerAnswers.await(broker.queues().delete(filter));
+    audit.note(call, Map.of("filter", filter.text(), "messages", found.messages()), null);
+  }
+
+  /// Returns the one queue that has the request's name and filter.
+  private static <T> T chosen(Call call, List<T> queues, Function<T, SubscriptionFilter> filterOf) {
     String name = call.path("name");
     String filter = call.query("filter");
-    List<KeptQueue> found =
-        BrokerAnswers.await(broker.queues().list()).stream()
-            .filter(candidate -> name.equals(candidate.filter().group()))
-            .filter(candidate -> filter == null || filter.equals(candidate.filter().filter()))
+    List<T> found =
+        queues.stream()
+            .filter(queue -> name.equals(filterOf.apply(queue).group()))
+            .filter(queue -> filter == null || filter.equals(filterOf.apply(queue).filter()))
             .toList();
     if (found.isEmpty()) {
       throw ApiException.notFound(
@@ -92,13 +142,7 @@ public final class QueueEndpoints {
           "%d queues have the name '%s'. Choose one with --filter (in the API: ?filter=)"
               .formatted(found.size(), name));
     }
-    NamedQueue before = queue(found.getFirst());
-    if (before.configured()) {
-      throw ApiException.conflict(
-          "The queue is configured; remove queues." + name + " from the configuration first");
-    }
-    BrokerAnswers.await(broker.queues().delete(found.getFirst().filter()));
-    audit.note(call, before, null);
+    return found.getFirst();
   }
 
   private static ReplayStream stream(ReplayStreams.Status status) {

@@ -2,11 +2,11 @@ package io.relais.admin.endpoints;
 
 import io.relais.api.RulesTried;
 import io.relais.api.RulesTried.AccessChange;
-import io.relais.broker.Administration;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.access.Rules;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.broker.view.ClientSubscriptions;

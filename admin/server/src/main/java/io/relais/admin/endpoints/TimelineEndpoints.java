@@ -5,7 +5,7 @@ import io.relais.admin.trace.WaitingEntries;
 import io.relais.api.Items;
 import io.relais.api.Role;
 import io.relais.api.TimelineEntry;
-import io.relais.broker.History;
+import io.relais.broker.administration.History;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.trace.Watch;
 import io.relais.rest.Call;

@@ -1,6 +1,6 @@
 package io.relais.admin.monitor;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.count.Counter;
 import io.relais.node.feature.ProcessLoad;
 import io.relais.runtime.Clock;
@@ -42,7 +42,7 @@ public final class Measures {
   public Measures(Administration broker, Clock clock) {
     counter("messagesReceived", broker, Counter.PUBLISH_RECEIVED);
     counter("messagesSent", broker, Counter.PUBLISH_SENT);
-    counters.put("messagesDropped", broker.measurements()::droppedMessages);
+    counters.put("messagesDropped", broker.measurements()::droppedWithoutRefusal);
     counter("messagesRefused", broker, Counter.PUBLISH_REFUSED);
     counter("messagesUnmatched", broker, Counter.PUBLISH_UNMATCHED);
     counter("payloadBytesReceived", broker, Counter.PUBLISH_BYTES_RECEIVED);

@@ -4,9 +4,9 @@ import io.relais.api.HistoryStatus;
 import io.relais.api.Json;
 import io.relais.api.Node;
 import io.relais.api.Overview;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.cluster.ClusterControl;
-import io.relais.cluster.ClusterView;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.node.feature.HistoryKeeper;
 import io.relais.rest.NodeRpc;
 import io.relais.runtime.Threads;
@@ -189,7 +189,8 @@ public final class Members implements MetricsSampler.Watcher {
     if (report == null || report == NodeReport.STARTING) {
       String state = report == null ? "gone" : report.state;
       return new Node(
-          name, null, state, role, address, 0, 0, null, null, null, null, null, null, null);
+          name, null, state, role, address, 0, 0, null, null, null, null, null, null, null, null,
+          null, null, null, null, null);
     }
     Map<String, Double> gauges = report.metrics == null ? Map.of() : report.metrics.gauges();
     Map<String, Double> rates = report.metrics == null ? Map.of() : report.metrics.rates();

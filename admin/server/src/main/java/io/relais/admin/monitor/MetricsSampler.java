@@ -1,7 +1,7 @@
 package io.relais.admin.monitor;
 
 import io.relais.api.Overview;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.relais.admin.monitor;
 
+import io.relais.node.config.OtlpConfiguration;
 import io.relais.runtime.WebService;
-import io.relais.server.config.OtlpConfiguration;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;

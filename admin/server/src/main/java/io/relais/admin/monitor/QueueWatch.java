@@ -3,7 +3,7 @@ package io.relais.admin.monitor;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.api.Overview;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.node.feature.Meters;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.runtime.Clock;

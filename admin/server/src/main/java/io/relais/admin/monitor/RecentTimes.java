@@ -1,6 +1,6 @@
 package io.relais.admin.monitor;
 
-import io.relais.cluster.TimeCounts;
+import io.relais.cluster.state.TimeCounts;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 

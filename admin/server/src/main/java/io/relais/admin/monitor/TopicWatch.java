@@ -2,7 +2,7 @@ package io.relais.admin.monitor;
 
 import io.relais.api.Overview;
 import io.relais.api.TopicMetrics;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.count.TopicMeter;
 import io.relais.node.feature.Meters;

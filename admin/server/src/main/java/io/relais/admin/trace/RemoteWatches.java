@@ -3,7 +3,7 @@ package io.relais.admin.trace;
 import io.relais.admin.monitor.MetricsSampler;
 import io.relais.api.Overview;
 import io.relais.api.TimelineEntry;
-import io.relais.broker.History;
+import io.relais.broker.administration.History;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.trace.Watch;
 import io.relais.runtime.problem.ApiException;

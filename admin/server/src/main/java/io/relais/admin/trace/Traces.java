@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.api.Json;
 import io.relais.api.Trace;
-import io.relais.broker.Administration;
 import io.relais.broker.access.AddressRange;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.trace.TimelineEntry;

@@ -1,6 +1,5 @@
 package io.relais.broker.access;
 
-import io.relais.broker.released.Conversion;
 import io.relais.protocol.ReasonCode;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -73,9 +71,6 @@ public final class Authentication {
   public record SourceCounts(
       String name, boolean configured, long accepted, long refused, @Nullable String problem) {}
 
-  /// The predecessor of [SourceCounts], kept for compatibility with release 5b12257.
-  public record Standing(String name, boolean configured, long accepted, long refused) {}
-
   /// @param byListener the sources of each listener. If the map is empty, every listener uses all
   ///   sources
   private record Sources(List<Link> all, Map<String, List<Link>> byListener) {
@@ -120,6 +115,11 @@ public final class Authentication {
     return links(listener).stream().map(Link::source).toList();
   }
 
+  /// Whether a login on some listener can come with its own access rules.
+  public boolean mayBringRules() {
+    return sources.all.stream().anyMatch(link -> link.source.mayBringRules());
+  }
+
   /// Returns the users in all password files, including those of listeners.
   public Set<String> namesInFiles() {
     Set<String> names = new HashSet<>();
@@ -152,11 +152,6 @@ public final class Authentication {
                     link.refused.sum(),
                     link.source.problem()))
         .toList();
-  }
-
-  /// Returns [#counts] in the format of release 5b12257, for compatibility.
-  public List<Standing> standing() {
-    return Conversion.each(Standing.class, counts());
   }
 
   /// Authenticates a client. `reply` may be called from any thread, and never receives
@@ -192,16 +187,6 @@ public final class Authentication {
               waiting.giveBack(address, bytes);
               reply.accept(answer);
             }));
-  }
-
-  /// Kept for compatibility with release 5b12257.
-  public void authenticate(
-      Client client,
-      @Nullable String username,
-      byte @Nullable [] password,
-      Consumer<Answer> answer) {
-    Reply reply = answer::accept;
-    authenticate(client, username, password, reply);
   }
 
   private static int length(byte @Nullable [] data) {

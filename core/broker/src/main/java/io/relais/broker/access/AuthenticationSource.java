@@ -16,34 +16,23 @@ public interface AuthenticationSource {
     return true;
   }
 
+  /// Whether a login can come with its own access rules, see [Grant#rules()]. May be called from
+  /// any thread.
+  default boolean mayBringRules() {
+    return false;
+  }
+
   /// Returns why the source cannot check clients at the moment, for an alarm, or null if the source
   /// works. May be called from any thread.
   default @Nullable String problem() {
     return null;
   }
 
-  /// Authenticates a client. Every source implements either this method or the overload that takes
-  /// a `Consumer`.
+  /// Authenticates a client.
   ///
   /// @param password the password, or null if the client sent none
-  default void authenticate(
-      Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
-    Consumer<Answer> answer = reply;
-    authenticate(client, username, password, answer);
-  }
-
-  /// The overload that sources written for release 5b12257 implement. Callers use the overload that
-  /// takes a [Reply].
-  default void authenticate(
-      Client client,
-      @Nullable String username,
-      byte @Nullable [] password,
-      Consumer<Answer> answer) {
-    answer.accept(
-        new Answer.Refuse(
-            io.relais.protocol.ReasonCode.SERVER_UNAVAILABLE,
-            "the source '" + name() + "' does not implement authenticate"));
-  }
+  void authenticate(
+      Client client, @Nullable String username, byte @Nullable [] password, Reply reply);
 
   /// Called when this source did not know the client and the later sources have refused the client.
   /// An implementation can delay `reply` for as long as its own password check would take, because

@@ -46,84 +46,6 @@ public record Client(
     boolean foreignOrigin) {
   private static final int NETWORK_BYTES = 8;
 
-  /// Kept for compatibility with release 1.3.0.
-  public Client(
-      String clientId,
-      @Nullable String username,
-      ProtocolVersion version,
-      SocketAddress address,
-      @Nullable X509Certificate certificate,
-      String listener,
-      boolean anonymousAllowed,
-      Grant grant,
-      boolean forwarded,
-      @Nullable Object attachment,
-      @Nullable Mount mount) {
-    this(
-        clientId,
-        username,
-        version,
-        address,
-        certificate,
-        listener,
-        anonymousAllowed,
-        grant,
-        forwarded,
-        attachment,
-        mount,
-        false);
-  }
-
-  /// A client without a tenant.
-  public Client(
-      String clientId,
-      @Nullable String username,
-      ProtocolVersion version,
-      SocketAddress address,
-      @Nullable X509Certificate certificate,
-      String listener,
-      boolean anonymousAllowed,
-      Grant grant,
-      boolean forwarded,
-      @Nullable Object attachment) {
-    this(
-        clientId,
-        username,
-        version,
-        address,
-        certificate,
-        listener,
-        anonymousAllowed,
-        grant,
-        forwarded,
-        attachment,
-        null);
-  }
-
-  public Client(
-      String clientId,
-      @Nullable String username,
-      ProtocolVersion version,
-      SocketAddress address,
-      @Nullable X509Certificate certificate,
-      String listener,
-      boolean anonymousAllowed,
-      Grant grant,
-      boolean forwarded) {
-    this(
-        clientId,
-        username,
-        version,
-        address,
-        certificate,
-        listener,
-        anonymousAllowed,
-        grant,
-        forwarded,
-        null,
-        null);
-  }
-
   /// A client that does not appear to connect through a proxy.
   public Client(
       String clientId,
@@ -143,6 +65,9 @@ public record Client(
         listener,
         anonymousAllowed,
         grant,
+        false,
+        null,
+        null,
         false);
   }
 

@@ -84,6 +84,16 @@ public final class FilterPattern {
     return text.toString();
   }
 
+  /// Returns a topic filter that matches the same topics, or null if no topic can match.
+  @Nullable String asFilter() {
+    for (int i = 0; i < levels.length; i++) {
+      if (!wild[i] && levels[i].chars().anyMatch(c -> c == '/' || c == '+' || c == '#')) {
+        return null;
+      }
+    }
+    return String.join("/", levels);
+  }
+
   private boolean isMultiLevel(int level) {
     return wild[level] && levels[level].equals(MULTI_LEVEL);
   }

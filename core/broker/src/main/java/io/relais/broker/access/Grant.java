@@ -63,12 +63,6 @@ public record Grant(
     this(expiresAtMillis, rules, groups, origin, null, null);
   }
 
-  /// Kept for compatibility with release 5b12257.
-  public Grant(
-      long expiresAtMillis, @Nullable Rules rules, Set<String> groups, boolean ofStoredUser) {
-    this(expiresAtMillis, rules, groups, ofStoredUser ? Origin.STORED_USER : Origin.ELSEWHERE);
-  }
-
   Grant(long expiresAtMillis, @Nullable Rules rules) {
     this(expiresAtMillis, rules, Set.of(), Origin.ELSEWHERE);
   }

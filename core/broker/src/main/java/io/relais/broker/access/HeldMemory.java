@@ -50,14 +50,16 @@ public final class HeldMemory {
   ///
   /// Owner: any thread.
   public static final class Budget {
-    private final long max;
     private final ByteBudget bytes;
     // bytes held by connections that have exceeded `TIMEOUT_NANOS`, and so may be evicted
     private final AtomicLong overdue = new AtomicLong();
 
-    public Budget(long max) {
-      this.max = max;
-      this.bytes = new ByteBudget(max);
+    Budget(long max) {
+      this(TotalBudget.unlimited(), max, max);
+    }
+
+    public Budget(TotalBudget total, long min, long max) {
+      this.bytes = new ByteBudget(total, min, max);
     }
 
     public long usedBytes() {
@@ -65,7 +67,6 @@ public final class HeldMemory {
     }
   }
 
-  private final long max;
   private final Budget budget;
   private final LongSupplier nanoTime;
   private final LinkedHashMap<Holder, Held> holders = new LinkedHashMap<>(); // oldest first
@@ -79,7 +80,6 @@ public final class HeldMemory {
   }
 
   public HeldMemory(Budget budget, LongSupplier nanoTime) {
-    this.max = budget.max;
     this.budget = budget;
     this.nanoTime = nanoTime;
   }
@@ -90,7 +90,11 @@ public final class HeldMemory {
   }
 
   public boolean isHalfFull() {
-    return bytes() > max / 2;
+    return bytes() > limit() / 2;
+  }
+
+  private long limit() {
+    return budget.bytes.limit();
   }
 
   /// Sets how much memory a holder uses in total.
@@ -99,7 +103,7 @@ public final class HeldMemory {
   public boolean hold(Holder holder, long bytes) {
     Held before = holders.get(holder);
     long oldBytes = before == null ? 0 : before.bytes;
-    long newBytes = Math.min(bytes, max / 2);
+    long newBytes = Math.min(bytes, limit() / 2);
     if (newBytes > oldBytes && !makeRoom(newBytes - oldBytes, holder)) {
       evict(holder);
       return false;
@@ -157,7 +161,7 @@ public final class HeldMemory {
   private boolean makeRoom(long bytes, Holder requester) {
     while (!budget.bytes.take(bytes)) {
       if (!evictOldest(requester)) {
-        return budget.bytes.take(bytes, Math.min(budget.overdue.get() - overdueBytes, max / 2));
+        return budget.bytes.take(bytes, Math.min(budget.overdue.get() - overdueBytes, limit() / 2));
       }
     }
     return true;
@@ -168,11 +172,11 @@ public final class HeldMemory {
   /// remaining timed-out connections hold. Called several times per second.
   public void makeRoomForOtherLoops() {
     boolean hasMore = true;
-    while (hasMore && bytes() > max) {
+    while (hasMore && bytes() > limit()) {
       hasMore = evictOldest(null);
     }
     long overdue =
-        bytes() < max / 2
+        bytes() < limit() / 2
             ? 0
             : holders.values().stream().takeWhile(this::isOverdue).mapToLong(Held::bytes).sum();
     if (overdue != overdueBytes) {

@@ -74,6 +74,11 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   }
 
   @Override
+  public boolean mayBringRules() {
+    return true;
+  }
+
+  @Override
   public String name() {
     return "http";
   }

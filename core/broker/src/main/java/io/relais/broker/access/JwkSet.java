@@ -10,16 +10,15 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
+import io.relais.formats.SavedText;
+import io.relais.formats.tls.TlsFile;
 import io.relais.protocol.ReasonCode;
 import io.relais.runtime.WebService;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -178,13 +177,7 @@ final class JwkSet implements TokenKeys {
   }
 
   private static String read(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] all = in.readNBytes(BYTES_MAX + 1);
-      if (all.length > BYTES_MAX) {
-        throw new IOException("it is larger than 1 MiB");
-      }
-      return new String(all, StandardCharsets.UTF_8);
-    }
+    return SavedText.lenient(TlsFile.read(file, BYTES_MAX).bytes());
   }
 
   private List<TokenKey> parse(String text) throws ParseException, IOException {

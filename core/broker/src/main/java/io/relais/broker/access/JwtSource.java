@@ -106,6 +106,11 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
   }
 
   @Override
+  public boolean mayBringRules() {
+    return true;
+  }
+
+  @Override
   public String name() {
     return "jwt";
   }

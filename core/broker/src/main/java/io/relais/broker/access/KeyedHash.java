@@ -1,9 +1,9 @@
 package io.relais.broker.access;
 
+import io.relais.formats.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
 /// Computes the SHA-256 of strings, with a random key that exists only in memory.
@@ -17,12 +17,7 @@ final class KeyedHash {
   }
 
   byte[] of(String... parts) {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256", e);
-    }
+    MessageDigest digest = Sha256.newDigest();
     digest.update(key);
     for (String part : parts) {
       byte[] bytes = part.getBytes(StandardCharsets.UTF_8);

@@ -27,6 +27,7 @@ public final class LivePolicy implements Policy {
   private Policy hostPolicy;
   private List<NamedPolicy> pluginPolicies = List.of();
   private volatile Snapshot now;
+  private volatile boolean haveRulesChanged;
 
   /// @param hostPolicy the policy of the program that embeds the node
   public LivePolicy(Policy hostPolicy) {
@@ -41,6 +42,7 @@ public final class LivePolicy implements Policy {
   }
 
   public synchronized void setRules(Rules next) {
+    haveRulesChanged = rules != OPEN;
     rules = next;
     now = combine(rules, hostPolicy, pluginPolicies);
   }
@@ -81,10 +83,20 @@ public final class LivePolicy implements Policy {
     return now.rulesFor(client) instanceof Rules ruleSet ? ruleSet : null;
   }
 
+  /// Returns the rules for all clients whose login has brought none, or null if there are none.
+  public @Nullable Rules generalRules() {
+    return now.rules instanceof Rules ruleSet ? ruleSet : null;
+  }
+
+  /// Whether the access rules have been replaced since the node started.
+  public boolean haveRulesChanged() {
+    return haveRulesChanged;
+  }
+
   /// Whether a connect rule or the client's token binds the client ID to this client, so that the
   /// client gets the session even from another user.
   ///
-  /// @param other the user who has the client ID now, or null if that is unknown
+  /// @param other the user who has the client ID now: empty for a nameless client, null if unknown
   public boolean bindsClientId(Client client, @Nullable String other) {
     return client.grant().binds(client.ownId(), other)
         || (now.rules instanceof Rules ruleSet && ruleSet.bindsClientId(client, other));

@@ -76,7 +76,8 @@ public final class Passwords implements AutoCloseable {
   public static String hash(String password) {
     Argon2Function argon2id =
         Argon2Function.getInstance(MEMORY_KIBIBYTES, PASSES, LANES, HASH_BYTES, Argon2.ID);
-    return Password.hash(password).addRandomSalt(SALT_BYTES).with(argon2id).getResult();
+    return HashMemory.OF_PROCESS.run(
+        () -> Password.hash(password).addRandomSalt(SALT_BYTES).with(argon2id).getResult());
   }
 
   /// @param scram whether to create a SCRAM verifier instead of an Argon2id hash. A verifier allows
@@ -209,9 +210,12 @@ public final class Passwords implements AutoCloseable {
       String against =
           hash == null || ForeignHash.hasForeignPrefix(hash) || isScram(hash) ? DUMMY_HASH : hash;
       boolean isRight =
-          RELAIS_HASH.matcher(against).matches()
-              ? Password.check(given, against).with(Argon2Function.getInstanceFromHash(against))
-              : foreignArgon2.matches(given, against);
+          HashMemory.OF_PROCESS.run(
+              () ->
+                  RELAIS_HASH.matcher(against).matches()
+                      ? Password.check(given, against)
+                          .with(Argon2Function.getInstanceFromHash(against))
+                      : foreignArgon2.matches(given, against));
       if (isRight && against.equals(hash)) {
         return true;
       }

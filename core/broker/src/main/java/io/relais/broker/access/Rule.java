@@ -3,7 +3,6 @@ package io.relais.broker.access;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An access rule. It applies to a client if all its conditions are true, and to a topic if its
@@ -112,15 +111,6 @@ public record Rule(
     return action == Action.CONNECT && clientId != null ? ClientIdPattern.problem(clientId) : null;
   }
 
-  /// Whether the rule uses a feature that older nodes would misread: it names a listener, or uses
-  /// `%u` or `%c` as only part of a topic level, as in `device-%c`. Such a rule cannot be saved
-  /// while the cluster contains older nodes.
-  public boolean isNewKind() {
-    return listener != null
-        || Stream.of(filter.split("/"))
-            .anyMatch(level -> level.length() > 2 && FilterPattern.namesClients(level));
-  }
-
   boolean isConnectRule() {
     return action == Action.CONNECT;
   }
@@ -130,12 +120,24 @@ public record Rule(
   /// @param commonName the common name of the client certificate
   /// @param groups the groups of the client
   boolean appliesTo(Client client, @Nullable String commonName, Set<String> groups) {
+    return appliesToIdentity(client, commonName, groups)
+        && appliesToAddress(client)
+        && appliesToListener(client);
+  }
+
+  boolean appliesToIdentity(Client client, @Nullable String commonName, Set<String> groups) {
     return (username == null || username.equals(usernameOrEmpty(client)))
         && (clientId == null || matchesClientId(clientId, client))
-        && (address == null || address.contains(client.address()))
         && (certificateName == null || certificateName.equals(commonName))
-        && (group == null || groups.contains(group))
-        && (listener == null || listener.equals(client.listener()));
+        && (group == null || groups.contains(group));
+  }
+
+  boolean appliesToAddress(Client client) {
+    return address == null || address.contains(client.address());
+  }
+
+  boolean appliesToListener(Client client) {
+    return listener == null || listener.equals(client.listener());
   }
 
   private boolean matchesClientId(String expected, Client client) {

@@ -4,7 +4,10 @@ import io.relais.broker.access.Rule.Effect;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.Mount;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.SessionRights;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -30,9 +33,10 @@ public final class Rules implements Policy {
   private record Prepared(Rule rule, @Nullable Applied forAll) {
     /// @return null if the rule does not apply to this client
     @Nullable Applied to(Client client, @Nullable String commonName, Set<String> groups) {
-      if (!rule.appliesTo(client, commonName, groups)) {
-        return null;
-      }
+      return rule.appliesTo(client, commonName, groups) ? withNamesOf(client) : null;
+    }
+
+    @Nullable Applied withNamesOf(Client client) {
       if (forAll != null) {
         return forAll;
       }
@@ -44,19 +48,25 @@ public final class Rules implements Policy {
   private final List<Prepared> rules;
   private final boolean usesCertificateNames;
   private final boolean usesGroups;
+  private final boolean usesAddresses;
+  private final @Nullable Rules written; // see `restrictedTo`
   private final boolean denyByDefault;
   private final boolean hasConnectRules; // whether there is at least one connect rule
   private final boolean hasTopicRules;
+  private volatile @Nullable PossibleRights possible; // a cache, because few rules need it
 
   public Rules(List<Rule> rules) {
-    this(rules, false);
+    this(rules, false, null);
   }
 
-  private Rules(List<Rule> rules, boolean denyByDefault) {
+  private Rules(List<Rule> rules, boolean denyByDefault, @Nullable Rules written) {
+    this.written = written;
     this.denyByDefault = denyByDefault;
     this.rules = rules.stream().map(Rules::prepared).toList();
     this.usesCertificateNames = rules.stream().anyMatch(rule -> rule.certificateName() != null);
     this.usesGroups = rules.stream().anyMatch(rule -> rule.group() != null);
+    this.usesAddresses =
+        rules.stream().anyMatch(rule -> rule.action().isSubscribe() && rule.address() != null);
     this.hasConnectRules = rules.stream().anyMatch(Rule::isConnectRule);
     this.hasTopicRules = !rules.stream().allMatch(Rule::isConnectRule);
   }
@@ -64,7 +74,13 @@ public final class Rules implements Policy {
   /// Returns rules that deny everything they do not allow, even if the list is empty. They also
   /// deny `$SYS` to clients on the same machine.
   static Rules only(List<Rule> rules) {
-    return new Rules(rules, true);
+    return new Rules(rules, true, null);
+  }
+
+  /// Returns stricter rules for one node. The store's [SessionRights] still follow these rules,
+  /// because only what somebody has written may delete messages.
+  public Rules restrictedTo(List<Rule> stricter) {
+    return new Rules(stricter, denyByDefault, this);
   }
 
   private static Prepared prepared(Rule rule) {
@@ -114,6 +130,90 @@ public final class Rules implements Policy {
     return rules.stream().map(Prepared::rule).toList();
   }
 
+  public boolean usesGroups() {
+    return usesGroups;
+  }
+
+  /// Whether a rule for subscribing has an address.
+  boolean usesAddresses() {
+    return usesAddresses;
+  }
+
+  /// Returns what a client may read, in the form that the store needs. If the client's address is
+  /// unresolved, the result allows what the client could read from any address. If no rule names
+  /// its listener, which may have been renamed, the same applies to listeners.
+  SessionRights rightsOf(
+      String login,
+      Client client,
+      @Nullable String commonName,
+      Collection<SubscriptionFilter> filters) {
+    if (written != null) {
+      return written.rightsOf(login, client, commonName, filters);
+    }
+    boolean isOnAnyListener =
+        rules.stream().noneMatch(prepared -> client.listener().equals(prepared.rule.listener()));
+    boolean isAnywhere =
+        client.address() instanceof InetSocketAddress internet && internet.isUnresolved();
+    Set<String> groups = usesGroups ? client.groups() : Set.of();
+    List<Applied> applied = new ArrayList<>();
+    for (Prepared prepared : rules) {
+      Rule rule = prepared.rule;
+      boolean allows = rule.effect() == Effect.ALLOW;
+      boolean applies =
+          rule.action().isSubscribe()
+              && rule.appliesToIdentity(client, commonName, groups)
+              && ((allows && isAnywhere) || rule.appliesToAddress(client))
+              && ((allows && isOnAnyListener) || rule.appliesToListener(client));
+      Applied named = applies ? prepared.withNamesOf(client) : null;
+      if (named != null) {
+        applied.add(named);
+      }
+    }
+    boolean isOpen = !hasTopicRules && !denyByDefault;
+    var policy = new OfClient(this, applied.toArray(Applied[]::new), isOpen, true);
+    if (StoredRights.affectedBy(filters).stream().allMatch(f -> policy.allowsAll(client, f))) {
+      return new SessionRights(login, List.of(), false);
+    }
+    List<String> stored = new ArrayList<>();
+    for (Applied candidate : applied) {
+      String filter = candidate.pattern.asFilter();
+      if (filter != null) {
+        stored.add(SessionRights.rule(candidate.rule.effect() == Effect.ALLOW, filter));
+      }
+    }
+    return new SessionRights(login, stored, !isOpen);
+  }
+
+  PossibleRights possibleRights() {
+    if (written != null) {
+      return written.possibleRights();
+    }
+    PossibleRights known = possible;
+    if (known == null) {
+      known = new PossibleRights(rules());
+      possible = known;
+    }
+    return known;
+  }
+
+  /// Whether a rule allows a filter, but an earlier rule denies some of its topics to the client.
+  public boolean deniesPartOf(Client client, String filter) {
+    List<FilterPattern> allowed = new ArrayList<>();
+    boolean deniesPart = false;
+    for (Applied candidate : ((OfClient) forClient(client)).applied) {
+      if (candidate.decidesSubscribe(filter, 0)) {
+        return deniesPart && candidate.verdict() == Verdict.ALLOW;
+      }
+      if (candidate.deniesPartOf(filter)) {
+        String part = candidate.pattern.asFilter();
+        deniesPart |= part != null && allowed.stream().noneMatch(a -> a.coversFilter(part));
+      } else if (candidate.rule.action().isSubscribe() && candidate.verdict() == Verdict.ALLOW) {
+        allowed.add(candidate.pattern);
+      }
+    }
+    return false;
+  }
+
   /// Whether a filter is for `$SYS` or `$events`.
   public static boolean isOfTheBroker(String given) {
     String filter = Mount.withoutReserved(given);
@@ -140,7 +240,7 @@ public final class Rules implements Policy {
   /// Whether a connect rule binds the client's ID to its user or its certificate. A prefix such as
   /// `sensor-*` does not bind the ID if a rule binds the ID to the other user too.
   ///
-  /// @param other the user who has the client ID now, or null if that is unknown
+  /// @param other the user who has the client ID now: empty for a nameless client, null if unknown
   public boolean bindsClientId(Client client, @Nullable String other) {
     if (!hasConnectRules) {
       return false;
@@ -302,6 +402,12 @@ public final class Rules implements Policy {
         }
       }
       return defaultVerdict(filter);
+    }
+
+    /// Whether the client may read all topics that a filter matches.
+    boolean allowsAll(Client client, String filter) {
+      return maySubscribe(client, filter, 0, later -> {}) == Verdict.ALLOW
+          && !checksDelivery(client, filter);
     }
 
     private Verdict defaultVerdict(String filter) {

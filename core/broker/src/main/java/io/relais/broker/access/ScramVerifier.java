@@ -3,6 +3,7 @@ package io.relais.broker.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.ongres.saslprep.SASLprep;
+import io.relais.formats.Sha256;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -57,7 +58,7 @@ final class ScramVerifier {
   static ScramVerifier of(String password, byte[] salt, int iterations) {
     byte[] salted = salted(prepared(password), salt, iterations);
     return new ScramVerifier(
-        iterations, salt, sha256(hmac(salted, "Client Key")), hmac(salted, "Server Key"));
+        iterations, salt, Sha256.of(hmac(salted, "Client Key")), hmac(salted, "Server Key"));
   }
 
   /// Returns a dummy verifier that no password matches. Its stored key is all zeros, and no input
@@ -112,7 +113,7 @@ final class ScramVerifier {
     for (int i = 0; i < KEY_BYTES; i++) {
       clientKey[i] ^= proof[i];
     }
-    return MessageDigest.isEqual(storedKey, sha256(clientKey));
+    return MessageDigest.isEqual(storedKey, Sha256.of(clientKey));
   }
 
   /// Returns the server signature, which proves to the client that this server has the verifier.
@@ -152,14 +153,6 @@ final class ScramVerifier {
       return mac.doFinal(text.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("Every Java has HMAC-SHA-256", e);
-    }
-  }
-
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java has SHA-256", e);
     }
   }
 

@@ -10,10 +10,9 @@ import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.SignedJWT;
+import io.relais.formats.tls.Pem;
+import io.relais.formats.tls.TlsFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -26,11 +25,8 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.NamedParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A key that verifies token signatures, and its allowed algorithms. The key decides which
@@ -55,8 +51,6 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
           JWSAlgorithm.PS384,
           JWSAlgorithm.PS512);
   private static final Set<JWSAlgorithm> EDWARDS = Set.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519);
-  private static final Pattern PEM =
-      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
 
   /// Checks whether a signature was created with this key. May be called from any thread.
   interface Verifier {
@@ -78,7 +72,7 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
   ///
   /// @throws IOException with a message that names the file and the problem
   static TokenKey readSecret(Path file) throws IOException {
-    byte[] all = read(file);
+    byte[] all = TlsFile.read(file, FILE_BYTES_MAX).bytes();
     int end = all.length;
     if (end > 0 && all[end - 1] == '\n') {
       end -= end > 1 && all[end - 2] == '\r' ? 2 : 1;
@@ -99,28 +93,11 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
   ///
   /// @throws IOException with a message that names the file and the problem
   static TokenKey readPublic(Path file) throws IOException {
-    Matcher pem = PEM.matcher(new String(read(file), StandardCharsets.US_ASCII));
-    if (!pem.find() || !pem.group(1).equals("PUBLIC KEY")) {
-      throw new IOException(
-          file
-              + " does not contain a public key; it must be a PEM file with -----BEGIN PUBLIC"
-              + " KEY-----");
-    }
+    byte[] encoded = Pem.publicKey(TlsFile.read(file, FILE_BYTES_MAX));
     try {
-      byte[] encoded = Base64.getMimeDecoder().decode(pem.group(2));
       return of(null, decode(encoded));
     } catch (GeneralSecurityException | JOSEException | IllegalArgumentException e) {
       throw new IOException(file + " contains a key that Relais cannot use: " + e.getMessage(), e);
-    }
-  }
-
-  private static byte[] read(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] all = in.readNBytes(FILE_BYTES_MAX + 1);
-      if (all.length > FILE_BYTES_MAX) {
-        throw new IOException(file + " is too large for a key");
-      }
-      return all;
     }
   }
 

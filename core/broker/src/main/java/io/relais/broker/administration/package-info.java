@@ -1,7 +1,5 @@
-/// Runs operators' requests on the event loops and on the store. The operations themselves, such as
-/// `Clients` and `Messages`, are stable public API and therefore in `io.relais.broker`.
-///
-/// This package is internal. It may use `connection`, `session` and `loop`.
+/// The operations for operators, which run on the event loops and on the store. Start with
+/// [Administration].
 @NullMarked
 package io.relais.broker.administration;
 

@@ -1,37 +1,43 @@
 package io.relais.broker.client;
 
+import io.relais.broker.access.TotalBudget;
+import io.relais.broker.loop.NodeBudgets;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /// The heap that connected clients use for their connections, names, subscriptions and topic
-/// aliases. They share their part of the heap with the store.
+/// aliases. They share their part of the [TotalBudget] with the store.
 ///
 /// A client that needs more than [#USUAL_BYTES] is refused earlier than the others, so a few such
-/// clients cannot keep ordinary ones from connecting and subscribing.
+/// clients cannot keep ordinary ones from connecting and subscribing. Ordinary clients may also
+/// overdraw the total a little, which makes the other budgets shrink.
 ///
 /// Owner: any thread. Limits: see "Memory budgets" in docs/limits.md.
 public final class ClientMemory {
   static final long USUAL_BYTES = 16 << 10;
 
-  /// The smallest heap that the limits assume, for an embedded broker with very little memory.
-  private static final long HEAP_BYTES_MIN = 16 << 20;
-
   private final long usualMax;
   private final long unusualMax;
   private final long accountMax;
+  private final long overdraftBytes;
+  // what the other budgets leave of the total
+  private final LongSupplier leftBytes;
   private final LongSupplier filterBytes;
   private final LongSupplier storeBytes;
   private final AtomicLong charged = new AtomicLong();
 
   /// @param filterBytes the size of the subscription tree, in which clients share filters
   /// @param storeBytes the heap of the stored sessions, and of a store in memory
-  public ClientMemory(long heapBytes, LongSupplier filterBytes, LongSupplier storeBytes) {
-    long eighth = Math.max(heapBytes, HEAP_BYTES_MIN) / 8;
-    this.unusualMax = 4 * eighth;
-    this.usualMax = unusualMax + eighth;
+  public ClientMemory(
+      long heapBytes, TotalBudget total, LongSupplier filterBytes, LongSupplier storeBytes) {
+    long eighth = Math.max(heapBytes, NodeBudgets.HEAP_BYTES_MIN) / 8;
+    this.usualMax = Math.min(5 * eighth, total.unreservedBytes());
+    this.unusualMax = usualMax / 5 * 4;
     this.accountMax = 2 * eighth;
+    this.overdraftBytes = eighth / 4;
     this.filterBytes = filterBytes;
     this.storeBytes = storeBytes;
+    this.leftBytes = total.add(0, usualMax, this::usedWithStoreBytes);
   }
 
   /// The heap that connected clients use.
@@ -39,13 +45,35 @@ public final class ClientMemory {
     return charged.get() + filterBytes.getAsLong();
   }
 
-  /// The value of [#usedBytes] from which clients are refused that need much memory.
-  public long bytesMax() {
-    return Math.max(1, unusualMax - storeBytes.getAsLong());
+  private long usedWithStoreBytes() {
+    return usedBytes() + storeBytes.getAsLong();
   }
 
-  private boolean isWithin(long max) {
-    return usedBytes() + storeBytes.getAsLong() <= max;
+  /// The value of [#usedBytes] from which clients are refused that need much memory.
+  public long bytesMax() {
+    return Math.max(1, limit(false) - storeBytes.getAsLong());
+  }
+
+  /// The heap that the store may fill with messages. It leaves some room for large clients.
+  public long storeBytesMax() {
+    return limit(false) - usedBytes() - overdraftBytes;
+  }
+
+  /// The heap beyond [#storeBytesMax] that is kept for clients. The store may use it for their
+  /// sessions and wills.
+  public long reserveBytes() {
+    return overdraftBytes + (usualMax - unusualMax) / 2;
+  }
+
+  private long limit(boolean isUsual) {
+    long left = leftBytes.getAsLong();
+    return isUsual ? Math.min(usualMax, left + overdraftBytes) : Math.min(unusualMax, left);
+  }
+
+  /// Returns how much connected clients must give back, because sessions that other nodes have
+  /// stored need their memory.
+  public long excessBytes() {
+    return usedWithStoreBytes() - usualMax - overdraftBytes / 2;
   }
 
   public Account newAccount() {
@@ -66,10 +94,10 @@ public final class ClientMemory {
     ///
     /// @return false if there is no room, in which case nothing is charged
     public boolean take(long bytes) {
-      long total = ownBytes + sharedBytes + bytes;
+      long total = bytes() + bytes;
       // Charge first, so that other loops see these bytes.
       charge(bytes);
-      if (total <= accountMax && isWithin(total <= USUAL_BYTES ? usualMax : unusualMax)) {
+      if (total <= accountMax && usedWithStoreBytes() <= limit(total <= USUAL_BYTES)) {
         return true;
       }
       charge(-bytes);
@@ -78,7 +106,15 @@ public final class ClientMemory {
 
     /// Whether [#charge] has taken more than the node can spare for any client.
     public boolean isOverdrawn() {
-      return !isWithin(usualMax);
+      return usedWithStoreBytes() > limit(true);
+    }
+
+    public long bytes() {
+      return ownBytes + sharedBytes;
+    }
+
+    public boolean isUsual() {
+      return bytes() <= USUAL_BYTES;
     }
 
     /// Charges memory without a check, or gives memory back if `bytes` is negative.

@@ -1,7 +1,7 @@
 package io.relais.broker.client;
 
-import io.relais.broker.AckLevel;
 import io.relais.broker.loop.Outbox;
+import io.relais.broker.settings.AckLevel;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
 

@@ -27,6 +27,10 @@ record Claimant(Client client, @Nullable String username, boolean isPersistent, 
       new Cause(
           "another user is connected with this client ID",
           "Give the client another ID, or bind the ID to its user with a connect rule.");
+  private static final Cause NAMELESS_CONNECTED =
+      new Cause(
+          "a client that is anonymous or has a token as its user name is connected with this client ID",
+          "Disconnect that client, give this client another ID, or bind the ID to its user with a connect rule.");
 
   /// @param isCertified whether a certificate or a pre-shared key has supplied the user name
   static Claimant of(
@@ -38,7 +42,7 @@ record Claimant(Client client, @Nullable String username, boolean isPersistent, 
     String name = client.username();
     return new Claimant(
         client,
-        name == null || (!isCertified && isToken(name, client, connect))
+        name == null || name.isEmpty() || (!isCertified && isToken(name, client, connect))
             ? null
             : SessionUser.storedName(name),
         isPersistent,
@@ -75,7 +79,10 @@ record Claimant(Client client, @Nullable String username, boolean isPersistent, 
 
   /// Explains a refusal without a user name, because the refused client gets the reason too.
   static Cause cause(@Nullable SessionUser user) {
-    return user == null || user.isOwner() ? OWNED : CONNECTED;
+    if (user == null || user.isOwner()) {
+      return OWNED;
+    }
+    return user.isNameless() ? NAMELESS_CONNECTED : CONNECTED;
   }
 
   /// Whether the configuration gives the client ID to this client rather than to the current user.

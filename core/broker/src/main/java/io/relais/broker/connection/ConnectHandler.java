@@ -1,6 +1,5 @@
 package io.relais.broker.connection;
 
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Grant;
 import io.relais.broker.access.Interception;
@@ -19,6 +18,7 @@ import io.relais.broker.loop.Outbox;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.broker.session.LiveRules;
 import io.relais.broker.session.Session;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;
@@ -137,7 +137,7 @@ final class ConnectHandler {
   // ---- limits
 
   void begin() {
-    if (!reader.holdBesides(peer.listener().transport().strangerBytes() + heapBytes())) {
+    if (!reader.holdBesides(peer.listener().strangerBytes() + heapBytes())) {
       return;
     }
     Packet.Will will = connect.will();

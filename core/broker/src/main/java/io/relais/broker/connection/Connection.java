@@ -9,9 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.relais.broker.AckLevel;
-import io.relais.broker.BrokerSettings;
-import io.relais.broker.OpenListener;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
 import io.relais.broker.client.ConnectionTrace;
@@ -29,6 +26,8 @@ import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionConnection;
 import io.relais.broker.session.SubscribeRequest;
 import io.relais.broker.session.UnsubscribeRequest;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.trace.TimelineEntry.Direction;
 import io.relais.cluster.Store;
 import io.relais.protocol.AckView;
@@ -152,7 +151,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     parts.connections().add(this);
     deadlines.start();
-    if (reader.holdBesides(peer().listener().transport().strangerBytes()) && via.isClosed()) {
+    if (reader.holdBesides(peer().listener().strangerBytes()) && via.isClosed()) {
       life.closeNow(); // the listener closed during the handshake
     }
   }

@@ -2,7 +2,6 @@ package io.relais.broker.connection;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.relais.broker.MaintenanceReasonCodes;
 import io.relais.broker.access.Answer;
 import io.relais.broker.access.Client;
 import io.relais.broker.client.ClientMemory;
@@ -17,6 +16,7 @@ import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionConnection;
+import io.relais.broker.settings.MaintenanceReasonCodes;
 import io.relais.broker.trace.Timeline;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.Store;
@@ -66,7 +66,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   private final Loop loop;
   private final Connection connection;
   private final Channel channel;
-  private final @Nullable MaintenanceReasonCodes configuredReasonCodes;
+  private final MaintenanceReasonCodes maintenanceReasonCodes;
   private Phase phase = Phase.WAITING;
   private @Nullable ConnectHandler opening; // only while the phase is OPENING
   private ClientMemory.@Nullable Account memory;
@@ -78,8 +78,8 @@ public final class Lifecycle implements SessionConnection.Termination {
       Store store,
       ConnectionReports reports,
       DeviceMemory devices,
-      @Nullable MaintenanceReasonCodes configuredReasonCodes) {
-    this.configuredReasonCodes = configuredReasonCodes;
+      MaintenanceReasonCodes maintenanceReasonCodes) {
+    this.maintenanceReasonCodes = maintenanceReasonCodes;
     this.store = store;
     this.reports = reports;
     this.devices = devices;
@@ -296,6 +296,12 @@ public final class Lifecycle implements SessionConnection.Termination {
   /// published.
   void disconnect(ReasonCode reason, @Nullable String detail) {
     disconnect(reason, detail, true);
+  }
+
+  /// Disconnects the client without waiting for it to close its side, which frees its memory now.
+  void disconnectForMemory(String detail) {
+    disconnect(ReasonCode.QUOTA_EXCEEDED, detail);
+    channel.close();
   }
 
   private void disconnect(ReasonCode reason, @Nullable String detail, boolean sendsReason) {
@@ -546,9 +552,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   }
 
   private boolean sendsMaintenanceReason() {
-    return MaintenanceReasonCodes.DEFAULT
-        .resolve(configuredReasonCodes, store)
-        .areSentTo(connection.replies().version());
+    return maintenanceReasonCodes.areSentTo(connection.replies().version());
   }
 
   // ---- ending

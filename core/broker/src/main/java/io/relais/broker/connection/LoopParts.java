@@ -1,6 +1,5 @@
 package io.relais.broker.connection;
 
-import io.relais.broker.NodeSettings;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.loop.BufferPool;
 import io.relais.broker.loop.Loop;
@@ -14,9 +13,10 @@ import io.relais.broker.routing.Router;
 import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionRecheck;
 import io.relais.broker.session.SessionRegistry;
+import io.relais.broker.settings.NodeSettings;
+import io.relais.broker.settings.TracesConfiguration;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;
-import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +52,7 @@ public record LoopParts(
       SessionRegistry sessionRegistry,
       AtomicInteger connectionCount) {
     int loops = node.loops();
-    TraceLimits limits = node.traces();
+    TracesConfiguration limits = node.traces();
     var timeline = new Timeline(loop.index(), share(limits.controlPackets(), loops));
     var traces =
         new MessageTraces(
@@ -91,7 +91,7 @@ public record LoopParts(
     every(TRIM_MILLIS, distributor::trim);
   }
 
-  private void every(long millis, Runnable task) {
+  void every(long millis, Runnable task) {
     var unused = loop.eventLoop().scheduleAtFixedRate(task, millis, millis, TimeUnit.MILLISECONDS);
   }
 

@@ -143,7 +143,7 @@ final class SessionClaim {
 
   /// Until a cluster's upgrade is finalized, the store does not record users.
   private Command withUser(Command.Claim claim, Claimant claimant, boolean isBound) {
-    return store.format() < ClusterFormats.NINTH || (claimant.username() == null && !isBound)
+    return store.format() < ClusterFormats.NINTH
         ? claim
         : new Command.ClaimAs(claim, claimant.username(), claimant.isInFile(), isBound);
   }

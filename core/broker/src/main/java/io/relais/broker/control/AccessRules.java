@@ -2,11 +2,10 @@ package io.relais.broker.control;
 
 import io.relais.api.Json;
 import io.relais.api.Rule;
-import io.relais.broker.Administration;
 import io.relais.broker.access.AddressRange;
 import io.relais.broker.access.Groups;
 import io.relais.broker.access.Rules;
-import io.relais.cluster.ClusterControl;
+import io.relais.broker.administration.Administration;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Command;
 import java.util.ArrayList;
@@ -93,7 +92,7 @@ public final class AccessRules {
 
   private Rules restricted(Rules rules) {
     List<io.relais.broker.access.Rule> stricter = restriction.apply(rules.rules());
-    return stricter.equals(rules.rules()) ? rules : new Rules(stricter);
+    return stricter.equals(rules.rules()) ? rules : rules.restrictedTo(stricter);
   }
 
   /// Returns the rules in the store, which apply if the configuration has none.
@@ -160,14 +159,7 @@ public final class AccessRules {
   }
 
   private Command storeCommand(List<Rule> all) {
-    ClusterControl cluster = broker.store().control();
-    boolean areNewKind = parse(all).stream().anyMatch(io.relais.broker.access.Rule::isNewKind);
-    List<String> older = cluster != null && areNewKind ? cluster.olderNodes() : List.of();
-    if (!older.isEmpty()) {
-      throw ApiException.conflict(
-          "A rule that names a listener, or has %u or %c within a level, needs this version on all nodes. First start or upgrade "
-              + String.join(", ", older));
-    }
+    var unused = parse(all); // throws if a rule is invalid
     return new Command.PutDocument(SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(all));
   }
 

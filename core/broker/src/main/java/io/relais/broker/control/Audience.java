@@ -1,6 +1,6 @@
 package io.relais.broker.control;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.view.Recipients;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.ArrayList;

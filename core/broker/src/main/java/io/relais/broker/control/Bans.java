@@ -2,8 +2,8 @@ package io.relais.broker.control;
 
 import io.relais.api.Ban;
 import io.relais.api.BanKind;
-import io.relais.broker.Administration;
 import io.relais.broker.access.BanList;
+import io.relais.broker.administration.Administration;
 import io.relais.runtime.problem.ApiException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.relais.broker.control;
 
 import io.relais.api.Json;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.storage.Command;
 import io.relais.storage.Documents;
 import io.relais.storage.Outcome;

@@ -1,6 +1,6 @@
 package io.relais.broker.control;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.cluster.Store;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;

@@ -1,7 +1,7 @@
 package io.relais.broker.control;
 
-import io.relais.broker.Administration;
-import io.relais.broker.Subscriptions;
+import io.relais.broker.administration.Administration;
+import io.relais.broker.administration.Subscriptions;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.broker.view.FilterState;
 import io.relais.protocol.Topics;

@@ -2,7 +2,7 @@ package io.relais.broker.control;
 
 import io.relais.api.Json;
 import io.relais.api.RewriteRule;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Command;

@@ -36,6 +36,7 @@ public enum Counter {
   STORE_REFUSED_CONNECTS(
       "Clients refused because there was no room for their connection, session or will"),
   STORE_REFUSED_SUBSCRIBES("Subscriptions refused because there was no room"),
+  STORE_REFUSED_PUBLISHES("QoS 1 and 2 messages that the store refused, also counted as dropped"),
   MALFORMED_PACKETS("Packets that violated the protocol"),
   KEEP_ALIVE_TIMEOUTS("Clients disconnected by a keep-alive timeout"),
   RATE_LIMITED_CONNECTS("Clients refused by a rate limit"),
@@ -43,6 +44,7 @@ public enum Counter {
   RATE_LIMITED_READS("Pauses in reading from a client because of a rate limit"),
   CROWDED_OUT_CONNECTS("Connections that were closed before their login to free memory"),
   CROWDED_OUT_SENDERS("Connections that were closed in the middle of a packet to free memory"),
+  CROWDED_OUT_CLIENTS("Clients that were disconnected to free memory for stored sessions"),
   CROWDED_OUT_READERS("Clients that were not reading and were disconnected to free memory"),
   PUBLISH_REFUSED("Messages and wills refused by an access rule or a limit"),
   PUBLISH_UNMATCHED("Messages that matched no subscription"),
@@ -61,7 +63,8 @@ public enum Counter {
   DROPPED_REPLAY_BEHIND,
   DROPPED_EVENTS,
   DROPPED_WILL_OUTDATED,
-  DROPPED_TENANT_FULL;
+  DROPPED_TENANT_FULL,
+  DROPPED_NO_ROOM;
 
   public static final Counter[] ALL = values();
 
@@ -95,6 +98,7 @@ public enum Counter {
       case NODE_BEHIND -> DROPPED_NODE_BEHIND;
       case SESSION_ENDED -> DROPPED_SESSION_ENDED;
       case TENANT_FULL -> DROPPED_TENANT_FULL;
+      case NO_ROOM -> DROPPED_NO_ROOM;
       case WILL_OUTDATED -> DROPPED_WILL_OUTDATED;
     };
   }

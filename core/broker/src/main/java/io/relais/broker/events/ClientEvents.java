@@ -1,6 +1,5 @@
 package io.relais.broker.events;
 
-import io.relais.broker.ClientObserver;
 import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Drop;

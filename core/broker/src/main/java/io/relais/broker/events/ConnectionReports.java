@@ -1,12 +1,12 @@
 package io.relais.broker.events;
 
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Client;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.rate.Flapping;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ public final class ConnectionReports {
 
   /// Applies new settings. May be called from any thread.
   public void change(BrokerSettings settings) {
-    flapping.change(settings.flapping());
+    flapping.change(settings.limits().flapping());
     events.setEnabled(settings.mqtt().events());
     refusals.setEnabled(settings.logsRefusals());
     log.setEnabled(settings.logsConnections());

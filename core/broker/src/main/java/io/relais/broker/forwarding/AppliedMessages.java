@@ -4,7 +4,7 @@ import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.EarlyRetained;
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;

@@ -41,7 +41,15 @@ enum Frame {
   /// [DirectForwarder].
   FORWARD,
   /// Confirms that the sender has passed the messages of a [#FORWARD] frame to its subscribers.
-  FORWARD_CONFIRMED;
+  FORWARD_CONFIRMED,
+  /// The sender can read a [Handovers] prefix before a message in [#MESSAGES].
+  READS_HANDOVERS,
+  /// Asks whether a shared subscription has an idle member on the receiver, see [IdleMembers].
+  FIND_IDLE,
+  /// The response to [#FIND_IDLE], if there is such a member.
+  HAS_IDLE,
+  /// A [RefusedEntry].
+  REFUSED_ENTRY;
 
   private static final Frame[] ALL = values();
 

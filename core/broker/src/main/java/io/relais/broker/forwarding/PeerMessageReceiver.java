@@ -3,6 +3,7 @@ package io.relais.broker.forwarding;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.Handover;
 import io.relais.broker.routing.Route;
 import io.relais.cluster.peer.Bus;
 import io.relais.protocol.MalformedPacket;
@@ -62,11 +63,16 @@ final class PeerMessageReceiver {
     var reader = new ByteReader(frame, 2);
     while (!reader.isAtEnd()) {
       String group = reader.string();
+      Handover handover = Handover.NEW;
+      if (group.equals(Handovers.MARKER)) {
+        handover = Handovers.read(reader);
+        group = reader.string();
+      }
       Route route = begin(frame, reader, to);
       if (group.isEmpty()) {
         to.distributeFromNode(route, false);
       } else {
-        to.distributeToMember(group(group), route);
+        to.distributeToMember(group(group), route, handover);
       }
       to.delivery().end();
     }

@@ -3,6 +3,7 @@ package io.relais.broker.forwarding;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.Delivery;
+import io.relais.broker.routing.Handover;
 import io.relais.broker.routing.RemoteSubscriber;
 import io.relais.cluster.peer.Bus;
 import io.relais.protocol.SubscriptionFilter;
@@ -46,6 +47,7 @@ public final class RemoteNode implements RemoteSubscriber {
 
   private volatile long applied; // the log position that the node last reported as applied
   private volatile boolean confirms;
+  private volatile boolean readsHandovers;
   // For each loop of the other node, the sequence number of the last FORWARD frame that was
   // accepted. Used only by this node's first loop.
   private final Map<Integer, Long> acceptedTurns = new HashMap<>();
@@ -86,6 +88,10 @@ public final class RemoteNode implements RemoteSubscriber {
     confirms = supported;
   }
 
+  void onReadsHandovers() {
+    readsHandovers = true;
+  }
+
   /// Whether to deliver a [Frame#FORWARD] from the remote node. If a frame is skipped, the sender
   /// gets no confirmation and resends the messages through the Raft log. A frame is skipped if it
   /// may have timed out, because it could then arrive after these resent copies. It is also skipped
@@ -114,7 +120,12 @@ public final class RemoteNode implements RemoteSubscriber {
   }
 
   @Override
-  public boolean add(Loop loop, long behind, Delivery message, @Nullable SubscriptionFilter group) {
+  public boolean add(
+      Loop loop,
+      long behind,
+      Delivery message,
+      @Nullable SubscriptionFilter group,
+      Handover handover) {
     Batch batch = batches[loop.index()];
     boolean isFirst = batch.count == 0;
     if (isFirst) {
@@ -125,6 +136,9 @@ public final class RemoteNode implements RemoteSubscriber {
       batch.payloadBytes = message.payloadBytes();
     }
     batch.count++;
+    if (group != null && readsHandovers && !handover.equals(Handover.NEW)) {
+      Handovers.write(batch.messages, handover);
+    }
     batch.messages.sized(group == null ? "" : group.text());
     message.writeForNode(batch.messages);
     if (batch.messages.length() >= BATCH_BYTES) {

@@ -54,6 +54,9 @@ public final class RemoteNodes implements Bus.Receiver {
 
     /// Called when this node has learned of all members of shared subscriptions on another node.
     void onNodeKnown();
+
+    /// Called when the members on other nodes have refused a queue entry.
+    void onRefused(RefusedEntry entry);
   }
 
   private final Store store;
@@ -72,6 +75,7 @@ public final class RemoteNodes implements Bus.Receiver {
       new ConcurrentHashMap<>(); // replaced whenever a new link to the node opens
   private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
   private final PeerMessageReceiver arrivals;
+  private final IdleMembers idleMembers;
   private final List<TurnRequests> requests; // indexed by loop
 
   /// The nodes whose subscriptions this node knows.
@@ -97,6 +101,7 @@ public final class RemoteNodes implements Bus.Receiver {
     distributors.forEach(
         distributor -> distributor.afterFlush(forwarder(distributor.loop())::flush));
     this.arrivals = new PeerMessageReceiver(distributors, forwarders, barrier, bus);
+    this.idleMembers = new IdleMembers(tree);
     this.requests =
         distributors.stream()
             .map(distributor -> new TurnRequests(distributor.loop(), barrier))
@@ -212,6 +217,8 @@ public final class RemoteNodes implements Bus.Receiver {
     }
     var follower = new Subscribed(name);
     subscribed.put(name, follower);
+    // before the members, so that the other node never sends their messages without a handover
+    bus.send(name, Frame.READS_HANDOVERS.begin().copy(), false);
     tree.follow(follower);
     bus.send(name, Frame.CONFIRMS.begin().copy(), false);
     barrier.opened(name);
@@ -268,6 +275,10 @@ public final class RemoteNodes implements Bus.Receiver {
         barrier.received(node, kind, new ByteReader(frame, 1));
       }
       case CONFIRMS -> node(node).setConfirms(true);
+      case READS_HANDOVERS -> node(node).onReadsHandovers();
+      case FIND_IDLE -> idleMembers.onRequest(node(node), reader);
+      case HAS_IDLE -> idleMembers.onResponse(node(node), reader);
+      case REFUSED_ENTRY -> groupObserver.onRefused(RefusedEntry.read(reader));
       case FORWARD -> arrivals.onForwarded(node(node), frame);
       case FORWARD_CONFIRMED ->
           arrivals.onForwardConfirmed(node(node), reader.variableInt(), reader.u8());
@@ -298,7 +309,13 @@ public final class RemoteNodes implements Bus.Receiver {
   /// Whether it is certain that no member of a shared subscription is connected to another node.
   /// May be called from any thread.
   public boolean isWithoutMembers(SubscriptionFilter group) {
-    return known.containsAll(bus.nodes()) && tree.elsewhere(group).isEmpty();
+    return knowsAllMembers() && tree.elsewhere(group).isEmpty();
+  }
+
+  /// Whether all other nodes have reported their members of shared subscriptions. May be called
+  /// from any thread.
+  public boolean knowsAllMembers() {
+    return known.containsAll(bus.nodes());
   }
 
   // ---- the barrier: call from the given loop, or otherwise from any thread. A single node runs
@@ -382,6 +399,13 @@ public final class RemoteNodes implements Bus.Receiver {
     if (to == null || !to.unconfirmed.add(entry)) {
       chooseAgain(entry);
     }
+  }
+
+  /// Asks the other nodes for an idle member that could take a message. The busy member gets each
+  /// response through [io.relais.broker.routing.Subscriber#onIdleMember].
+  public void findIdleMember(
+      SubscriptionFilter group, String busyClientId, String topic, int contentBytes) {
+    idleMembers.find(group, busyClientId, topic, contentBytes);
   }
 
   /// Returns the format that all nodes use.

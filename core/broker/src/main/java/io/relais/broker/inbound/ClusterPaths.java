@@ -1,6 +1,5 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.AckLevel;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.forwarding.AppliedMessages;
@@ -12,9 +11,10 @@ import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.RemoteSubscriber;
 import io.relais.broker.routing.Route;
+import io.relais.broker.settings.AckLevel;
 import io.relais.broker.trace.MessageTrace;
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
@@ -216,6 +216,7 @@ public final class ClusterPaths implements PublishPaths {
   public void append(
       Command.Append append,
       Lane.@Nullable Series series,
+      boolean mayBeRefused,
       Route route,
       ChosenMembers members,
       @Nullable MessageTrace trace,

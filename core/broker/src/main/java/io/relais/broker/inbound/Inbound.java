@@ -1,7 +1,5 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.AckLevel;
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.ConnectionControl;
@@ -19,7 +17,10 @@ import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Route;
 import io.relais.broker.routing.Router;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.tenant.MountedMessages;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.TracedPublish;
 import io.relais.protocol.DelayedTopic;
@@ -29,6 +30,7 @@ import io.relais.protocol.ReasonCode;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,7 @@ public final class Inbound {
   private final Distributor distributor;
   private final DeviceMemory devices;
   private final @Nullable Interception interception;
+  private final AtomicReference<Tenancy> tenancy;
   private final String clientId;
   private final boolean v5;
   private final boolean persistent;
@@ -79,7 +82,9 @@ public final class Inbound {
       PublishPaths paths,
       Distributor distributor,
       DeviceMemory devices,
-      @Nullable Interception interception) {
+      @Nullable Interception interception,
+      AtomicReference<Tenancy> tenancy) {
+    this.tenancy = tenancy;
     this.interception = interception;
     this.session = session;
     this.connection = connection;
@@ -578,7 +583,11 @@ public final class Inbound {
     if (delivery.qos() == 2) {
       acks.begin(packetId);
     }
-    submitter().delay(delivery, route, delayed, owe(delivery, route, packetId, true));
+    // The store can refuse the message, so the acknowledgement waits at every level.
+    Owed owed =
+        acks.owe(
+            delivery.qos(), packetId, AckLevel.PERSISTED, requestedLevel, true, delivery.trace());
+    submitter().delay(delivery, route, delayed, owed);
   }
 
   private Owed owe(Delivery delivery, Route route, int packetId, boolean survives) {
@@ -589,7 +598,7 @@ public final class Inbound {
 
   private StoreSubmitter submitter() {
     if (submitter == null) {
-      submitter = new StoreSubmitter(session, distributor, paths, acks, observer());
+      submitter = new StoreSubmitter(session, distributor, paths, acks, observer(), tenancy::get);
     }
     return submitter;
   }

@@ -1,11 +1,11 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.AckLevel;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
+import io.relais.broker.settings.AckLevel;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketType;
@@ -198,6 +198,20 @@ final class PublishAcks {
     long ticket = waits ? reserve() : Owed.NO_TICKET;
     long sinceNanos = waits ? loop.ackSinceNanos() : 0;
     return new Owed(qos, packetId, ticket, requestedLevel, survives, sinceNanos, trace);
+  }
+
+  /// Makes an acknowledgement wait for the store even at the `received` level, because its message
+  /// may be refused.
+  Owed awaitingStore(Owed owed) {
+    return owed.isAhead()
+        ? owe(
+            owed.qos(),
+            owed.packetId(),
+            AckLevel.PERSISTED,
+            owed.requestedLevel(),
+            owed.survives(),
+            owed.trace())
+        : owed;
   }
 
   /// Acknowledges before the store responds.

@@ -1,11 +1,11 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.AckLevel;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Route;
+import io.relais.broker.settings.AckLevel;
 import io.relais.broker.trace.MessageTrace;
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import java.util.function.Consumer;
@@ -65,10 +65,12 @@ public interface PublishPaths {
   /// Submits the message being published to the store or to other nodes, and ensures that connected
   /// subscribers get it.
   ///
+  /// @param mayBeRefused whether the store or the message's tenant is near a limit
   /// @param onOutcome receives the result once the store or the other nodes have responded
   void append(
       Command.Append append,
       Lane.@Nullable Series series,
+      boolean mayBeRefused,
       Route route,
       ChosenMembers members,
       @Nullable MessageTrace trace,

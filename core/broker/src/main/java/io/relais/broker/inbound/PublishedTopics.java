@@ -1,6 +1,5 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.limit.MessageLimits;
 import io.relais.broker.rewrite.LiveRewrites;
@@ -8,6 +7,7 @@ import io.relais.broker.rewrite.Rewriter;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.broker.routing.Route;
 import io.relais.broker.routing.RouteCache;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the topic and its subscribers (`Route`) for each message that a client publishes. It
 /// resolves topic aliases and applies rewrite rules.
 ///
-/// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. They count
-/// against the client's [ClientMemory], as does the cache of rewritten topics.
+/// Owner: the session's loop. Limits: [LimitsConfiguration#topicAlias] aliases. They count against
+/// the client's [ClientMemory], as does the cache of rewritten topics.
 public final class PublishedTopics {
   private static final int ALIAS_BYTES = 24;
 

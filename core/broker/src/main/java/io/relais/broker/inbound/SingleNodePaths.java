@@ -1,13 +1,13 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.AckLevel;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Route;
+import io.relais.broker.settings.AckLevel;
 import io.relais.broker.trace.MessageTrace;
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import java.util.function.Consumer;
@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether a publisher's messages reach subscribers directly or through the store, on a
 /// node without a cluster. Connected subscribers get a message immediately, even if it also goes to
-/// the store. Only a QoS 2 message waits for the store, which detects duplicates. Such a message is
-/// then delivered in the store's order, see [AppliedMessages].
+/// the store. Two kinds of messages wait for the store, and are then delivered in its order (see
+/// [AppliedMessages]): a QoS 2 message, because the store detects duplicates, and a message that an
+/// MQTT 3 client would resend without end if the store refused it.
 ///
 /// Owner: the publisher's loop.
 public final class SingleNodePaths implements PublishPaths {
@@ -24,6 +25,7 @@ public final class SingleNodePaths implements PublishPaths {
   private final AppliedMessages applied;
   private final AckLevel storedLevel;
   private final int[] inTransit = new int[3]; // messages in flight to the store, indexed by QoS
+  private int undeliveredQos1; // those with QoS 1 that subscribers get after the store
   private Runnable writeObserver = () -> {};
 
   public SingleNodePaths(Distributor distributor, AppliedMessages applied, AckLevel storedLevel) {
@@ -55,6 +57,9 @@ public final class SingleNodePaths implements PublishPaths {
     if (inTransit[2] > 0) {
       return message.qos() < 2 && route.hasListeners();
     }
+    if (undeliveredQos1 > 0) {
+      return message.qos() == 0 && route.hasListeners();
+    }
     // Only persistent sessions get QoS 1 messages from the store, so only they could receive a QoS
     // 0 message before an earlier QoS 1 message. This cannot happen if the QoS 0 message goes
     // through the store too, because the store keeps the order.
@@ -83,26 +88,36 @@ public final class SingleNodePaths implements PublishPaths {
   @Override
   public boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete) {
     // If earlier messages wait for the store, later ones must not overtake them.
-    return mustStore || inTransit[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0);
+    return mustStore
+        || inTransit[qos] > 0 && (mustFollowUndelivered(qos) || route.durableQosMax() >= 0);
+  }
+
+  private boolean mustFollowUndelivered(int qos) {
+    return qos == 2 || qos == 1 && undeliveredQos1 > 0;
   }
 
   @Override
   public void append(
       Command.Append append,
       Lane.@Nullable Series series,
+      boolean mayBeRefused,
       Route route,
       ChosenMembers members,
       @Nullable MessageTrace trace,
       Consumer<Outcome> onOutcome) {
     int qos = append.message().qos();
+    boolean deliversLater = mustFollowUndelivered(qos) || mayBeRefused && series != null;
+    int undelivered = deliversLater && qos == 1 ? 1 : 0;
     inTransit[qos]++;
+    undeliveredQos1 += undelivered;
     Consumer<Outcome> stored =
         outcome -> {
           inTransit[qos]--;
+          undeliveredQos1 -= undelivered;
           onOutcome.accept(outcome);
           writeObserver.run();
         };
-    if (qos == 2) {
+    if (deliversLater) {
       applied.appendAndDeliver(
           distributor.loop(),
           append,

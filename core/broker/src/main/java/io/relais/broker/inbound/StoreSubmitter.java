@@ -1,6 +1,5 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.AckLevel;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.inbound.PublishAcks.Owed;
@@ -9,8 +8,10 @@ import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Route;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
@@ -20,6 +21,7 @@ import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Submits a publisher's messages to the store, and acknowledges or refuses each message according
@@ -37,6 +39,7 @@ final class StoreSubmitter {
   private final PublishPaths paths;
   private final PublishAcks acks;
   private final PublishObserver observer;
+  private final Supplier<Tenancy> tenancy;
 
   private Lane.@Nullable Series series;
 
@@ -45,7 +48,9 @@ final class StoreSubmitter {
       Distributor distributor,
       PublishPaths paths,
       PublishAcks acks,
-      PublishObserver observer) {
+      PublishObserver observer,
+      Supplier<Tenancy> tenancy) {
+    this.tenancy = tenancy;
     this.session = session;
     this.loop = session.loop();
     this.distributor = distributor;
@@ -61,11 +66,18 @@ final class StoreSubmitter {
   /// 2, and in a cluster, the other subscribers also get it only after it is stored.
   ///
   /// @param unmatched whether it is certain that the message has no subscribers
-  void store(Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed owed) {
+  void store(Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed asked) {
     Message message = delivery.message();
-    if (refuseIfTenantIsFull(message, route, owed)) {
+    if (refuseIfTenantIsFull(message, route, asked)) {
       return;
     }
+    Tenant visited = session.tenant() == null ? tenancy.get().ofTopic(message.topic()) : null;
+    if (visited != null && route.isDurable(message.qos())) {
+      visited.makeRoom(message.bytes(), loop.lane());
+    }
+    boolean mayBeRefused =
+        loop.lane().isNearLimit() || visited != null && visited.settings().storedBytes() > 0;
+    Owed owed = mayBeRefused ? acks.awaitingStore(asked) : asked;
 
     var append =
         new Command.Append(
@@ -74,7 +86,8 @@ final class StoreSubmitter {
             session.epoch(),
             trackedId(owed),
             members.served(loop.node()),
-            route.arrivalMillis());
+            route.arrivalMillis(),
+            owed.isAhead());
     Consumer<Outcome> stored =
         outcome -> {
           if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
@@ -82,7 +95,7 @@ final class StoreSubmitter {
           }
           onStored(outcome, message, unmatched, owed);
         };
-    paths.append(append, series(owed), route, members, owed.trace(), stored);
+    paths.append(append, series(owed), mayBeRefused, route, members, owed.trace(), stored);
     observer.onSubmitted(route, owed.trace());
     if (owed.isAhead()) {
       acks.acknowledgeAhead(owed, acks.successReason(unmatched));
@@ -102,12 +115,9 @@ final class StoreSubmitter {
         .submit(
             new Command.Delay(message, atMillis, clientId, session.epoch(), trackedId(owed)),
             outcome -> onStored(outcome, message, false, owed));
-    if (owed.isAhead()) {
-      acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
-    }
   }
 
-  /// Enforces the tenant's storage quota, which the store does not check.
+  /// Enforces the storage quota of the publisher's tenant. The store checks other publishers.
   private boolean refuseIfTenantIsFull(Message message, Route route, Owed owed) {
     Tenant tenant = session.tenant();
     if (tenant == null || !owed.survives()) {
@@ -121,11 +131,8 @@ final class StoreSubmitter {
     if (full == null) {
       return false;
     }
-    if (owed.isAhead()) {
-      acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
-    }
     var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full);
-    answer(refused, message, false, owed);
+    answer(refused, message, false, acks.awaitingStore(owed));
     return true;
   }
 
@@ -140,10 +147,9 @@ final class StoreSubmitter {
   }
 
   /// Returns the publisher's `Lane.Series` for an MQTT 3.x message whose acknowledgement waits for
-  /// the store, and null otherwise. If the store refuses one message of a series because the disk
-  /// is full, it refuses all later ones too. This keeps the order, because a 3.x client learns of a
-  /// refusal only by losing its connection, and then resends the refused message and all later
-  /// messages.
+  /// the store, and null otherwise. If the store refuses one message of a series, it refuses all
+  /// later ones too. This keeps the order, because a 3.x client learns of a refusal only by losing
+  /// its connection, and then resends the refused message and all later messages.
   private Lane.@Nullable Series series(Owed owed) {
     if (v5 || owed.qos() == 0 || owed.isAhead()) {
       return null;
@@ -201,13 +207,20 @@ final class StoreSubmitter {
       return; // the connection is about to close; do not acknowledge an unstored message
     }
     loop.counters().increment(Counter.PUBLISH_REFUSED);
+    if (owed.qos() > 0) {
+      loop.counters().increment(Counter.STORE_REFUSED_PUBLISHES);
+    }
     loop.dropped(refused.cause(), null, message, owed.qos());
     observer.onRefused(message.topic(), refused.reason(), refused.why());
     if (owed.qos() > 0 && !v5) {
       acks.closeRefused(owed, refused.reason(), refused.why());
     } else if (owed.qos() > 0) {
-      Properties properties =
-          Properties.builder().add(Property.REASON_STRING, refused.why()).build();
+      // The queue may belong to another user or tenant, so only operators learn its name.
+      String reason =
+          refused.cause() == DropReason.QUEUE_FULL || refused.cause() == DropReason.NO_ROOM
+              ? "A matching queue is full"
+              : refused.why();
+      Properties properties = Properties.builder().add(Property.REASON_STRING, reason).build();
       acks.complete(owed, refused.reason(), properties);
     }
   }

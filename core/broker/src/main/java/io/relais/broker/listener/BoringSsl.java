@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.relais.broker.settings.ClientCertificate;
 import io.relais.formats.tls.CipherSuites;
 import io.relais.formats.tls.Identity;
 import io.relais.formats.tls.Trust;
@@ -45,7 +46,7 @@ final class BoringSsl {
   private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 
   /// The session ID context for all nodes. A ticket is valid only in a context with the same ID,
-  /// and Netty would give each context its own ID. Nodes up to version 1.2 use this value.
+  /// and Netty would give each context its own ID.
   private static final byte[] SHARED_CONTEXT_ID = "netty".getBytes(StandardCharsets.US_ASCII);
 
   /// The TLS 1.3 cipher suites, which BoringSSL always offers.

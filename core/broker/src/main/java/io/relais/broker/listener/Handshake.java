@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.util.concurrent.Future;
 import io.relais.broker.access.HeldMemory;
+import io.relais.broker.settings.Transport;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
@@ -102,7 +103,7 @@ final class Handshake implements HeldMemory.Holder {
   }
 
   void begin() {
-    if (!settings().transport().isSecure() && !hold(settings().transport().strangerBytes())) {
+    if (!settings().transport().isSecure() && !hold(settings().strangerBytes())) {
       return;
     }
     if (!settings().proxyProtocol()) {
@@ -121,7 +122,7 @@ final class Handshake implements HeldMemory.Holder {
     forwarded = true;
     address = client.address();
     secure = client.secure();
-    if (hold(settings().transport().strangerBytes())) {
+    if (hold(settings().strangerBytes())) {
       secured(null);
     }
   }
@@ -172,7 +173,7 @@ final class Handshake implements HeldMemory.Holder {
     }
     deadline = startDeadline(settings().handshakeTimeout(), TlsCauses.SLOW);
     memory.restartTimeout(this);
-    return hold(settings().transport().strangerBytes());
+    return hold(settings().strangerBytes());
   }
 
   void onServerHello() {

@@ -15,6 +15,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.NetUtil;
 import io.relais.broker.access.HeldMemory;
 import io.relais.broker.access.Workers;
+import io.relais.broker.settings.Transport;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Ports;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.relais.broker.listener;
 
+import io.relais.broker.settings.Transport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -121,134 +122,6 @@ public record ListenerSettings(
     valid(name, allowedOrigins, OriginRule::of);
   }
 
-  /// Creates settings without pre-shared keys.
-  public ListenerSettings(
-      String name,
-      Transport transport,
-      String bind,
-      boolean allowAnonymous,
-      boolean allowLocalAnonymous,
-      String path,
-      int maximumConnections,
-      int connectionsPerSecond,
-      int maximumPacketBytes,
-      Duration connectTimeout,
-      boolean proxyProtocol,
-      List<String> trustedProxies,
-      List<String> allowedOrigins,
-      @Nullable TlsSettings tls,
-      boolean anyPath,
-      Reach reach,
-      Duration handshakeTimeout,
-      ProxyTls proxyTls,
-      int tlsRecordBytes,
-      boolean hasOwnPayloadLimit) {
-    this(
-        name,
-        transport,
-        bind,
-        allowAnonymous,
-        allowLocalAnonymous,
-        path,
-        maximumConnections,
-        connectionsPerSecond,
-        maximumPacketBytes,
-        connectTimeout,
-        proxyProtocol,
-        trustedProxies,
-        allowedOrigins,
-        tls,
-        anyPath,
-        reach,
-        handshakeTimeout,
-        proxyTls,
-        tlsRecordBytes,
-        hasOwnPayloadLimit,
-        null);
-  }
-
-  /// The constructor of release 1.1.0, kept for compatibility.
-  public ListenerSettings(
-      String name,
-      Transport transport,
-      String bind,
-      boolean allowAnonymous,
-      boolean allowLocalAnonymous,
-      String path,
-      int maximumConnections,
-      int connectionsPerSecond,
-      int maximumPacketBytes,
-      Duration connectTimeout,
-      boolean proxyProtocol,
-      List<String> trustedProxies,
-      List<String> allowedOrigins,
-      @Nullable TlsSettings tls,
-      boolean anyPath,
-      Reach reach,
-      Duration handshakeTimeout,
-      ProxyTls proxyTls) {
-    this(
-        name,
-        transport,
-        bind,
-        allowAnonymous,
-        allowLocalAnonymous,
-        path,
-        maximumConnections,
-        connectionsPerSecond,
-        maximumPacketBytes,
-        connectTimeout,
-        proxyProtocol,
-        trustedProxies,
-        allowedOrigins,
-        tls,
-        anyPath,
-        reach,
-        handshakeTimeout,
-        proxyTls,
-        TlsRecords.BYTES_DEFAULT,
-        false);
-  }
-
-  /// The constructor of release 1.0.0, kept for compatibility.
-  public ListenerSettings(
-      String name,
-      Transport transport,
-      String bind,
-      boolean allowAnonymous,
-      boolean allowLocalAnonymous,
-      String path,
-      int maximumConnections,
-      int connectionsPerSecond,
-      int maximumPacketBytes,
-      Duration connectTimeout,
-      boolean proxyProtocol,
-      List<String> trustedProxies,
-      List<String> allowedOrigins,
-      @Nullable TlsSettings tls,
-      boolean anyPath,
-      Reach reach) {
-    this(
-        name,
-        transport,
-        bind,
-        allowAnonymous,
-        allowLocalAnonymous,
-        path,
-        maximumConnections,
-        connectionsPerSecond,
-        maximumPacketBytes,
-        connectTimeout,
-        proxyProtocol,
-        trustedProxies,
-        allowedOrigins,
-        tls,
-        anyPath,
-        reach,
-        connectTimeout,
-        ProxyTls.OPTIONAL);
-  }
-
   /// Creates settings that accept WebSocket on only one path, and accept clients on all network
   /// interfaces.
   public ListenerSettings(
@@ -282,41 +155,12 @@ public record ListenerSettings(
         allowedOrigins,
         tls,
         false,
-        Reach.ANY);
-  }
-
-  /// The constructor of release 5b12257, kept for compatibility.
-  public ListenerSettings(
-      String name,
-      Transport transport,
-      String bind,
-      boolean allowAnonymous,
-      String path,
-      int maximumConnections,
-      int connectionsPerSecond,
-      int maximumPacketBytes,
-      Duration connectTimeout,
-      boolean proxyProtocol,
-      List<String> trustedProxies,
-      List<String> allowedOrigins,
-      @Nullable TlsSettings tls) {
-    this(
-        name,
-        transport,
-        bind,
-        allowAnonymous,
-        false,
-        path,
-        maximumConnections,
-        connectionsPerSecond,
-        maximumPacketBytes,
+        Reach.ANY,
         connectTimeout,
-        proxyProtocol,
-        trustedProxies,
-        allowedOrigins,
-        tls,
+        ProxyTls.OPTIONAL,
+        TlsRecords.BYTES_DEFAULT,
         false,
-        Reach.ANY);
+        null);
   }
 
   public static ListenerSettings ofBridges(int maximumPacketBytes) {
@@ -336,7 +180,12 @@ public record ListenerSettings(
         List.of(),
         null,
         false,
-        Reach.ipv4(null));
+        Reach.ipv4(null),
+        Duration.ofSeconds(30),
+        ProxyTls.OPTIONAL,
+        TlsRecords.BYTES_DEFAULT,
+        false,
+        null);
   }
 
   /// Whether an open listener can change between these settings and `before` without a new socket.
@@ -378,5 +227,16 @@ public record ListenerSettings(
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("listener " + name + ": " + e.getMessage(), e);
     }
+  }
+
+  /// Estimates the memory that a connection needs before login: the TLS engine with an incomplete
+  /// record, and the head of an HTTP request.
+  public int strangerBytes() {
+    return strangerBytes(transport);
+  }
+
+  static int strangerBytes(Transport transport) {
+    return (transport.isSecure() ? 48 * 1024 : 0)
+        + (transport.isWebSocket() ? RequestHead.BYTES_MAX : 0);
   }
 }

@@ -1,6 +1,7 @@
 package io.relais.broker.listener;
 
 import io.relais.broker.access.Loopback;
+import io.relais.broker.settings.ClientCertificate;
 import java.net.InetSocketAddress;
 
 /// A browser whose MQTT connection is relayed through the dashboard's port.

@@ -1,6 +1,7 @@
 package io.relais.broker.listener;
 
 import io.netty.handler.ssl.SslContext;
+import io.relais.broker.settings.ClientCertificate;
 import io.relais.formats.tls.CipherSuites;
 import io.relais.formats.tls.Identity;
 import io.relais.formats.tls.Pem;

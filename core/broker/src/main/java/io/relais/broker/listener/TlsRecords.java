@@ -1,5 +1,7 @@
 package io.relais.broker.listener;
 
+import io.relais.protocol.PacketDecoder;
+
 /// Decides which MQTT packets share a TLS record. Mosquitto writes one record for each packet, and
 /// clients have come to depend on two effects of that:
 ///
@@ -42,10 +44,10 @@ public final class TlsRecords {
   /// @param end the end of the write. The last packet may lack its payload, which follows in a
   ///   separate buffer
   int endOfRecord(byte[] packets, int from, int end) {
-    int at = endOfPacket(packets, from);
+    int at = from + PacketDecoder.frameLengthTrusted(packets, from);
     int room = contentBytesMax - (at - from) - framingBytes;
     while (at < end) {
-      int next = endOfPacket(packets, at);
+      int next = at + PacketDecoder.frameLengthTrusted(packets, at);
       room -= next - at + framingBytes;
       if (room < 0 || next >= end) {
         return at;
@@ -53,17 +55,5 @@ public final class TlsRecords {
       at = next;
     }
     return end;
-  }
-
-  private static int endOfPacket(byte[] packets, int from) {
-    int remaining = 0;
-    int at = from + 1;
-    for (int shift = 0; ; shift += 7) {
-      byte digit = packets[at++];
-      remaining |= (digit & 0x7F) << shift;
-      if (digit >= 0) {
-        return at + remaining;
-      }
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.relais.broker.listener;
 
 import io.relais.broker.access.CertificateName;
+import io.relais.broker.settings.ClientCertificate;
 import java.nio.file.Path;
 import java.util.List;
 import javax.net.ssl.SSLContext;

@@ -44,7 +44,7 @@ public final class HugePackets {
   public long bytesMax(int heldBytes, int storedCopies) {
     // In a cluster, assume that the budget for waiting messages is full. Every node must handle
     // this message, and another node may have less free memory than this one.
-    long waiting = isClustered ? budgets.messages.bytesMax() : budgets.messages.usedBytes();
+    long waiting = isClustered ? budgets.messagesBytesMax : budgets.messages.usedBytes();
     long free = heapBytes / 8 * 7 - waiting - usedBytes.getAsLong() + heldBytes;
     int copies = (isClustered ? CLUSTER_COPIES : COPIES) + 2 * (storedCopies - 1);
     return Math.max(BYTES_MIN, free / copies);

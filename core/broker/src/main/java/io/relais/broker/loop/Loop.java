@@ -3,15 +3,15 @@ package io.relais.broker.loop;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.EventLoop;
-import io.relais.broker.MessageCopier;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.Drops;
+import io.relais.broker.tenant.MessageCopier;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.view.ControlCharacterUse;
-import io.relais.cluster.Lane;
-import io.relais.cluster.TimeCounts;
+import io.relais.cluster.ordering.Lane;
+import io.relais.cluster.state.TimeCounts;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;

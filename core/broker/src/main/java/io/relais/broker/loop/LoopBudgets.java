@@ -45,8 +45,8 @@ public final class LoopBudgets {
     strangers.makeRoomForOtherLoops();
     unfinished.makeRoomForOtherLoops();
     directMemory.onTick(nowMillis);
-    messages.onTick(nowMillis);
     shares.forEach(Share::returnUnused);
+    messages.onTick(nowMillis);
   }
 
   public NodeBudgets ofNode() {

@@ -254,6 +254,9 @@ public final class MessageMemory {
   }
 
   void onTick(long nowMillis) {
+    if (isFull() && !backlogs.isEmpty()) {
+      eviction.start(); // the budget may have shrunk
+    }
     if (!waiters.isEmpty()) {
       resumeWaiters();
     }

@@ -1,6 +1,8 @@
 package io.relais.broker.loop;
 
+import io.relais.broker.access.TotalBudget;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /// A memory budget, in bytes, that all loops of a node share. Each loop borrows whole blocks for
 /// its [Share], so that charging a message rarely writes to memory that other threads read.
@@ -13,13 +15,21 @@ public final class SharedBudget {
   private static final long BLOCK_BYTES_MAX = 64 * 1024;
   private static final int BLOCKS_MIN = 1024;
 
-  private final long bytesMax;
+  private final LongSupplier limit;
   private final long blockBytes;
   private final AtomicLong borrowed = new AtomicLong();
+  // the limit when a loop last borrowed or returned bytes
+  private volatile long bytesMax;
 
   SharedBudget(long bytesMax) {
-    this.bytesMax = bytesMax;
-    this.blockBytes = Math.min(BLOCK_BYTES_MAX, bytesMax / BLOCKS_MIN);
+    this(TotalBudget.unlimited(), bytesMax, bytesMax);
+  }
+
+  /// Creates a budget that shrinks from `max` to `min` as the other budgets of the total fill up.
+  SharedBudget(TotalBudget total, long min, long max) {
+    this.limit = total.add(min, max, borrowed::get);
+    this.bytesMax = max;
+    this.blockBytes = Math.min(BLOCK_BYTES_MAX, max / BLOCKS_MIN);
   }
 
   /// Returns the number of bytes that all loops have borrowed from this budget. Loops borrow whole
@@ -28,8 +38,11 @@ public final class SharedBudget {
     return Math.max(0, borrowed.get());
   }
 
-  long bytesMax() {
-    return bytesMax;
+  private void updateLimit() {
+    long current = limit.getAsLong();
+    if (current != bytesMax) {
+      bytesMax = current;
+    }
   }
 
   Share newShare() {
@@ -78,16 +91,15 @@ public final class SharedBudget {
     }
 
     /// Returns the unused bytes to the shared budget. Called regularly, so that an idle loop holds
-    /// no blocks.
+    /// no blocks, and the limit follows the other budgets.
     void returnUnused() {
-      if (unused != 0) {
-        keepUnused(0);
-      }
+      keepUnused(0);
     }
 
     private void keepUnused(long bytes) {
       borrowed.addAndGet(bytes - unused);
       unused = bytes;
+      updateLimit();
     }
   }
 }

@@ -28,17 +28,6 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     return member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE;
   }
 
-  /// Handles a queue entry that cannot be sent to its assigned subscriber, although that
-  /// subscriber's session continues. An entry of a `$queue` subscription is returned to its queue.
-  /// An entry of an ordinary shared subscription is deleted. Called on the subscriber's loop.
-  void onNotSent() {
-    if (isNamed()) {
-      GroupMember.of(member).returnLater(this);
-    } else {
-      ticket().acknowledge();
-    }
-  }
-
   /// Returns entries to the queue of their shared subscription all at once, so that they keep their
   /// order. All entries must come from the same queue and be assigned to the same subscriber.
   /// Called on the loop of that subscriber, whose session continues.

@@ -1,10 +1,10 @@
 package io.relais.broker.outbound;
 
-import io.relais.broker.BrokerSettings;
-import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.MessageMemory;
 import io.relais.broker.routing.Subscription;
+import io.relais.broker.settings.BrokerSettings;
+import io.relais.broker.settings.QueueFull;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Messages that wait in memory because the client's in-flight window or socket is full. A
@@ -25,8 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// yet, because these messages are in no queue.
 ///
 /// Owner: the session's loop. Limits: the message and byte limits in [BrokerSettings], and the
-/// node's [MessageMemory]. If there is no room, the oldest QoS 0 messages are dropped, and then the
-/// oldest others. Messages from the store are spared, because their sources limit them.
+/// node's [MessageMemory]. If there is no room, the oldest QoS 0 messages are dropped. Then the
+/// newest others are dropped, which leaves no gap and ends the session (see [Overflow]). With
+/// `queue-full: drop-oldest`, the oldest are dropped instead, and the session continues. Messages
+/// from the store are spared, because their sources limit them.
 final class Backlog implements MessageMemory.Backlog {
   private static final long ENTRY_BYTES = 48;
 
@@ -42,7 +45,8 @@ final class Backlog implements MessageMemory.Backlog {
   /// @param sinceMillis when the message started to wait, on the store's clock
   /// @param behind the end of the waiting QoS 1 and 2 messages when this message arrived
   /// @param position see [Turns.Line]
-  /// @param isSpared whether the message was safe in the store before its source added it
+  /// @param isSpared whether the message was safe in the store before its source added it, or had
+  ///   already been accepted for another member of its shared subscription
   record Waiting(
       Message message,
       int qos,
@@ -67,6 +71,7 @@ final class Backlog implements MessageMemory.Backlog {
     }
   }
 
+  private final Outbound outbound;
   private final BrokerSettings settings;
   private final MessageMemory memory;
   private final Loop loop;
@@ -75,15 +80,18 @@ final class Backlog implements MessageMemory.Backlog {
   private ArrayDeque<Waiting> qos1And2Queue = new ArrayDeque<>(0);
   private Map<Long, Waiting> unacknowledged = NONE_KEPT; // keyed by sequence
   private long bytes;
+  private int sparedMessages;
+  private long sparedBytes;
   private long qos0EndPosition;
   private long endPosition;
   private boolean isRegistered;
 
-  Backlog(SessionStatus session, BrokerSettings settings, MessageMemory memory) {
+  Backlog(Outbound outbound, BrokerSettings settings, MessageMemory memory) {
+    this.outbound = outbound;
     this.settings = settings;
     this.memory = memory;
-    this.loop = session.loop();
-    this.clientId = session.clientId();
+    this.loop = outbound.session().loop();
+    this.clientId = outbound.clientId();
   }
 
   int size() {
@@ -115,23 +123,25 @@ final class Backlog implements MessageMemory.Backlog {
     return qos == 0 ? qos0Queue : qos1And2Queue;
   }
 
+  /// Whether the operator has asked to drop old QoS 1 and 2 messages from a full backlog.
+  boolean dropsOldest() {
+    return settings.limits().queueFull() == QueueFull.DROP_OLDEST;
+  }
+
   /// @param extraSlots how many messages may wait in excess of the limit
-  /// @return false if the message was dropped, because there is no room for it
-  boolean add(Waiting waiting, int extraSlots) {
-    while (!waiting.isSpared
-        && (size() - extraSlots >= settings.limits().queueMessages() || !hasBytesFor(waiting))) {
+  /// @return the limit that leaves no room for the message, or null if the message was added
+  Overflow.@Nullable Limit add(Waiting waiting, int extraSlots) {
+    while (!waiting.isSpared && !hasRoomFor(waiting, extraSlots)) {
       if (waiting.bytes() > settings.limits().queueBytes()
-          || !(dropOldest(0) || (waiting.qos > 0 && dropOldest(1)))) {
-        countDrop(waiting, DropReason.QUEUE_FULL);
-        return false;
+          || !(dropOldest(0) || (waiting.qos > 0 && dropsOldest() && dropOldest(1)))) {
+        return Overflow.Limit.SESSION;
       }
     }
     Waiting held = hold(waiting);
     while (!memory.makeRoomFor(held.message)) {
       if (held.qos == 0 || !dropOldest(0)) {
         release(held);
-        countDrop(waiting, DropReason.QUEUE_FULL);
-        return false;
+        return Overflow.Limit.NODE;
       }
     }
     of(held.qos).add(held);
@@ -140,7 +150,18 @@ final class Backlog implements MessageMemory.Backlog {
     } else {
       qos0EndPosition++;
     }
-    return true;
+    return null;
+  }
+
+  private boolean hasRoomFor(Waiting waiting, int extraSlots) {
+    int messagesMax = settings.limits().queueMessages();
+    if (size() - extraSlots < messagesMax && hasBytesFor(waiting)) {
+      return true;
+    }
+    // Spared messages must not end the session of a client that keeps up with its other messages.
+    return !dropsOldest()
+        && size() - extraSlots - sparedMessages < messagesMax
+        && bytes - sparedBytes + waiting.bytes() <= settings.limits().queueBytes();
   }
 
   /// @return false if no message with this QoS is waiting, or all are spared
@@ -167,9 +188,8 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   /// Frees memory until at most `bytesMax` bytes remain. Drops the copies kept for redelivery
-  /// first, then QoS 0 messages, then QoS 1 and 2 messages, and spared messages last. A message
-  /// from the queue of a shared subscription is not dropped but returned to that queue. Any such
-  /// messages directly behind it are returned too, so that they keep their order.
+  /// first, and then QoS 0 messages. Next, it returns all messages that came from the queues of
+  /// shared subscriptions, so that they keep their order. QoS 1 and 2 messages are dropped last.
   @Override
   public void cutTo(long bytesMax) {
     for (Iterator<Waiting> copies = unacknowledged.values().iterator();
@@ -177,24 +197,44 @@ final class Backlog implements MessageMemory.Backlog {
       release(copies.next());
       copies.remove();
     }
+    boolean hasQos0 = true;
+    while (bytes > bytesMax && hasQos0) {
+      hasQos0 = dropOldest(0);
+    }
+    if (bytes > bytesMax && sparedMessages > 0) {
+      for (Waiting job : removeAll(waiting -> outbound.groupMember().hasQueueFor(waiting))) {
+        outbound.groupMember().returnToQueue(job);
+      }
+    }
     while (bytes > bytesMax) {
-      if (!dropOldest(0) && !returnAssigned(0) && !returnAssigned(1) && !dropOldest(1)) {
+      if (dropsOldest() && dropOldest(1)) {
+        continue;
+      }
+      if (dropsOldest() || !isEmpty(0)) {
         countOverflow(remove(isEmpty(0) ? 1 : 0));
+      } else {
+        Waiting newest = qos1And2Queue.removeLast();
+        release(newest);
+        outbound.onOverflow(Overflow.Limit.NODE);
+        countOverflow(newest);
       }
     }
   }
 
-  /// Returns messages from the head of the backlog to the shared subscription queues that they came
-  /// from.
-  ///
-  /// @return false if the oldest message is not from such a queue
-  private boolean returnAssigned(int qos) {
-    int before = size();
-    for (Waiting next; (next = oldest(qos)) != null && next.given != null; ) {
-      remove(qos);
-      GroupMember.of(next.given.member()).returnLater(next.given);
+  /// Returns the waiting QoS 1 and 2 messages, oldest first.
+  Collection<Waiting> qos1And2() {
+    return Collections.unmodifiableCollection(qos1And2Queue);
+  }
+
+  /// Removes and returns the matching QoS 1 and 2 messages, oldest first.
+  List<Waiting> removeAll(Predicate<Waiting> matches) {
+    List<Waiting> removed = new ArrayList<>();
+    for (int left = qos1And2Queue.size(); left > 0; left--) {
+      Waiting next = qos1And2Queue.remove();
+      (matches.test(next) ? removed : qos1And2Queue).add(next);
     }
-    return size() < before;
+    removed.forEach(this::release);
+    return removed;
   }
 
   /// Replaces the collections to free their memory, because an `ArrayDeque` never shrinks.
@@ -207,10 +247,7 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   private void countDrop(Waiting waiting, DropReason reason) {
-    // a message of a `$queue` subscription returns to its queue, so it does not count as dropped
-    if (waiting.given == null || !waiting.given.isNamed()) {
-      loop.dropped(reason, clientId, waiting.message, waiting.qos);
-    }
+    loop.dropped(reason, clientId, waiting.message, waiting.qos);
   }
 
   private boolean hasBytesFor(Waiting waiting) {
@@ -223,11 +260,19 @@ final class Backlog implements MessageMemory.Backlog {
       memory.register(this);
     }
     bytes += waiting.bytes();
+    if (waiting.isSpared) {
+      sparedMessages++;
+      sparedBytes += waiting.bytes();
+    }
     return waiting.with(memory.hold(waiting.message, ENTRY_BYTES));
   }
 
   private void release(Waiting held) {
     bytes -= held.bytes();
+    if (held.isSpared) {
+      sparedMessages--;
+      sparedBytes -= held.bytes();
+    }
     memory.release(held.message, ENTRY_BYTES);
   }
 

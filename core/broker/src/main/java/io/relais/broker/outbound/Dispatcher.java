@@ -1,6 +1,7 @@
 package io.relais.broker.outbound;
 
 import io.relais.broker.client.SessionStatus;
+import io.relais.broker.forwarding.RefusedEntry;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
@@ -46,8 +47,11 @@ import org.jspecify.annotations.Nullable;
 /// member acknowledges it. With QoS 0 and 2, the entry is removed before it is sent, so nobody can
 /// receive it twice.
 ///
+/// An entry goes only to a member that may read it and whose Maximum Packet Size allows it. If no
+/// member on this node does, the entry stays in the queue, unless [RefusedEntries] drops it.
+///
 /// A `$queue` subscription gives stronger protection against loss. It treats QoS 2 entries for
-/// non-persistent sessions like QoS 1 entries, and keeps entries that no connected member accepts.
+/// non-persistent sessions like QoS 1 entries, and always keeps entries that no member accepts.
 ///
 /// In a cluster, each node has a dispatcher for its own members, and the store decides which node
 /// gets an entry. For that reason, a command moves a QoS 1 entry into the member's session even if
@@ -93,6 +97,7 @@ final class Dispatcher {
   }
 
   private final SubscriptionTree tree;
+  private final RefusedEntries refused;
   private final RemoteNodes remote;
   private final Loop loop;
   private final SubscriptionFilter filter;
@@ -165,12 +170,14 @@ final class Dispatcher {
   /// @param queue the ID of the queue
   Dispatcher(
       SubscriptionTree tree,
+      RefusedEntries refused,
       RemoteNodes remote,
       Loop loop,
       boolean clustered,
       SubscriptionFilter filter,
       long queue) {
     this.tree = tree;
+    this.refused = refused;
     this.remote = remote;
     this.loop = loop;
     this.filter = filter;
@@ -212,6 +219,10 @@ final class Dispatcher {
           }
           deniedFrom = NONE;
         });
+  }
+
+  void onRefusedElsewhere(RefusedEntry entry) {
+    post(() -> refused.onRefusedElsewhere(loop, entry));
   }
 
   /// See [io.relais.storage.Effects#putBack].
@@ -466,12 +477,13 @@ final class Dispatcher {
         Subscription[] all = group.members();
         int scarceBytes = scarceBytes(message.payload().length);
         Subscription[] eligible = named ? accepting(all, message) : all;
-        Subscription member =
-            group.choose(
-                eligible,
-                message.publisher(),
-                message.topic(),
-                remembering(skipped, canTake(scarceBytes)));
+        Subscription member = choose(group, eligible, message, skipped, scarceBytes);
+        if (!named && (member == null || !accepts(member, message))) {
+          // Checking only the chosen member keeps the usual case independent of the group's size.
+          eligible = accepting(all, message);
+          member =
+              eligible == all ? member : choose(group, eligible, message, skipped, scarceBytes);
+        }
         if (member != null) {
           awaitingTurn.remove(GroupMember.of(member));
         } else if (scarceBytes == 0) {
@@ -479,8 +491,11 @@ final class Dispatcher {
         }
         if (member != null) {
           give(member, entry);
-        } else if (named && eligible.length == 0) {
+        } else if (eligible.length == 0) {
           deniedFrom = Math.min(deniedFrom, entry.sequence()); // the entry stays in the store
+          if (!named) {
+            refused.onRefused(loop, filter, queue, entry, all);
+          }
         } else if (scarceBytes > 0) {
           loop.budgets().messages().onRoomWanted(loop.nowMillis());
           // there is no memory to send this large entry, and later, smaller entries must not
@@ -509,12 +524,24 @@ final class Dispatcher {
     scheduleRecheck();
   }
 
+  private @Nullable Subscription choose(
+      SharedGroup group,
+      Subscription[] eligible,
+      Message message,
+      Set<Subscription> skipped,
+      int scarceBytes) {
+    return group.choose(
+        eligible, message.publisher(), message.topic(), remembering(skipped, canTake(scarceBytes)));
+  }
+
   private boolean awaitsReturns() {
     return !leaving.isEmpty() || putBackDeadlineMillis != 0;
   }
 
   /// Returns the member's turn if it has room for another entry. A turn from before the entries had
-  /// to wait does not count, because the member may have hung since.
+  /// to wait does not count, because the member may have hung since. A turn ends when its entries
+  /// reach the member, and has no more entries than the member can have in flight. Further entries
+  /// would wait for this member while others become idle.
   private Turns.@Nullable Turn turnOf(Subscription member) {
     GroupMember receiver = GroupMember.of(member);
     Turns.Place place = receiver.placeOf(filter);
@@ -525,7 +552,7 @@ final class Dispatcher {
       place.discardTurn();
     }
     Turns.Turn turn = place.turn();
-    return turn != null && turn.hasRoom() ? turn : null;
+    return turn != null && turn.hasRoom() && member.inTransit < receiver.window() ? turn : null;
   }
 
   /// Chooses a member that is behind, and charges the message to its turn.
@@ -595,13 +622,17 @@ final class Dispatcher {
   /// all members can.
   private static Subscription[] accepting(Subscription[] members, Message message) {
     for (Subscription member : members) {
-      if (!member.subscriber.accepts(message, 1, member.ids)) {
+      if (!accepts(member, message)) {
         return Arrays.stream(members)
-            .filter(candidate -> candidate.subscriber.accepts(message, 1, candidate.ids))
+            .filter(candidate -> accepts(candidate, message))
             .toArray(Subscription[]::new);
       }
     }
     return members;
+  }
+
+  private static boolean accepts(Subscription member, Message message) {
+    return member.subscriber.accepts(message, member.qos, member.ids);
   }
 
   /// Schedules a recheck while entries are waiting, so delivery does not depend on a single

@@ -1,10 +1,12 @@
 package io.relais.broker.outbound;
 
+import io.relais.broker.forwarding.RefusedEntry;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.DurableSubscriptions;
 import io.relais.storage.QueueEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
   private final SubscriptionTree tree;
   private final boolean clustered;
   private @Nullable RemoteNodes remote;
+  private @Nullable RefusedEntries refused;
 
   public Dispatchers(List<Loop> loops, SubscriptionTree tree, boolean clustered) {
     this.loops = loops;
@@ -37,16 +40,17 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
   }
 
   /// Must be called once, before the store starts applying commands.
-  public void start(RemoteNodes nodes) {
+  public void start(RemoteNodes nodes, DurableSubscriptions stored) {
     remote = nodes;
+    refused = new RefusedEntries(tree, stored, nodes);
   }
 
   public void begin(SubscriptionFilter filter, long queue) {
-    if (remote == null) {
+    if (remote == null || refused == null) {
       throw new IllegalStateException("A queue begins before the broker has started");
     }
     Loop loop = loops.get(Math.floorMod(filter.hashCode(), loops.size()));
-    var dispatcher = new Dispatcher(tree, remote, loop, clustered, filter, queue);
+    var dispatcher = new Dispatcher(tree, refused, remote, loop, clustered, filter, queue);
     byFilter.put(filter, dispatcher);
     dispatcher.wake();
   }
@@ -99,7 +103,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
 
   @Override
   public void onNodeKnown() {
-    byFilter.values().forEach(Dispatcher::wake);
+    byFilter.values().forEach(Dispatcher::onMembers);
   }
 
   /// Called when a client on any node has joined or left a shared subscription, or the permissions
@@ -109,6 +113,14 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {
       dispatcher.onMembers();
+    }
+  }
+
+  @Override
+  public void onRefused(RefusedEntry entry) {
+    Dispatcher dispatcher = byFilter.get(entry.group());
+    if (dispatcher != null) {
+      dispatcher.onRefusedElsewhere(entry);
     }
   }
 

@@ -12,6 +12,7 @@ import io.relais.broker.routing.Subscription;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
+import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// returns the messages that the client does not acknowledge. It also reports its load (in-flight
 /// and waiting messages) to the [Dispatcher] of each shared subscription.
 ///
-/// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()],
+/// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#window()], [#isBusy()],
 /// [#takesAtOnce], [#placeOf] and [#onQueueDeleted]. Limits: [#WAITING_MAX] and
 /// [#WAITING_BYTES_MAX]. While the node is short of memory, messages wait in the shared
 /// subscription's queue instead.
@@ -61,9 +62,11 @@ public final class GroupMember {
 
   private volatile int load;
   private volatile int credit;
+  private volatile int window;
   private volatile boolean isBusy;
   private List<Group> groups = List.of();
   private volatile Map<SubscriptionFilter, Group> byFilter = Map.of(); // `groups`, for other loops
+  private boolean hasJoined;
   private boolean hasEnded;
   private int pendingPutBacks;
   private @Nullable Runnable afterPutBacks;
@@ -106,16 +109,9 @@ public final class GroupMember {
   /// has ended, another member is chosen. If the session is persistent and would receive the
   /// message at QoS 1 or 2, the message goes into the shared subscription's queue instead. That
   /// queue exists by now, because every shared subscription with a persistent session has one.
-  DeliveryOutcome offer(Delivery delivery, Subscription member) {
-    return offer(delivery, member, false);
-  }
-
-  /// Like [#offer(Delivery, Subscription)], for a message that was just removed from the queue.
-  void offerRemoved(Message message, Subscription member) {
-    offer(outbound.deliveryOf(message), member, true);
-  }
-
-  private DeliveryOutcome offer(Delivery delivery, Subscription member, boolean isSpared) {
+  ///
+  /// @param isSpared see [Backlog.Waiting#isSpared]
+  DeliveryOutcome offer(Delivery delivery, Subscription member, boolean isSpared) {
     assert loop.inEventLoop();
     boolean persistent = outbound.session().isPersistent();
     if (!outbound.session().isOpen() || persistent && member.qos > 0 && delivery.qos() > 0) {
@@ -124,13 +120,32 @@ public final class GroupMember {
       passOnLater(delivery.message(), member.stored.filter());
       return DeliveryOutcome.QUEUED;
     }
+    DropReason refusal = outbound.refusal(delivery, member);
+    if (refusal != null) {
+      return refuse(delivery, member, refusal);
+    }
     int qos = Math.min(delivery.qos(), member.qos);
     boolean retain = member.retainAsPublished && delivery.retain();
     return outbound.sendOrWait(
         delivery, persistent ? 0 : qos, retain, member.ids, member, null, isSpared);
   }
 
-  private void passOnLater(Message message, SubscriptionFilter filter) {
+  /// Like [#offer], for a message that was just removed from the queue.
+  void offerRemoved(Message message, Subscription member) {
+    offer(outbound.deliveryOf(message), member, true);
+  }
+
+  /// Passes on a message that this client cannot take, or drops it if no other member can.
+  DeliveryOutcome refuse(Delivery delivery, Subscription member, DropReason reason) {
+    if (distributor.router().hasTaker(member.stored.filter(), delivery)) {
+      passOnLater(delivery.message(), member.stored.filter());
+      return DeliveryOutcome.QUEUED;
+    }
+    delivery.countDrop(loop, reason, outbound.clientId());
+    return DeliveryOutcome.DROPPED;
+  }
+
+  void passOnLater(Message message, SubscriptionFilter filter) {
     if (passing == null) {
       passing = new LinkedHashMap<>();
       loop.eventLoop().execute(this::passOn);
@@ -163,19 +178,47 @@ public final class GroupMember {
       // Update this client's load before returning the message to the queue, so that the message is
       // not immediately assigned to this client again.
       updateLoad();
-      assigned.onNotSent();
+      returnLater(assigned);
     }
   }
 
-  /// Whether a message of a `$queue` subscription must return to its queue, because the access
+  /// Whether a message must return to the queue of its shared subscription, because the access
   /// rules have changed or the message has expired. The queue's [Dispatcher] then decides what to
   /// do with it.
   boolean mustReturn(@Nullable AssignedEntry assigned) {
-    if (assigned == null || !assigned.isNamed()) {
+    if (assigned == null) {
       return false;
     }
     Message message = assigned.entry().message();
-    return outbound.holdsBack(message.topic()) || message.isExpired(loop.nowMillis());
+    return !mayRead(message.topic()) || message.isExpired(loop.nowMillis());
+  }
+
+  /// May be called from any thread.
+  boolean mayRead(String topic) {
+    return !outbound.holdsBack(topic);
+  }
+
+  /// Whether the payload alone is within the client's Maximum Packet Size. May be called from any
+  /// thread.
+  boolean mayFit(int payloadBytes) {
+    return payloadBytes < outbound.writer().packetBytesMax();
+  }
+
+  /// Whether a waiting message can wait in the queue of its shared subscription instead.
+  boolean hasQueueFor(Backlog.Waiting waiting) {
+    Subscription member = waiting.member();
+    return waiting.given() != null
+        || (member != null
+            && waiting.isSpared()
+            && distributor.router().hasQueue(member.stored.filter()));
+  }
+
+  void returnToQueue(Backlog.Waiting waiting) {
+    if (waiting.given() != null) {
+      returnLater(waiting.given());
+    } else {
+      passOnLater(waiting.message(), requireNonNull(waiting.member()).stored.filter());
+    }
   }
 
   /// Schedules the return of an unsent message to the queue of its shared subscription.
@@ -311,6 +354,11 @@ public final class GroupMember {
     return credit;
   }
 
+  /// Returns how many messages this client can have in flight. May be called from any thread.
+  int window() {
+    return window;
+  }
+
   /// Whether a QoS 1 or 2 message would have to wait. Kept up to date only for clients with a
   /// shared subscription. May be called from any thread.
   boolean isBusy() {
@@ -323,9 +371,15 @@ public final class GroupMember {
     return !isBusy && connection.outbox().socketRoomBytes() >= payloadBytes;
   }
 
+  /// Whether the session has had a shared subscription during this connection.
+  boolean hasJoined() {
+    return hasJoined;
+  }
+
   /// Called when the session subscribes to a shared subscription. [#load()] is up to date while the
   /// session has one.
   public void join(SubscriptionFilter filter) {
+    hasJoined = true;
     if (groups.isEmpty()) {
       groups = new ArrayList<>(1);
       byFilter = new ConcurrentHashMap<>(1);
@@ -387,10 +441,14 @@ public final class GroupMember {
     int inFlight = outbound.flow().inFlightMessages();
     isBusy = !outbound.isReadyFor(1);
     load = (int) Math.min(Integer.MAX_VALUE, inFlight + outbound.laggingMessages());
+    int slots = Math.max(1, inFlight + outbound.flow().roomInWindow());
+    if (slots != window) { // a volatile write costs more than a read
+      window = slots;
+    }
     int waiting = budgets.hasWindowRoom() ? load - inFlight : load;
     long waitingBytesMax = budgets.messages().hasPlenty() ? WAITING_BYTES_MAX : 0;
     credit =
-        isBusy && outbound.waitingBytes() >= waitingBytesMax
+        isBusy && (outbound.waitingBytes() >= waitingBytesMax || outbound.hasOverflowed())
             ? 0
             : Math.min(outbound.flow().windowMax() - load, WAITING_MAX - waiting);
   }

@@ -1,6 +1,5 @@
 package io.relais.broker.outbound;
 
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.forwarding.RemoteNodes;
@@ -14,8 +13,10 @@ import io.relais.broker.outbound.Window.State;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.RemoteSubscriber;
 import io.relais.broker.routing.Subscriber;
 import io.relais.broker.routing.Subscription;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.trace.Timeline;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
@@ -41,9 +42,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// [Turns] decides which waiting message is next, [FlowControl] decides whether the window has
 /// room, [SubscriberAcks] frees window slots, and [GroupMember] handles shared subscriptions.
+/// [Overflow] ends a non-persistent session that would otherwise miss messages without knowing.
 ///
-/// Owner: the session's loop. Any thread may call [#load()], [#accepts] and [#holdsBack]. Limits:
-/// the client's Receive Maximum, and the limits of the types named above.
+/// Owner: the session's loop. Any thread may call [#holdsBack], and the methods of [Subscriber]
+/// that say so. Limits: the client's Receive Maximum, and the limits of the types named above.
 public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.Line {
 
   private final SessionStatus session;
@@ -73,6 +75,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
   private final GroupMember groupMember;
   private @Nullable Runnable wakeReplays; // null if the session has no `$replay` subscriptions
 
+  private volatile @Nullable Overflow overflow; // once set, the session gets no further messages
+  private @Nullable WorkSharing sharing; // created when it is first needed
   private boolean waitsForMemory; // waiting for memory to send a large payload
 
   // `merge` collects the subscriptions that match one message in `merged`. `stamp` identifies that
@@ -123,7 +127,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
     this.window = new Window(budgets);
     this.flow = new FlowControl(this, out, budgets, window, windowMax, isPaced);
     this.timer = new SendTimer(loop, this, slow);
-    this.backlog = new Backlog(session, settings, budgets.messages());
+    this.backlog = new Backlog(this, settings, budgets.messages());
     this.queue = new QueueSender(session, this, out, window, timer, settings.limits());
     this.retained = new RetainedSender(session, this, remote, budgets.newerRetained());
     this.acks = new SubscriberAcks(this, out, window, queue);
@@ -147,6 +151,13 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
   /// @return for each shared subscription, the messages that its other members should get, in order
   public Map<SubscriptionFilter, List<Message>> end() {
     budgets.messages().forget(this);
+    Overflow ending = overflow;
+    if (ending != null) {
+      ending.end();
+    }
+    if (sharing != null) {
+      sharing.end();
+    }
     groupMember.end();
     queue.end();
     retained.end();
@@ -278,8 +289,11 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
   }
 
   @Override
-  public DeliveryOutcome offerToMember(Delivery delivery, Subscription member) {
-    return groupMember.offer(delivery, member);
+  public DeliveryOutcome offerToMember(Delivery delivery, Subscription member, boolean isReturned) {
+    return groupMember.offer(
+        delivery,
+        member,
+        isReturned && delivery.qos() > 0 && member.qos > 0 && !backlog.dropsOldest());
   }
 
   /// Called when the store has added an entry to the session's queue, or forwards a QoS 0 message
@@ -347,10 +361,10 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
         && (qos == 0 ? !turns.mustWait(endOfWaiting(1)) : backlog.isEmpty(qos) && flow.hasRoom());
   }
 
-  /// Whether sending is blocked by the socket or by a lack of memory, so that reading messages from
-  /// the store would be useless.
+  /// Whether sending is blocked by the socket, a lack of memory or an [Overflow], so that reading
+  /// messages from the store would be useless.
   boolean isBlocked() {
-    return waitsForMemory || out.isBlocked();
+    return waitsForMemory || hasOverflowed() || out.isBlocked();
   }
 
   /// Whether the node has memory for sending this message. If not, [#isBlocked] returns true until
@@ -412,9 +426,13 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
       @Nullable Subscription member,
       @Nullable AssignedEntry from,
       boolean isSpared) {
-    if (holdsBack(delivery.topic())) {
+    // `GroupMember` has checked the messages of shared subscriptions.
+    if (member == null && holdsBack(delivery.topic())) {
       delivery.countDrop(loop, DropReason.NOT_AUTHORIZED, clientId);
       return DeliveryOutcome.DROPPED;
+    }
+    if (hasOverflowed()) {
+      return onNoRoom(delivery, member, from);
     }
     if (isNext(qos) && !out.isBlocked() && hasMemoryFor(delivery)) {
       if (qos > 0) {
@@ -427,24 +445,59 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
     // drops, so the backlog limit is raised by the number of these slots.
     int extraSlots =
         !backlog.isAtLimit() || persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
-    if (!backlog.add(
-        new Waiting(
-            delivery.message(),
-            qos,
-            retain,
-            ids,
-            member,
-            from,
-            now,
-            endOfWaiting(1),
-            backlog.endPosition(qos),
-            isSpared),
-        extraSlots)) {
-      return DeliveryOutcome.DROPPED;
+    Overflow.Limit reached =
+        backlog.add(
+            new Waiting(
+                delivery.message(),
+                qos,
+                retain,
+                ids,
+                member,
+                from,
+                now,
+                endOfWaiting(1),
+                backlog.endPosition(qos),
+                isSpared),
+            extraSlots);
+    if (reached != null) {
+      if (qos > 0 && from == null && !backlog.dropsOldest()) {
+        onOverflow(reached);
+      }
+      return onNoRoom(delivery, member, from);
+    }
+    if (member != null && from == null && qos > 0) {
+      if (sharing == null) {
+        sharing = new WorkSharing(this, backlog, distributor, remote);
+      }
+      sharing.onWaiting();
     }
     timer.onLag();
     groupMember.updateLoad();
     return DeliveryOutcome.QUEUED;
+  }
+
+  private DeliveryOutcome onNoRoom(
+      Delivery delivery, @Nullable Subscription member, @Nullable AssignedEntry from) {
+    if (from != null) {
+      return DeliveryOutcome.DROPPED; // the caller returns the message to its queue
+    }
+    if (member != null && hasOverflowed()) {
+      return groupMember.refuse(delivery, member, DropReason.QUEUE_FULL);
+    }
+    delivery.countDrop(loop, DropReason.QUEUE_FULL, clientId);
+    return DeliveryOutcome.DROPPED;
+  }
+
+  /// Called when the client misses a QoS 1 or 2 message for lack of room.
+  void onOverflow(Overflow.Limit limit) {
+    if (!hasOverflowed()) {
+      overflow = new Overflow(this, connection, limit);
+      groupMember.updateLoad();
+    }
+  }
+
+  boolean hasOverflowed() {
+    return overflow != null;
   }
 
   /// @param behind see [Waiting#behind]
@@ -469,6 +522,10 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
     }
     queue.drain();
     retained.onDrained();
+    Overflow ending = overflow;
+    if (ending != null) {
+      ending.onDrained();
+    }
     retained.resumeSending();
     if (wakeReplays != null) {
       wakeReplays.run();
@@ -484,7 +541,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
             && !turns.mustWait(next.behind())
             && hasMemoryFor(next.message()); ) {
       Message message = backlog.remove(0).message();
-      if (!dropIfExpired(message) && !dropIfHeldBack(message, 0)) {
+      if (!dropIfExpired(message) && !withholds(next)) {
         Delivery delivery = distributor.delivery();
         delivery.begin(message, loop.nowMillis());
         sendQos0(delivery, next.retain(), next.ids(), next.behind());
@@ -507,7 +564,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
     if (!groupMember.mustReturn(next.given())
         && !retained.isOutdatedSnapshot(message, position)
         && !dropIfExpired(message)
-        && !dropIfHeldBack(message, next.qos())) {
+        && !withholds(next)) {
       Delivery delivery = distributor.delivery();
       delivery.begin(message, loop.nowMillis());
       outcome =
@@ -524,8 +581,22 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
     if (outcome == DeliveryOutcome.SENT) {
       retained.repeatNewer(message, position, next.retain(), next.ids());
     } else if (next.given() != null) {
-      next.given().onNotSent();
+      groupMember.returnLater(next.given());
     }
+  }
+
+  /// Whether the client may no longer read a message that has waited. If so, the message is passed
+  /// to another member of its shared subscription, or dropped.
+  private boolean withholds(Waiting waited) {
+    Subscription member = waited.member();
+    if (member == null) {
+      return dropIfHeldBack(waited.message(), waited.qos());
+    }
+    if (!holdsBack(waited.message().topic())) {
+      return false;
+    }
+    groupMember.passOnLater(waited.message(), member.stored.filter());
+    return true;
   }
 
   /// Counts the message as dropped and returns true if it has expired. [MQTT-3.3.2-5]
@@ -556,6 +627,36 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
   @Override
   public boolean accepts(Message message, int qos, int[] ids) {
     return !holdsBack(message.topic()) && writer.fits(message, qos, ids);
+  }
+
+  @Override
+  public @Nullable DropReason refusal(Delivery delivery, Subscription member) {
+    if (holdsBack(delivery.topic())) {
+      return DropReason.NOT_AUTHORIZED;
+    }
+    if (hasOverflowed()) {
+      return DropReason.QUEUE_FULL;
+    }
+    boolean fits =
+        writer.fitsEasily(delivery.contentBytes())
+            || writer.fits(delivery.message(), Math.min(delivery.qos(), member.qos), member.ids);
+    return fits ? null : DropReason.TOO_LARGE;
+  }
+
+  @Override
+  public boolean isIdleFor(String topic, int contentBytes) {
+    return load() == 0 && !hasOverflowed() && writer.fitsEasily(contentBytes) && !holdsBack(topic);
+  }
+
+  @Override
+  public void onIdleMember(SubscriptionFilter group, RemoteSubscriber node) {
+    loop.eventLoop()
+        .execute(
+            () -> {
+              if (sharing != null && session.isOpen()) {
+                sharing.moveHalf(group, node);
+              }
+            });
   }
 
   // ---- messages in flight
@@ -611,7 +712,14 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
     }
     turns.grant();
     groupMember.updateLoad();
-    if (backlog.size() > 0 || queue.waiting() > 0 || !retained.isDone() || wakeReplays != null) {
+    Overflow ending = overflow;
+    if (ending != null) {
+      ending.onAcknowledged();
+      drain();
+    } else if (backlog.size() > 0
+        || queue.waiting() > 0
+        || !retained.isDone()
+        || wakeReplays != null) {
       drain();
     }
   }

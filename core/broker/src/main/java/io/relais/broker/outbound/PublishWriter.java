@@ -1,6 +1,5 @@
 package io.relais.broker.outbound;
 
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
@@ -8,6 +7,7 @@ import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.DeliveryOutcome;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
 import io.relais.protocol.PacketEncoder;
@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
 /// Writes each PUBLISH in the form that a client accepts: with its topic aliases and subscription
 /// identifiers, and within its Maximum Packet Size.
 ///
-/// Owner: the session's loop. Any thread may call [#fits].
+/// Owner: the session's loop. Any thread may call [#packetBytesMax()], [#fits] and [#fitsEasily].
 final class PublishWriter {
   /// Zephyr disconnects if a longer topic comes with an alias, unless it is built with a larger
   /// buffer.
   private static final int ALIAS_BYTES_MAX = 64;
 
   private static final int ALIAS_HEAP_BYTES = 100;
+
+  /// The fixed header, the lengths, the packet ID, the expiry and one subscription identifier.
+  private static final int FRAMING_BYTES_MAX = 5 + 2 + 2 + 4 + 5 + 5;
 
   /// The maximum number of subscription identifiers for which [#sendToFurtherIds] sends separate
   /// copies.
@@ -71,6 +74,16 @@ final class PublishWriter {
         Math.min(
             connect.intValue(Property.TOPIC_ALIAS_MAXIMUM, 0),
             settings.limits().outboundTopicAliases());
+  }
+
+  int packetBytesMax() {
+    return packetBytesMax;
+  }
+
+  /// Whether a message with this many [Delivery#contentBytes] is certain to fit within the client's
+  /// Maximum Packet Size, with one subscription identifier.
+  boolean fitsEasily(int contentBytes) {
+    return contentBytes <= packetBytesMax - FRAMING_BYTES_MAX;
   }
 
   /// Whether a message fits within the client's Maximum Packet Size.

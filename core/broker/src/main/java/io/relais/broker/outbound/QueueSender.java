@@ -1,6 +1,5 @@
 package io.relais.broker.outbound;
 
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
@@ -8,6 +7,7 @@ import io.relais.broker.loop.Outbox;
 import io.relais.broker.outbound.Window.Sent;
 import io.relais.broker.outbound.Window.State;
 import io.relais.broker.routing.DeliveryOutcome;
+import io.relais.broker.settings.LimitsConfiguration;
 import io.relais.protocol.PacketType;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;
@@ -56,6 +56,7 @@ final class QueueSender implements Loop.Buffered {
   // the in-flight window's records of the messages in `done`. Their packet IDs are freed once the
   // store confirms the acknowledgements
   private List<Sent> finished = List.of();
+  private List<QueueEntry> denied = List.of(); // collected for `returnDenied`
   private long[] done = {};
   private int doneCount;
 
@@ -65,7 +66,7 @@ final class QueueSender implements Loop.Buffered {
       Outbox out,
       Window window,
       SendTimer timer,
-      BrokerSettings.Limits limits) {
+      LimitsConfiguration limits) {
     this.session = session;
     this.loop = session.loop();
     this.outbound = outbound;
@@ -234,10 +235,9 @@ final class QueueSender implements Loop.Buffered {
     }
     next = sequence + 1;
     if (verdict == Verdict.DENY) {
-      loop.dropped(DropReason.NOT_AUTHORIZED, session.clientId(), message, entry.qos());
-    }
-    if (verdict == Verdict.DENY
-        || outbound.retained().isOutdatedSnapshot(message, sequence)
+      timer.onDropped(sequence);
+      onDenied(entry);
+    } else if (outbound.retained().isOutdatedSnapshot(message, sequence)
         || !write(entry, packetId)) {
       timer.onDropped(sequence);
       acknowledge(sequence);
@@ -246,6 +246,46 @@ final class QueueSender implements Loop.Buffered {
     }
     outbound.groupMember().updateLoad();
     return true;
+  }
+
+  /// Drops an entry that the client may not read, unless it comes from the queue of a shared
+  /// subscription, which only the store knows.
+  private void onDenied(QueueEntry entry) {
+    if (!outbound.groupMember().hasJoined()) {
+      dropDenied(entry);
+      return;
+    }
+    if (denied.isEmpty()) {
+      denied = new ArrayList<>();
+      loop.eventLoop().execute(this::returnDenied);
+    }
+    denied.add(entry);
+  }
+
+  private void returnDenied() {
+    List<QueueEntry> entries = denied;
+    denied = List.of();
+    if (!session.isOpen()) {
+      return; // the store returns the entries when it releases the session
+    }
+    long[] sequences = entries.stream().mapToLong(QueueEntry::sequence).toArray();
+    loop.lane()
+        .submit(
+            new Command.ReturnShared(session.clientId(), session.epoch(), sequences),
+            outcome -> {
+              // The store refuses the command until the upgrade of a cluster is finalized.
+              for (int i = 0; i < entries.size() && session.isOpen(); i++) {
+                if (!(outcome instanceof Outcome.SharedRemoved(List<Boolean> returned)
+                    && returned.get(i))) {
+                  dropDenied(entries.get(i));
+                }
+              }
+            });
+  }
+
+  private void dropDenied(QueueEntry entry) {
+    loop.dropped(DropReason.NOT_AUTHORIZED, session.clientId(), entry.message(), entry.qos());
+    acknowledge(entry.sequence());
   }
 
   /// @return false if the message was dropped

@@ -184,6 +184,10 @@ public final class ReadRights {
     return refused.contains(filter) || session.isForeign(filter.filter());
   }
 
+  public boolean isRefusedByPolicy(SubscriptionFilter filter) {
+    return refused.contains(filter);
+  }
+
   public boolean hasRefusals() {
     return !refused.isEmpty();
   }

@@ -38,7 +38,7 @@ final class Turns {
     /// Whether the first waiting QoS 1 or 2 message needs nothing but room in the socket.
     boolean canAdvance();
 
-    /// Returns how many messages may wait before the oldest are dropped.
+    /// Returns how many messages may wait before the line is full.
     int messagesMax();
 
     /// Returns how many bytes may wait, or 0 while the node is short of memory for messages.

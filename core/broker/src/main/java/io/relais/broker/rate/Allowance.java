@@ -1,5 +1,6 @@
 package io.relais.broker.rate;
 
+import io.relais.broker.settings.RateConfiguration;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ final class Allowance {
 
   /// @param report receives the usage that must be sent to the other nodes, or null if usage is not
   ///   shared
-  Allowance(RateLimits limits, int loops, @Nullable ObjLongConsumer<Kind> report) {
+  Allowance(RateConfiguration limits, int loops, @Nullable ObjLongConsumer<Kind> report) {
     this.connects = rate(Kind.CONNECTS, limits.connections(), loops, report);
     this.messages = rate(Kind.MESSAGES, limits.messages(), loops, report);
     this.messageBytes = rate(Kind.MESSAGE_BYTES, limits.messageBytes(), loops, report);

@@ -1,5 +1,6 @@
 package io.relais.broker.rate;
 
+import io.relais.broker.settings.RateConfiguration;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +30,7 @@ final class Allowances {
 
   private record Waiting(String name, long atMillis) {}
 
-  private final RateLimits limits;
+  private final RateConfiguration limits;
   private final int loops;
   private final long namesMax;
   private final ConcurrentHashMap<String, Allowance> byName = new ConcurrentHashMap<>();
@@ -40,7 +41,7 @@ final class Allowances {
   private final AtomicInteger usedBytes = new AtomicInteger();
 
   /// @param shared whether the limits apply to all nodes of a cluster together
-  Allowances(RateLimits limits, int loops, long namesMax, boolean shared) {
+  Allowances(RateConfiguration limits, int loops, long namesMax, boolean shared) {
     this.shared = shared;
     this.limits = limits;
     this.loops = loops;

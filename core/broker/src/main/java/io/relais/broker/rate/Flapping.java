@@ -1,5 +1,6 @@
 package io.relais.broker.rate;
 
+import io.relais.broker.settings.FlappingConfiguration;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -16,7 +17,7 @@ public final class Flapping {
   private static final int IDS_MAX = 100_000;
 
   /// The current limits, and the connection history that each loop keeps.
-  private record Watching(FlappingLimits limits, List<FlappingWatch> watches) {}
+  private record Watching(FlappingConfiguration limits, List<FlappingWatch> watches) {}
 
   private final List<? extends Executor> loops;
   private final LongSupplier clock;
@@ -24,20 +25,21 @@ public final class Flapping {
   private volatile BiConsumer<String, Duration> banCallback = (unused, unused2) -> {};
 
   /// @param clock returns the time on the store's clock, in milliseconds
-  public Flapping(FlappingLimits limits, List<? extends Executor> loops, LongSupplier clock) {
+  public Flapping(
+      FlappingConfiguration limits, List<? extends Executor> loops, LongSupplier clock) {
     this.loops = loops;
     this.clock = clock;
     this.watching = watch(limits);
   }
 
-  private Watching watch(FlappingLimits limits) {
+  private Watching watch(FlappingConfiguration limits) {
     return new Watching(
         limits,
         loops.stream().map(loop -> new FlappingWatch(limits, IDS_MAX / loops.size())).toList());
   }
 
   /// Changes the limits. If they differ from the current limits, counting starts again.
-  public void change(FlappingLimits limits) {
+  public void change(FlappingConfiguration limits) {
     if (!limits.equals(watching.limits)) {
       watching = watch(limits);
     }

@@ -1,5 +1,6 @@
 package io.relais.broker.rate;
 
+import io.relais.broker.settings.FlappingConfiguration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ final class FlappingWatch {
   private final int idsMax;
   private final LinkedHashMap<String, Times> byClientId = new LinkedHashMap<>(16, 0.75f, true);
 
-  FlappingWatch(FlappingLimits limits, int idsMax) {
+  FlappingWatch(FlappingConfiguration limits, int idsMax) {
     this.attempts = limits.attempts();
     this.windowMillis = limits.window().toMillis();
     this.idsMax = idsMax;

@@ -1,6 +1,8 @@
 package io.relais.broker.rate;
 
 import io.relais.broker.access.Client;
+import io.relais.broker.settings.RateConfiguration;
+import io.relais.broker.settings.RatesConfiguration;
 import io.relais.protocol.Mount;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
@@ -33,7 +35,7 @@ public final class Rates {
 
   /// @param connectionsMax the total connection limit of all listeners
   /// @param clustered whether there are other nodes
-  public Rates(RateSettings settings, int loops, int connectionsMax, boolean clustered) {
+  public Rates(RatesConfiguration settings, int loops, int connectionsMax, boolean clustered) {
     this.loops = loops;
     this.clustered = clustered;
     this.on = !settings.isOff();
@@ -46,7 +48,7 @@ public final class Rates {
 
   /// Replaces the tenants' limits. A connection gets the new limits the next time that it calls
   /// [#throttle].
-  public void setTenants(Map<Mount, RateLimits> limits) {
+  public void setTenants(Map<Mount, RateConfiguration> limits) {
     Map<Mount, Allowances> next = new HashMap<>();
     limits.forEach(
         (mount, tenantLimits) -> {

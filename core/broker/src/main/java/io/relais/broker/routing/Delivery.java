@@ -260,6 +260,11 @@ public final class Delivery {
     return payloadLength;
   }
 
+  /// The size of the topic, the properties and the payload.
+  public int contentBytes() {
+    return topicLength + propertyLength + payloadLength;
+  }
+
   public byte[] payloadArray() {
     return payloadArray;
   }

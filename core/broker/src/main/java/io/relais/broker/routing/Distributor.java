@@ -1,6 +1,5 @@
 package io.relais.broker.routing;
 
-import io.relais.broker.Tap;
 import io.relais.broker.count.TopicMeter;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.MessageTrace;
@@ -226,7 +225,7 @@ public final class Distributor implements Loop.HandOffs {
     distributeHere(route, chosen, stored, true);
     if (!stored) {
       for (RemoteSubscriber node : route.nodes()) {
-        send(node, null);
+        send(node, null, Handover.NEW);
       }
       sendToChosenNodes(chosen);
     }
@@ -244,7 +243,7 @@ public final class Distributor implements Loop.HandOffs {
     }
     sendToLoops(route, stored);
     for (int i = 0; i < chosen.here().size(); i++) {
-      distributeToMember(chosen.here().get(i), route);
+      distributeToMember(chosen.here().get(i), route, false);
     }
   }
 
@@ -275,27 +274,44 @@ public final class Distributor implements Loop.HandOffs {
     sendToLoops(route, stored);
   }
 
-  /// Sends the current message to a member of a shared subscription on this node. If the shared
-  /// subscription has no local members left, forwards the message to another node that has a
-  /// member.
-  public void distributeToMember(SubscriptionFilter filter, Route route) {
+  /// Sends the current message to a member of a shared subscription on this node. If no local
+  /// member can take the message, forwards it to a node that has members and has not refused it.
+  public void distributeToMember(SubscriptionFilter filter, Route route, Handover handover) {
     SharedGroup group = router.group(filter);
-    Subscription member = group == null ? null : memberOf(group);
+    Subscription member =
+        group == null
+            ? null
+            : handover.cause() == Handover.Cause.MOVED
+                ? group.leastLoaded(delivery)
+                : group.choose(delivery);
     if (member != null) {
-      distributeToMember(member, route);
+      distributeToMember(member, route, handover.isReturned());
       return;
     }
+    RemoteSubscriber node = otherNode(filter, route, handover.refusedBy());
+    if (node != null) {
+      send(node, filter, handover.refusedBy(loop.node()));
+      return;
+    }
+    Subscription refusing = group == null ? null : group.anyMember();
+    DropReason reason = refusing == null ? null : refusing.subscriber.refusal(delivery, refusing);
+    if (refusing == null) {
+      noMember(filter);
+    } else if (reason == null) { // the member has just joined, or gained access
+      distributeToMember(refusing, route, handover.isReturned());
+    } else {
+      delivery.countDrop(loop, reason, refusing.subscriber.clientId());
+    }
+  }
+
+  private @Nullable RemoteSubscriber otherNode(
+      SubscriptionFilter filter, Route route, List<String> refusedBy) {
     for (RemoteGroup remote : route.remoteGroups()) {
-      RemoteSubscriber node =
-          remote.filter().equals(filter)
-              ? remote.choose(loop.node(), delivery.publisher(), delivery.topic())
-              : null;
-      if (node != null) {
-        send(node, filter);
-        return;
+      if (remote.filter().equals(filter)) {
+        return remote.chooseOther(refusedBy, delivery);
       }
     }
-    noMember(filter);
+    return null;
   }
 
   private void tap(Route route, boolean once) {
@@ -308,8 +324,8 @@ public final class Distributor implements Loop.HandOffs {
 
   /// @param group the shared subscription of which one member gets the message, or null to send it
   ///   to all subscribers
-  private void send(RemoteSubscriber node, @Nullable SubscriptionFilter group) {
-    if (node.add(loop, logPosition, delivery, group)) {
+  private void send(RemoteSubscriber node, @Nullable SubscriptionFilter group, Handover handover) {
+    if (node.add(loop, logPosition, delivery, group, handover)) {
       sentTo.add(node);
       loop.arm();
     }
@@ -332,18 +348,21 @@ public final class Distributor implements Loop.HandOffs {
       if (i == loop.index() && !delivery.retain() && mayDeliverDirectly()) {
         deliver(route, stored);
       } else {
-        unpostedBytes += handOffs[i].add(delivery, route, stored, null, loops > 1);
+        unpostedBytes +=
+            handOffs[i].add(delivery, route, stored ? HandOff.STORED : 0, null, loops > 1);
       }
     }
   }
 
   /// Sends the message to the chosen member of a shared subscription.
-  void distributeToMember(Subscription member, Route route) {
+  private void distributeToMember(Subscription member, Route route, boolean isReturned) {
     Loop owner = member.session().loop();
     if (owner == loop && (handOffs.length == 1 || mayDeliverDirectly())) {
-      deliverToMember(member);
+      deliverToMember(member, isReturned);
     } else {
-      unpostedBytes += handOffs[owner.index()].add(delivery, route, false, member, false);
+      unpostedBytes +=
+          handOffs[owner.index()].add(
+              delivery, route, isReturned ? HandOff.RETURNED : 0, member, false);
     }
   }
 
@@ -396,11 +415,19 @@ public final class Distributor implements Loop.HandOffs {
     }
     List<Subscription> here = new ArrayList<>(route.groups().length);
     for (SharedGroup group : route.groups()) {
-      if (!done.contains(group.filter) && !queued.contains(group.filter)) {
-        Subscription member = choose(group);
-        if (member != null) {
-          here.add(member);
-        }
+      if (done.contains(group.filter) || queued.contains(group.filter)) {
+        continue;
+      }
+      Subscription member = group.choose(delivery);
+      RemoteSubscriber node = member == null ? otherNode(group.filter, route, List.of()) : null;
+      if (node != null) {
+        elsewhere = elsewhere.isEmpty() ? new ArrayList<>(2) : elsewhere;
+        elsewhere.add(new ChosenMembers.Elsewhere(group.filter, node));
+        continue;
+      }
+      member = member == null ? refusingMember(group) : member;
+      if (member != null) {
+        here.add(member);
       }
     }
     return new ChosenMembers(here, elsewhere, queued);
@@ -409,36 +436,24 @@ public final class Distributor implements Loop.HandOffs {
   /// @return the chosen member, or null if the shared subscription has no members left, in which
   ///   case the message is counted as dropped
   private @Nullable Subscription choose(SharedGroup group) {
-    Subscription member = memberOf(group);
+    Subscription member = group.choose(delivery);
+    return member == null ? refusingMember(group) : member;
+  }
+
+  /// Returns a member for a message that no local member can take. That member's loop passes the
+  /// message on, or records why it is dropped.
+  private @Nullable Subscription refusingMember(SharedGroup group) {
+    Subscription member = group.anyMember();
     if (member == null) {
       noMember(group.filter);
     }
     return member;
   }
 
-  /// Chooses a member for the current message. A named queue prefers the consumers that can receive
-  /// it.
-  private @Nullable Subscription memberOf(SharedGroup group) {
-    Subscription member = group.choose(delivery.publisher(), delivery.topic());
-    if (member == null || group.filter.kind() != SubscriptionFilter.Kind.QUEUE || accepts(member)) {
-      return member;
-    }
-    Subscription[] accepting =
-        Arrays.stream(group.members()).filter(this::accepts).toArray(Subscription[]::new);
-    Subscription other =
-        group.choose(accepting, delivery.publisher(), delivery.topic(), unused -> true);
-    return other == null ? member : other;
-  }
-
-  private boolean accepts(Subscription member) {
-    return member.subscriber.accepts(
-        delivery.message(), Math.min(delivery.qos(), member.qos), member.ids);
-  }
-
   private void sendToChosenNodes(ChosenMembers chosen) {
     for (int i = 0; i < chosen.elsewhere().size(); i++) {
       ChosenMembers.Elsewhere other = chosen.elsewhere().get(i);
-      send(other.node(), other.group());
+      send(other.node(), other.group(), Handover.NEW);
     }
   }
 
@@ -495,7 +510,7 @@ public final class Distributor implements Loop.HandOffs {
     }
     distributeHere(route, ChosenMembers.onlyHere(members), true, false);
     delivery.end();
-    chosen.forEach(group -> chooseAgain(stored, group));
+    chosen.forEach(group -> chooseAgain(stored, group, Handover.NEW));
   }
 
   /// Whether this node's name sorts first among the nodes with members of a shared subscription. If
@@ -569,7 +584,7 @@ public final class Distributor implements Loop.HandOffs {
     if (message.isExpired(loop.nowMillis())) {
       loop.dropped(DropReason.EXPIRED, filter.text(), message, message.qos());
     } else {
-      chooseAgain(message, filter);
+      chooseAgain(message, filter, Handover.RETURNED);
     }
   }
 
@@ -581,19 +596,35 @@ public final class Distributor implements Loop.HandOffs {
     for (int i = 0; i < chosen.queued().size(); i++) {
       SubscriptionFilter group = chosen.queued().get(i);
       if (!stored.groups().contains(group)) {
-        chooseAgain(message, group);
+        chooseAgain(message, group, Handover.NEW);
       }
     }
   }
 
   /// Sends a message to any member of a shared subscription.
-  public void chooseAgain(Message message, SubscriptionFilter filter) {
+  private void chooseAgain(Message message, SubscriptionFilter filter, Handover handover) {
     assert loop.inEventLoop();
     loop.updateTime();
     Route route = routes.of(message.topic(), message.topicBytes());
     delivery.begin(message, loop.nowMillis());
-    distributeToMember(filter, route);
+    distributeToMember(filter, route, handover);
     delivery.end();
+  }
+
+  /// Sends a message that has waited behind a busy member to an idle member.
+  ///
+  /// @param node the node of the idle member, or null for this node
+  public void moveToIdle(
+      Message message, SubscriptionFilter filter, @Nullable RemoteSubscriber node) {
+    if (message.isExpired(loop.nowMillis())) { // [MQTT-3.3.2-5]
+      loop.dropped(DropReason.EXPIRED, filter.text(), message, message.qos());
+    } else if (node == null) {
+      chooseAgain(message, filter, Handover.MOVED);
+    } else {
+      delivery.begin(message, loop.nowMillis());
+      send(node, filter, Handover.MOVED);
+      delivery.end();
+    }
   }
 
   private void afterPause(Runnable task) {
@@ -689,9 +720,9 @@ public final class Distributor implements Loop.HandOffs {
   }
 
   /// Sends the message to the chosen member of a shared subscription.
-  void deliverToMember(Subscription member) {
+  void deliverToMember(Subscription member, boolean isReturned) {
     Subscriber to = member.subscriber;
-    DeliveryOutcome outcome = to.offerToMember(delivery, member);
+    DeliveryOutcome outcome = to.offerToMember(delivery, member, isReturned);
     MessageTrace trace = delivery.trace();
     if (trace != null) {
       String filter = quotedFilter(member);

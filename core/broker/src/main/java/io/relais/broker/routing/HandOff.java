@@ -120,7 +120,7 @@ final class HandOff {
       }
       Subscription member = members[i];
       if (member != null) {
-        to.deliverToMember(member);
+        to.deliverToMember(member, (flags[i] & RETURNED) != 0);
       } else {
         to.deliver(routes[i], (flags[i] & STORED) != 0);
       }
@@ -129,8 +129,10 @@ final class HandOff {
   }
 
   // flag: the message is stored, so persistent sessions get it from their queues and are skipped
-  private static final byte STORED = 1;
+  static final byte STORED = 1;
   private static final byte V5 = 2;
+  // flag: another member of the shared subscription has left the message behind
+  static final byte RETURNED = 4;
 
   private final Loop from;
   private final Distributor to;
@@ -154,7 +156,7 @@ final class HandOff {
 
   /// Adds a message to the current batch. Called on the source loop.
   ///
-  /// @param stored whether persistent sessions get the message from their queues
+  /// @param flags [#STORED], [#RETURNED] or 0
   /// @param member the chosen member of a shared subscription, or null for all subscribers on the
   ///   target loop
   /// @param isForSeveral whether other loops get the message too
@@ -162,7 +164,7 @@ final class HandOff {
   int add(
       Delivery delivery,
       Route route,
-      boolean stored,
+      byte flags,
       @Nullable Subscription member,
       boolean isForSeveral) {
     Batch batch = currentBatch;
@@ -181,7 +183,7 @@ final class HandOff {
     int i = batch.count++;
     batch.routes[i] = route;
     batch.members[i] = member;
-    batch.flags[i] = stored ? STORED : 0;
+    batch.flags[i] = flags;
     PublishView view = delivery.frame();
     int length = view == null ? 0 : view.end() - view.start();
     MessageTrace trace = delivery.trace();

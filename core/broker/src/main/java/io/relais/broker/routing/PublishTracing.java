@@ -251,8 +251,10 @@ public final class PublishTracing {
         continue;
       }
       boolean connected = isConnected.test(entry.getKey());
-      int maxQos = subscriptions.stream().mapToInt(StoredSubscription::qos).max().orElse(0);
-      int qos = Math.min(maxQos, trace.qos());
+      int qos = 0;
+      for (StoredSubscription subscription : subscriptions) {
+        qos = Math.max(qos, Math.min(subscription.qos(), trace.qos()));
+      }
       if (qos == 0 && connected) {
         // a QoS 0 message also counts as queued, because the store delivers it after the session's
         // queued messages
@@ -261,21 +263,25 @@ public final class PublishTracing {
       if (qos == 0 || ++queuedCount > MessageTrace.TOLD_MAX) {
         continue;
       }
-      List<String> filters =
-          subscriptions.stream().map(s -> "'" + s.filter().text() + "'").toList();
-      trace.add(
-          "queue",
-          "queued",
-          "queued for '%s', subscription %s, with QoS %d: the client is %s"
-              .formatted(
-                  entry.getKey(),
-                  String.join(", ", filters),
-                  qos,
-                  connected ? "connected and receiving its queued messages" : "offline"));
+      trace.add("queue", "queued", describeQueued(entry.getKey(), subscriptions, qos, connected));
     }
     if (queuedCount > MessageTrace.TOLD_MAX) {
       trace.add("queue", "more", (queuedCount - MessageTrace.TOLD_MAX) + " more sessions");
     }
+  }
+
+  /// This runs thousands of times per second, so it uses neither a stream nor a format string.
+  private static String describeQueued(
+      String clientId, List<StoredSubscription> subscriptions, int qos, boolean connected) {
+    var text = new StringBuilder("queued for '").append(clientId).append("', subscription ");
+    for (StoredSubscription subscription : subscriptions) {
+      text.append('\'').append(subscription.filter().text()).append("', ");
+    }
+    return text.append("with QoS ")
+        .append(qos)
+        .append(": the client is ")
+        .append(connected ? "connected and receiving its queued messages" : "offline")
+        .toString();
   }
 
   /// Records the store's response.

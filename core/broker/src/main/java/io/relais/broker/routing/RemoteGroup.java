@@ -1,6 +1,6 @@
 package io.relais.broker.routing;
 
-import io.relais.broker.SharedPolicy;
+import io.relais.broker.settings.SharedPolicy;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -44,5 +44,28 @@ record RemoteGroup(
       }
     }
     return null;
+  }
+
+  /// Chooses another node for a message that no member on this node can take.
+  ///
+  /// @return null if all nodes with members have refused the message
+  @Nullable RemoteSubscriber chooseOther(List<String> refusedBy, Delivery message) {
+    List<RemoteMembers> left =
+        elsewhere.stream().filter(members -> !refusedBy.contains(members.node().name())).toList();
+    if (left.isEmpty()) {
+      return null;
+    }
+    int place =
+        SharedGroup.choose(
+            tree.policy(),
+            message.publisher(),
+            message.topic(),
+            ThreadLocalRandom.current().nextInt(),
+            left.stream().mapToInt(RemoteMembers::count).sum());
+    int index = 0;
+    while (place >= left.get(index).count()) {
+      place -= left.get(index++).count();
+    }
+    return left.get(index).node();
   }
 }

@@ -16,9 +16,15 @@ public interface RemoteSubscriber {
   ///   position before this message, see [Distributor#sendBehind]
   /// @param group the shared subscription of which one member gets the message, or null for all
   ///   subscribers
+  /// @param handover what has happened to a message for a shared subscription
   /// @return whether the message starts a new batch, which must be flushed at the end of the event
   ///   loop iteration
-  boolean add(Loop loop, long logPosition, Delivery message, @Nullable SubscriptionFilter group);
+  boolean add(
+      Loop loop,
+      long logPosition,
+      Delivery message,
+      @Nullable SubscriptionFilter group,
+      Handover handover);
 
   void flush(Loop loop, long logPosition);
 

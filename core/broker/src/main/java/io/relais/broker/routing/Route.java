@@ -1,9 +1,8 @@
 package io.relais.broker.routing;
 
-import io.relais.broker.AckLevel;
-import io.relais.broker.MessageCopier;
-import io.relais.broker.Tap;
 import io.relais.broker.count.TopicMeter;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.tenant.MessageCopier;
 import io.relais.broker.trace.Watch;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.ReasonCode;

@@ -1,11 +1,10 @@
 package io.relais.broker.routing;
 
-import io.relais.broker.AckLevel;
-import io.relais.broker.AckRule;
-import io.relais.broker.MessageCopier;
-import io.relais.broker.Tap;
 import io.relais.broker.count.TopicMeter;
 import io.relais.broker.routing.Route.Refusal;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.settings.AcknowledgeTopics;
+import io.relais.broker.tenant.MessageCopier;
 import io.relais.broker.trace.Watch;
 import io.relais.broker.trace.Watches;
 import io.relais.protocol.DelayedTopic;
@@ -43,10 +42,13 @@ public final class Router {
   private final SubscriptionTree connected;
   private final DurableSubscriptions durable;
   private final int loops;
-  private final List<AckRule> ackRules;
+  private final List<AcknowledgeTopics> ackRules;
 
   public Router(
-      SubscriptionTree connected, DurableSubscriptions durable, int loops, List<AckRule> ackRules) {
+      SubscriptionTree connected,
+      DurableSubscriptions durable,
+      int loops,
+      List<AcknowledgeTopics> ackRules) {
     this.connected = connected;
     this.durable = durable;
     this.loops = loops;
@@ -66,8 +68,17 @@ public final class Router {
   }
 
   /// Returns the connected members of a shared subscription, or null if there are none.
-  @Nullable SharedGroup group(SubscriptionFilter shared) {
+  public @Nullable SharedGroup group(SubscriptionFilter shared) {
     return connected.group(shared);
+  }
+
+  /// Whether a shared subscription may still deliver a message that one member has refused.
+  public boolean hasTaker(SubscriptionFilter shared, Delivery message) {
+    SharedGroup group = group(shared);
+    return (message.qos() > 0 && hasQueue(shared))
+        || !connected.elsewhere(shared).isEmpty()
+        || (group != null
+            && Arrays.stream(group.members()).anyMatch(member -> member.takes(message)));
   }
 
   /// Whether a shared subscription has a queue for QoS 1 and 2 messages.
@@ -264,9 +275,8 @@ public final class Router {
   }
 
   private @Nullable AckLevel ackLevel(String topic) {
-    String named = DelayedTopic.inner(topic); // match a delayed message by its target topic
-    for (AckRule rule : ackRules) {
-      if (Topics.matches(rule.filter(), named)) {
+    for (AcknowledgeTopics rule : ackRules) {
+      if (Topics.matches(rule.filter(), topic)) {
         return rule.level();
       }
     }

@@ -1,9 +1,10 @@
 package io.relais.broker.routing;
 
-import io.relais.broker.SharedPolicy;
+import io.relais.broker.settings.SharedPolicy;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,6 +22,9 @@ public final class SharedGroup {
   public final SubscriptionFilter filter;
   private final SharedPolicy policy;
   private final AtomicInteger turn = new AtomicInteger();
+  // Counts the choices among only some members. With one counter, these choices would make other
+  // members miss their turns.
+  private final AtomicInteger subsetTurn = new AtomicInteger();
   private final List<Subscription> joined = new ArrayList<>(); // guarded by this
   // a cached copy of `joined`; null after `joined` has changed, until the next reader copies it
   // again
@@ -92,10 +96,48 @@ public final class SharedGroup {
     return policy == SharedPolicy.HASH_CLIENT || policy == SharedPolicy.HASH_TOPIC;
   }
 
+  /// Whether the policy keeps sending messages to a member although other members are idle.
+  public boolean keepsMember() {
+    return choosesByMessage() || policy == SharedPolicy.STICKY;
+  }
+
+  /// See [Subscriber#isIdleFor].
+  public boolean hasIdleMember(String topic, int contentBytes) {
+    return Arrays.stream(members())
+        .anyMatch(member -> member.subscriber.isIdleFor(topic, contentBytes));
+  }
+
+  /// Chooses the member with the fewest messages among those that can take a message.
+  ///
+  /// @return null if there is none
+  @Nullable Subscription leastLoaded(Delivery message) {
+    return Arrays.stream(members())
+        .filter(member -> member.takes(message))
+        .min(Comparator.comparingInt(SharedGroup::load))
+        .orElse(null);
+  }
+
+  /// Chooses a member that can take a new message.
+  ///
+  /// @return null if there is none
+  @Nullable Subscription choose(Delivery message) {
+    Subscription[] all = members();
+    if (all.length == 0) {
+      return null;
+    }
+    Subscription first = choose(all, message.publisher(), message.topic());
+    if (first.takes(message)) {
+      return first;
+    }
+    Subscription[] others =
+        Arrays.stream(all).filter(member -> member.takes(message)).toArray(Subscription[]::new);
+    return others.length == 0 ? null : choose(others, message.publisher(), message.topic());
+  }
+
   /// @return null if there are no members
-  @Nullable Subscription choose(@Nullable String publisher, String topic) {
-    Subscription[] candidates = members();
-    return candidates.length == 0 ? null : choose(candidates, publisher, topic);
+  @Nullable Subscription anyMember() {
+    Subscription[] all = members();
+    return all.length == 0 ? null : all[0];
   }
 
   /// Chooses a member that has room for a message. If the policy chooses by a hash of the publisher
@@ -130,7 +172,7 @@ public final class SharedGroup {
 
   private Subscription choose(Subscription[] candidates, @Nullable String publisher, String topic) {
     return switch (policy) {
-      case ROUND_ROBIN -> candidates[Math.floorMod(turn.getAndIncrement(), candidates.length)];
+      case ROUND_ROBIN -> candidates[nextTurn(candidates.length)];
       case RANDOM -> candidates[ThreadLocalRandom.current().nextInt(candidates.length)];
       case STICKY -> {
         Subscription chosen = stickyMember;
@@ -145,7 +187,7 @@ public final class SharedGroup {
       case HASH_TOPIC -> candidates[spread(topic.hashCode(), candidates.length)];
       case LEAST_IN_FLIGHT -> {
         // start at a different member each time, so that equally loaded members take turns
-        int first = Math.floorMod(turn.getAndIncrement(), candidates.length);
+        int first = nextTurn(candidates.length);
         Subscription leastLoaded = candidates[first];
         for (int i = 1; i < candidates.length; i++) {
           Subscription other = candidates[(first + i) % candidates.length];
@@ -156,6 +198,10 @@ public final class SharedGroup {
         yield leastLoaded;
       }
     };
+  }
+
+  private int nextTurn(int candidates) {
+    return Math.floorMod((candidates == size ? turn : subsetTurn).getAndIncrement(), candidates);
   }
 
   /// Returns the number of messages that are waiting or unacknowledged for a subscriber, including

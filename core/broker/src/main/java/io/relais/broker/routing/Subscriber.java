@@ -1,7 +1,10 @@
 package io.relais.broker.routing;
 
 import io.relais.broker.client.SessionStatus;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.DropReason;
 import io.relais.storage.Message;
+import org.jspecify.annotations.Nullable;
 
 /// A connected session, as the destination of routed messages.
 ///
@@ -27,7 +30,9 @@ public interface Subscriber {
   DeliveryOutcome offerMerged(Delivery delivery);
 
   /// Sends a message to this session as the chosen member of a shared subscription.
-  DeliveryOutcome offerToMember(Delivery delivery, Subscription member);
+  ///
+  /// @param isReturned whether another member has left the message behind
+  DeliveryOutcome offerToMember(Delivery delivery, Subscription member, boolean isReturned);
 
   /// The number of waiting and unacknowledged messages, if the session has a shared subscription.
   int load();
@@ -37,4 +42,18 @@ public interface Subscriber {
   ///
   /// @param ids the subscription identifiers that the PUBLISH would carry
   boolean accepts(Message message, int qos, int[] ids);
+
+  /// Returns why this member of a shared subscription cannot take a new message, or null if it can.
+  /// May be called from any thread.
+  @Nullable DropReason refusal(Delivery delivery, Subscription member);
+
+  /// Whether this member of a shared subscription has no messages, and could take such a message.
+  /// May be called from any thread.
+  ///
+  /// @param contentBytes see [Delivery#contentBytes]
+  boolean isIdleFor(String topic, int contentBytes);
+
+  /// Called when another node has an idle member that could take the messages that wait for this
+  /// member. May be called from any thread.
+  void onIdleMember(SubscriptionFilter group, RemoteSubscriber node);
 }

@@ -42,4 +42,9 @@ public final class Subscription {
   public SessionStatus session() {
     return subscriber.session();
   }
+
+  /// Whether this member of a shared subscription can take a new message.
+  boolean takes(Delivery message) {
+    return subscriber.refusal(message, this) == null;
+  }
 }

@@ -1,8 +1,7 @@
 package io.relais.broker.routing;
 
-import io.relais.broker.SharedPolicy;
-import io.relais.broker.Tap;
 import io.relais.broker.count.TopicMeter;
+import io.relais.broker.settings.SharedPolicy;
 import io.relais.broker.trace.Watch;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.TopicTree;

@@ -1,6 +1,5 @@
 package io.relais.broker.routing;
 
-import io.relais.broker.Tap;
 import io.relais.broker.trace.Watch;
 import io.relais.storage.Message;
 

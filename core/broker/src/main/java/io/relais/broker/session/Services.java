@@ -1,7 +1,5 @@
 package io.relais.broker.session;
 
-import io.relais.broker.BrokerSettings;
-import io.relais.broker.FilterCheck;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.ClientMemory;
@@ -14,6 +12,7 @@ import io.relais.broker.loop.HugePackets;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 
@@ -74,6 +73,6 @@ public record Services(
   }
 
   public FilterCheck newFilterCheck() {
-    return new FilterCheck(settings, rules.rewrites(), store, configuredQueues);
+    return new FilterCheck(settings, rules.rewrites(), rules.policy(), store, configuredQueues);
   }
 }

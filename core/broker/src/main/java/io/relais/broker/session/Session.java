@@ -1,7 +1,5 @@
 package io.relais.broker.session;
 
-import io.relais.broker.AckLevel;
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Client;
 import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.SessionStatus;
@@ -22,6 +20,8 @@ import io.relais.broker.outbound.ReadRights;
 import io.relais.broker.outbound.Replays;
 import io.relais.broker.outbound.SlowSubscribers;
 import io.relais.broker.routing.Distributor;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.view.ClientState;
@@ -129,7 +129,8 @@ public final class Session {
             paths,
             distributor,
             parts.devices(),
-            services.rules().interception().get());
+            services.rules().interception().get(),
+            services.rules().tenants());
     this.outbound =
         new Outbound(
             status,
@@ -271,7 +272,7 @@ public final class Session {
               outbound.rights(),
               will,
               subscriptions::all,
-              subscriptions::updateGroups,
+              subscriptions::onReviewed,
               rechecks);
     }
     return recheck;

@@ -42,13 +42,13 @@ public final class SessionRegistry {
   /// @param connected the result of [#get]
   public @Nullable SessionUser userOf(String clientId, @Nullable Session connected) {
     SessionUser stored = storedUser(clientId);
-    String name = connected == null ? null : connected.claimedAs();
-    if (connected == null
-        || name == null
-        || (stored != null && (stored.isOwner() || stored.name().equals(name)))) {
+    if (connected == null) {
       return stored;
     }
-    return new SessionUser(name, connected.isPersistent(), false);
+    SessionUser local = SessionUser.of(connected.claimedAs(), connected.isPersistent(), false);
+    return stored != null && (stored.isOwner() || stored.name().equals(local.name()))
+        ? stored
+        : local;
   }
 
   @Nullable SessionUser storedUser(String clientId) {

@@ -1,6 +1,5 @@
 package io.relais.broker.session;
 
-import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.events.ClientEvents;
@@ -12,6 +11,7 @@ import io.relais.broker.outbound.Outbound;
 import io.relais.broker.outbound.Replays;
 import io.relais.broker.routing.Subscription;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
@@ -46,6 +46,7 @@ public final class SessionSubscriptions {
   private final SessionStatus session;
   private final Loop loop;
   private final ActiveSubscriptions active;
+  private final @Nullable RightsReporter rights; // null unless the session is persistent
   // the `$exclusive` filters that a non-persistent session holds or has requested
   private Set<String> exclusives = Set.of();
 
@@ -68,6 +69,8 @@ public final class SessionSubscriptions {
     this.session = outbound.session();
     this.loop = session.loop();
     this.active = new ActiveSubscriptions(outbound, store, tree, dispatchers, replaysOfLoop);
+    this.rights =
+        session.isPersistent() ? new RightsReporter(session, outbound.rights(), store) : null;
   }
 
   public int count() {
@@ -103,16 +106,25 @@ public final class SessionSubscriptions {
 
   void open(Outcome.Claimed claimed) {
     active.open(claimed);
+    if (rights != null) {
+      rights.report(claimed.subscriptions());
+    }
   }
 
   /// Called when the access rules may have changed.
   void onPolicy() {
     active.onPolicy();
+    if (rights != null && session.isOpen()) {
+      rights.report(active.all());
+    }
   }
 
-  /// Joins or leaves shared subscriptions, according to the current permissions.
-  void updateGroups() {
+  /// Called when the other policies have decided about the subscriptions again.
+  void onReviewed() {
     active.updateGroups();
+    if (rights != null) {
+      rights.report(active.all());
+    }
   }
 
   void end() {
@@ -215,6 +227,9 @@ public final class SessionSubscriptions {
 
   private void addToPersistent(
       List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
+    if (rights != null) {
+      rights.onSubscribing(active::all, requested);
+    }
     for (StoredSubscription subscription : requested) {
       if (subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE) {
         openQueue(

@@ -1,7 +1,5 @@
 package io.relais.broker.session;
 
-import io.relais.broker.BrokerSettings;
-import io.relais.broker.FilterCheck;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
@@ -9,6 +7,7 @@ import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
@@ -118,8 +117,9 @@ public final class SubscribeRequest {
         continue;
       }
       SubscriptionFilter filter = passed.filter();
+      boolean isNew = !session.subscriptions().has(filter);
       if (filter.kind() == SubscriptionFilter.Kind.REPLAY
-          && !session.subscriptions().has(filter)
+          && isNew
           && session.subscriptions().replayCount() + ++newReplays > REPLAYS_MAX) {
         refuse(
             result,
@@ -127,7 +127,7 @@ public final class SubscribeRequest {
             "a session can have at most " + REPLAYS_MAX + " replays");
         continue;
       }
-      if (!session.subscriptions().has(filter)
+      if (isNew
           && session.subscriptions().count() + ++newFilters > settings.limits().subscriptions()) {
         refuse(
             result,
@@ -141,7 +141,7 @@ public final class SubscribeRequest {
         refuse(result, ReasonCode.QUOTA_EXCEEDED, "the client subscribes too fast (limits.rates)");
         continue;
       }
-      if (!session.subscriptions().has(filter) && !session.subscriptions().reserve(filter)) {
+      if (isNew && !session.subscriptions().reserve(filter)) {
         session.loop().counters().increment(Counter.STORE_REFUSED_SUBSCRIBES);
         refuse(result, ReasonCode.QUOTA_EXCEEDED, NO_MEMORY);
         continue;

@@ -27,11 +27,15 @@ public final class SubscriptionMemory {
   /// A request with fewer filters is not charged, so a client can always unsubscribe.
   private static final int CHARGED_FILTERS_MIN = 100;
 
+  /// The most that a request reserves ahead of its filters.
+  private static final int SPARE_BYTES_MAX = 32 << 10;
+
   private final ClientMemory.Account account;
   // Each stored subscription has the client ID in its key, which is copied on its way to the disk.
   private final long keyBytes;
   private final boolean isPersistent;
   private long reservedBytes;
+  private long spareBytes; // the part of `reservedBytes` that no filter needs yet
   private int slots;
 
   SubscriptionMemory(SessionStatus session) {
@@ -54,15 +58,31 @@ public final class SubscriptionMemory {
     return reserve(ownBytes(filter) + sharedBytes(filter));
   }
 
+  /// A request with many filters reserves ahead, because each check adds up all memory budgets.
   private boolean reserve(long bytes) {
-    boolean fits = account.take(bytes);
-    reservedBytes += fits ? bytes : 0;
-    return fits;
+    long missing = bytes - spareBytes;
+    if (missing > 0
+        && !take(missing + Math.min(reservedBytes, SPARE_BYTES_MAX))
+        && !take(missing)) {
+      return false;
+    }
+    spareBytes -= bytes;
+    return true;
+  }
+
+  private boolean take(long bytes) {
+    if (!account.take(bytes)) {
+      return false;
+    }
+    reservedBytes += bytes;
+    spareBytes += bytes;
+    return true;
   }
 
   public void endRequest() {
     account.charge(-reservedBytes);
     reservedBytes = 0;
+    spareBytes = 0;
   }
 
   /// @param count the number of subscriptions, including the new one

@@ -30,13 +30,7 @@ public final class Tenancy {
       List<TenantSettings> tenants,
       Set<String> forTenantsOnly,
       Set<String> withUsernameAsId,
-      RecordedMembers recorded) {
-    /// The constructor of release 1.1.0, kept for compatibility.
-    public Settings(
-        List<TenantSettings> tenants, Set<String> forTenantsOnly, Set<String> withUsernameAsId) {
-      this(tenants, forTenantsOnly, withUsernameAsId, RecordedMembers.NONE);
-    }
-  }
+      RecordedMembers recorded) {}
 
   /// The users, groups and listeners that have belonged to a tenant on any node. Each stays
   /// recorded until an operator releases it, so that its clients can be refused if it loses its
@@ -61,7 +55,7 @@ public final class Tenancy {
   }
 
   public static final Tenancy NONE =
-      new Tenancy(new Settings(List.of(), Set.of(), Set.of()), Map.of(), "");
+      new Tenancy(new Settings(List.of(), Set.of(), Set.of(), RecordedMembers.NONE), Map.of(), "");
 
   public sealed interface Result {}
 
@@ -166,6 +160,11 @@ public final class Tenancy {
   /// the ID belongs to no tenant.
   public @Nullable Tenant of(String clientId) {
     return clientId.startsWith(Mount.RESERVED) ? Mount.find(byPrefix, clientId) : null;
+  }
+
+  /// Returns the tenant below whose mount point a topic lies, or null.
+  public @Nullable Tenant ofTopic(String topic) {
+    return byPrefix.isEmpty() ? null : Mount.find(byPrefix, topic);
   }
 
   /// Splits a topic or filter such as `acme/a` into its tenant and the name that the tenant's

@@ -2,7 +2,7 @@ package io.relais.broker.tenant;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.MountUsage;
 import io.relais.storage.Outcome;
@@ -56,6 +56,7 @@ public final class Tenant {
   Tenant(TenantSettings settings, String node) {
     this.settings = settings;
     this.node = node;
+    stored.limit(settings.storedBytes(), settings.evicts());
     for (Count count : Count.values()) {
       counts.put(count, new LongAdder());
     }
@@ -63,6 +64,7 @@ public final class Tenant {
 
   void change(TenantSettings next) {
     settings = next;
+    stored.limit(next.storedBytes(), next.evicts());
   }
 
   public TenantSettings settings() {
@@ -74,7 +76,8 @@ public final class Tenant {
   }
 
   public long count(Count count) {
-    return requireNonNull(counts.get(count)).sum();
+    long fromOutside = count == Count.REFUSED_MESSAGES ? stored.refusedMessages() : 0;
+    return requireNonNull(counts.get(count)).sum() + fromOutside;
   }
 
   public void add(Count count, long more) {

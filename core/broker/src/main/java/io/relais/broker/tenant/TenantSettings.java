@@ -1,6 +1,6 @@
 package io.relais.broker.tenant;
 
-import io.relais.broker.rate.RateLimits;
+import io.relais.broker.settings.RateConfiguration;
 import io.relais.protocol.Mount;
 import java.util.List;
 
@@ -18,21 +18,6 @@ public record TenantSettings(
     int connections,
     int sessions,
     long storedBytes,
-    RateLimits rates,
+    RateConfiguration rates,
     int queues,
-    boolean evicts) {
-  /// The constructor of release 1.1.0, kept for compatibility.
-  public TenantSettings(
-      String name,
-      Mount mount,
-      List<String> listeners,
-      List<String> users,
-      List<String> groups,
-      int connections,
-      int sessions,
-      long storedBytes,
-      RateLimits rates) {
-    this(
-        name, mount, listeners, users, groups, connections, sessions, storedBytes, rates, 0, false);
-  }
-}
+    boolean evicts) {}

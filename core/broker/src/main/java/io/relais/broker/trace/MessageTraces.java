@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 /// quota of the same size. A message is always recorded if an operator has requested a trace of its
 /// topic (a [Watch]).
 ///
-/// Owner: the loop. Limits: the number of messages in [TraceLimits]. A message is not recorded if
-/// its topic and client ID together have more than [#NAMES_CHARS_MAX] characters.
+/// Owner: the loop. Limits: the number of messages in [TracesConfiguration]. A message is not
+/// recorded if its topic and client ID together have more than [#NAMES_CHARS_MAX] characters.
 public final class MessageTraces {
   static final int NAMES_CHARS_MAX = 2_048;
   private final Timeline timeline;

@@ -54,21 +54,10 @@ public final class Probe {
   public void sent(byte[] array, int end) {
     int at = 0;
     while (at < end) {
-      int length = frameLength(array, at);
+      int length = PacketDecoder.frameLengthTrusted(array, at);
       int until = Math.min(end, at + length);
       read(Direction.OUT, Sender.SERVER, array, at, until, length);
       at = until;
-    }
-  }
-
-  private static int frameLength(byte[] array, int at) {
-    int remaining = 0;
-    int i = 1;
-    for (int shift = 0; ; shift += 7, i++) {
-      remaining |= (array[at + i] & 0x7F) << shift;
-      if (array[at + i] >= 0) {
-        return 1 + i + remaining;
-      }
     }
   }
 

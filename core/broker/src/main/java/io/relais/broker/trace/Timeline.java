@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// operator is tracing. The two kinds are kept in separate ring buffers, so a busy watched client
 /// does not push out the entries of other clients.
 ///
-/// Owner: the loop. Limits: the number of entries in [TraceLimits]. Each entry has up to
+/// Owner: the loop. Limits: the number of entries in [TracesConfiguration]. Each entry has up to
 /// [#TEXT_CHARS_MAX] characters of text, names of up to [#NAME_CHARS_MAX] characters, and no
 /// payload.
 public final class Timeline {

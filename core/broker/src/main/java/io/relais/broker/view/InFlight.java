@@ -18,9 +18,4 @@ public record InFlight(
     boolean released,
     @Nullable String topic,
     int payloadBytes,
-    boolean stuck) {
-  /// The constructor of release 1.0.0, kept for compatibility.
-  public InFlight(long sequence, int packetId, int qos, boolean released) {
-    this(sequence, packetId, qos, released, null, 0, false);
-  }
-}
+    boolean stuck) {}

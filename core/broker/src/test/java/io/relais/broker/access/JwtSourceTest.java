@@ -13,6 +13,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.access.Tokens.ChecksBuilder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -384,6 +385,14 @@ class JwtSourceTest {
           .isEqualTo("the token's claim cid does not allow this client ID");
     }
     assertThat(Tokens.refusal(source, token(Tokens.claims()))).contains("claim cid");
+  }
+
+  @Test
+  void a_public_key_may_be_saved_as_utf_16() throws Exception {
+    String pem = Tokens.pem(Tokens.rsa(2048).getPublic());
+    Path file = Files.writeString(folder.resolve("key.pem"), pem, StandardCharsets.UTF_16);
+
+    assertThat(TokenKey.readPublic(file).algorithms()).contains(JWSAlgorithm.RS256);
   }
 
   @Test

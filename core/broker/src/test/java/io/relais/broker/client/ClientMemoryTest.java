@@ -2,6 +2,8 @@ package io.relais.broker.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.access.ByteBudget;
+import io.relais.broker.access.TotalBudget;
 import io.relais.broker.client.ClientMemory.Account;
 import org.junit.jupiter.api.Test;
 
@@ -10,8 +12,10 @@ class ClientMemoryTest {
 
   private long filterBytes;
   private long storeBytes;
+  private final TotalBudget total = new TotalBudget(6 * EIGHTH, 0);
+  private final ByteBudget buffers = new ByteBudget(total, 0, 4 * EIGHTH);
   private final ClientMemory memory =
-      new ClientMemory(8 * EIGHTH, () -> filterBytes, () -> storeBytes);
+      new ClientMemory(8 * EIGHTH, total, () -> filterBytes, () -> storeBytes);
 
   @Test
   void one_client_gets_a_quarter_of_the_heap_including_its_part_of_the_tree() {
@@ -51,6 +55,29 @@ class ClientMemoryTest {
     assertThat(account.isOverdrawn()).isFalse();
     filterBytes = 1;
     assertThat(account.isOverdrawn()).isTrue();
+  }
+
+  @Test
+  void only_usual_clients_overdraw_a_total_that_other_budgets_have_filled() {
+    storeBytes = 2 * EIGHTH;
+    assertThat(buffers.take(4 * EIGHTH)).isTrue();
+
+    assertThat(memory.storeBytesMax()).isEqualTo(storeBytes - EIGHTH / 4);
+    assertThat(memory.newAccount().take(ClientMemory.USUAL_BYTES + 1)).isFalse();
+    for (long left = EIGHTH / 4; left > 0; left -= ClientMemory.USUAL_BYTES) {
+      assertThat(memory.newAccount().take(ClientMemory.USUAL_BYTES)).isTrue();
+    }
+    assertThat(memory.newAccount().take(1)).isFalse();
+  }
+
+  @Test
+  void sessions_from_other_nodes_can_need_the_memory_of_connected_clients() {
+    memory.newAccount().charge(5 * EIGHTH);
+    assertThat(memory.excessBytes()).isNegative();
+
+    storeBytes = EIGHTH / 4;
+
+    assertThat(memory.excessBytes()).isEqualTo(EIGHTH / 8);
   }
 
   @Test

@@ -26,7 +26,11 @@ class FrameTest {
             "RATES",
             "CONFIRMS",
             "FORWARD",
-            "FORWARD_CONFIRMED");
+            "FORWARD_CONFIRMED",
+            "READS_HANDOVERS",
+            "FIND_IDLE",
+            "HAS_IDLE",
+            "REFUSED_ENTRY");
   }
 
   @Test

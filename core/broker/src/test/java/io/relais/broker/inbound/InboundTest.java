@@ -137,6 +137,38 @@ class InboundTest {
   }
 
   @Test
+  void near_a_limit_subscribers_do_not_get_a_refused_message_that_mqtt_3_will_resend()
+      throws MalformedPacket {
+    node.lane.isNearLimit = true;
+    var old = node.connect("old", ProtocolVersion.MQTT_3_1_1, false, Properties.NONE);
+    publish(old.inboundOnSingleNode(), retained(1, 1, "a"), ProtocolVersion.MQTT_3_1_1);
+
+    node.lane.answer(FULL);
+    node.flushApplied();
+
+    assertThat(old.connection.endedWith).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+    assertThat(subscriber.payloads()).isEmpty();
+  }
+
+  @Test
+  void a_message_that_waits_for_the_store_near_a_limit_is_not_overtaken() throws MalformedPacket {
+    ProtocolVersion version = ProtocolVersion.MQTT_3_1_1;
+    Inbound old = node.connect("old", version, false, Properties.NONE).inboundOnSingleNode();
+    node.lane.isNearLimit = true;
+    publish(old, retained(1, 1, "a"), version);
+    node.lane.isNearLimit = false;
+    publish(old, retained(1, 2, "b"), version);
+    publish(old, plain(1, 3, "c"), version);
+    publish(old, plain(0, 0, "d"), version);
+    assertThat(subscriber.payloads()).isEmpty();
+
+    List.of(STORED, STORED, STORED).forEach(node.lane::answer);
+    node.flushApplied();
+
+    assertThat(subscriber.payloads()).containsExactly("a", "b", "c", "d");
+  }
+
+  @Test
   void qos_2_reaches_subscribers_after_the_store_and_is_not_overtaken() throws MalformedPacket {
     publish(inbound, retained(2, 1, "a"));
     publish(inbound, plain(2, 2, "b"));

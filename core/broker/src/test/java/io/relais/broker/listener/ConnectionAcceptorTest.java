@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.broker.settings.Transport;
 import io.relais.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.broker.settings.ClientCertificate;
+import io.relais.broker.settings.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.relais.broker.access.HeldMemory;
 import io.relais.broker.listener.Trial.Begun;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.broker.settings.Transport;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.broker.settings.ClientCertificate;
+import io.relais.broker.settings.Transport;
 import io.relais.runtime.CertificateAuthority;
 import java.io.BufferedReader;
 import java.io.IOException;

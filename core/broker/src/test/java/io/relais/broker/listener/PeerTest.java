@@ -2,6 +2,7 @@ package io.relais.broker.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.settings.Transport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

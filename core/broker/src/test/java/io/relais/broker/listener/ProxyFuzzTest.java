@@ -1,5 +1,6 @@
 package io.relais.broker.listener;
 
+import io.relais.broker.settings.Transport;
 import io.relais.protocol.FuzzInputs;
 import io.relais.protocol.FuzzTarget;
 import java.io.IOException;

@@ -11,6 +11,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.broker.settings.ClientCertificate;
+import io.relais.broker.settings.Transport;
 import io.relais.runtime.CertificateAuthority;
 import io.relais.runtime.CertificateAuthority.Issued;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.access.HeldMemory;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.broker.settings.Transport;
 import io.relais.runtime.ManualClock;
 import java.util.ArrayList;
 import java.util.List;

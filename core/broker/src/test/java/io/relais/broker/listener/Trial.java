@@ -8,6 +8,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.relais.broker.access.HeldMemory;
+import io.relais.broker.settings.Transport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -139,7 +140,10 @@ final class Trial implements AutoCloseable {
           false,
           Reach.ANY,
           handshakeTimeout,
-          proxyTls);
+          proxyTls,
+          TlsRecords.BYTES_DEFAULT,
+          false,
+          null);
     }
   }
 

@@ -2,6 +2,7 @@ package io.relais.broker.listener;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.relais.broker.settings.Transport;
 import io.relais.protocol.FuzzInputs;
 import io.relais.protocol.FuzzTarget;
 import java.io.IOException;

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.broker.settings.ClientCertificate;
+import io.relais.broker.settings.Transport;
 import io.relais.runtime.CertificateAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -153,7 +155,8 @@ class WebSocketListenerTest {
 
   @Test
   void unfinished_handshakes_share_a_memory_limit() throws IOException {
-    int maxHandshakes = (int) (Trial.HANDSHAKE_BYTES_MAX / Transport.WEBSOCKET.strangerBytes());
+    int maxHandshakes =
+        (int) (Trial.HANDSHAKE_BYTES_MAX / ListenerSettings.strangerBytes(Transport.WEBSOCKET));
     List<Wire> silent = new ArrayList<>();
     try (Trial trial = new Trial(WEB)) {
       for (int i = 0; i < maxHandshakes + 5; i++) {

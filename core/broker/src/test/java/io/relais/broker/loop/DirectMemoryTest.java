@@ -10,7 +10,7 @@ class DirectMemoryTest {
   private static final long NOW_MILLIS = 1_000_000;
   private static final int BUDGET_BYTES = 1 << 20;
 
-  private final NodeBudgets node = new NodeBudgets(2 * BUDGET_BYTES);
+  private final NodeBudgets node = new NodeBudgets(2 * BUDGET_BYTES, false);
   private final LoopBudgets budgets = new LoopBudgets(node, Runnable::run);
   private final DirectMemory memory = budgets.directMemory();
   private final List<String> crowdedOut = new ArrayList<>();

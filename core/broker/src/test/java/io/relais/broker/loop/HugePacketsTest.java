@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class HugePacketsTest {
   private static final int MIB = 1 << 20;
 
-  private final NodeBudgets budgets = new NodeBudgets(256 * MIB);
+  private final NodeBudgets budgets = new NodeBudgets(256 * MIB, false);
 
   @Test
   void sessions_and_waiting_messages_reduce_the_room() {

@@ -17,7 +17,7 @@ class MessageMemoryTest {
   private static final int BUDGET_BYTES = 8 << 20;
   private static final int MEBIBYTE = 1 << 20;
 
-  private final NodeBudgets node = new NodeBudgets(4L * BUDGET_BYTES);
+  private final NodeBudgets node = new NodeBudgets(4L * BUDGET_BYTES, false);
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final List<LoopBudgets> loops = new ArrayList<>();
 

@@ -207,6 +207,32 @@ class DispatcherTest {
     assertThat(member.payloads()).containsSubsequence("job 1", "job 2");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {GROUP, NAMED})
+  void a_turn_has_no_more_entries_than_the_member_can_have_in_flight(String filter)
+      throws MalformedPacket {
+    node.close();
+    node = new OneLoop(new OneLoop.Options(100, true, 1_000, 0));
+    var busy = node.connect("busy", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(2));
+    Subscription plain = busy.subscribe("t", 1);
+    busy.subscribe(filter, 1);
+    for (int i = 0; i < 300; i++) {
+      busy.outbound.offer(node.deliveryOf(OneLoop.message("status", 1, 0)), plain);
+    }
+    enqueue(1, "a", "b", "c", "d", "e");
+    begin(filter);
+    for (int packetId = 1; packetId < 100; packetId++) {
+      busy.outbound.acks().onPuback(packetId);
+      settle();
+    }
+
+    var idle = node.connect("idle");
+    idle.subscribe(filter, 1);
+    settle();
+
+    assertThat(idle.payloads()).containsExactly("c", "d", "e");
+  }
+
   @Test
   void nothing_is_distributed_between_the_parts_of_a_put_back() throws MalformedPacket {
     var member = node.connect("member");
@@ -413,7 +439,7 @@ class DispatcherTest {
   private void offer(long sequence, String payload) throws MalformedPacket {
     node.dispatchers.offered(
         SubscriptionFilter.parse(NAMED), OneLoop.entry(sequence, OneLoop.message(payload, 1, 0)));
-    node.dispatchers.flush(new LoopBackpressure(new NodeBudgets(1 << 30)));
+    node.dispatchers.flush(new LoopBackpressure(new NodeBudgets(1 << 30, false)));
     node.runTasks();
   }
 
@@ -499,6 +525,52 @@ class DispatcherTest {
     settle();
 
     assertThat(other.payloads()).containsExactly(large);
+  }
+
+  @Test
+  void a_group_gives_an_entry_to_a_member_that_accepts_it() throws MalformedPacket {
+    var denied = node.connect("denied");
+    denied.subscribe(GROUP, 1);
+    node.denyMessages(denied);
+    var reader = node.connect("reader");
+    reader.subscribe(GROUP, 1);
+    enqueue(1, "a", "b", "c");
+
+    begin(GROUP);
+
+    assertThat(reader.payloads()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void a_group_drops_an_entry_that_none_of_its_members_may_read() throws MalformedPacket {
+    var denied = node.connect("denied");
+    denied.subscribe(GROUP, 1);
+    node.denyMessages(denied);
+    enqueue(1, "a");
+
+    begin(GROUP);
+
+    assertThat(removing()).containsExactly(0L);
+    node.lane.answer(new Outcome.SharedRemoved(List.of(true)));
+    assertThat(node.count(Counter.DROPPED_NOT_AUTHORIZED)).isOne();
+  }
+
+  @Test
+  void entries_that_wait_for_a_member_return_when_it_loses_access() throws MalformedPacket {
+    var first = node.connect("first");
+    first.subscribe(GROUP, 1);
+    first.connection.setBlocked(true);
+    enqueue(1, "a", "b");
+    begin(GROUP);
+    var reader = node.connect("reader");
+    reader.subscribe(GROUP, 1);
+
+    node.denyMessages(first);
+    first.connection.setBlocked(false);
+    first.outbound.drain();
+    settle();
+
+    assertThat(reader.payloads()).containsExactly("a", "b");
   }
 
   @Test

@@ -77,21 +77,6 @@ class OutboundTest {
   }
 
   @Test
-  void a_full_backlog_drops_its_oldest_message() throws MalformedPacket {
-    var client = connect(OneLoop.receiveMaximum(1));
-    Subscription subscription = client.subscribe("t", 1);
-    for (String payload : List.of("a", "b", "c", "d")) {
-      offer(subscription, payload, 1);
-    }
-
-    client.outbound.acks().onPuback(1);
-    client.outbound.acks().onPuback(2);
-
-    assertThat(client.payloads()).containsExactly("a", "c", "d");
-    assertThat(node.count(Counter.DROPPED_QUEUE_FULL)).isEqualTo(1);
-  }
-
-  @Test
   void a_full_backlog_drops_qos_0_first() throws MalformedPacket {
     var client = connect(Properties.NONE);
     Subscription subscription = client.subscribe("t", 1);
@@ -253,7 +238,8 @@ class OutboundTest {
     List<Message> messages =
         List.of(OneLoop.message("sent", 1, 0), OneLoop.message("waiting", 1, 0));
     messages.forEach(
-        message -> client.outbound.offerToMember(client.outbound.deliveryOf(message), member));
+        message ->
+            client.outbound.offerToMember(client.outbound.deliveryOf(message), member, false));
 
     Map<SubscriptionFilter, List<Message>> unsent = client.outbound.end();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WindowTest {
-  private final LoopBudgets budgets = new LoopBudgets(new NodeBudgets(16), Runnable::run);
+  private final LoopBudgets budgets = new LoopBudgets(new NodeBudgets(16, false), Runnable::run);
   private final Window window = new Window(budgets);
 
   private Window.Sent send(long sequence) {
@@ -76,7 +76,8 @@ class WindowTest {
   @Test
   void a_busy_window_reuses_objects_within_the_budget_and_a_quiet_window_pools_none() {
     int spareBytes = 64 + 66; // a pooled Sent object (64), plus the topic string that it keeps (66)
-    var budgetForForty = new LoopBudgets(new NodeBudgets(128L * 40 * spareBytes), Runnable::run);
+    var budgetForForty =
+        new LoopBudgets(new NodeBudgets(128L * 40 * spareBytes, false), Runnable::run);
     var quiet = new Window(budgetForForty);
     var busy = new Window(budgetForForty);
     List<Window.Sent> few = sendAndAcknowledge(quiet, 0, 4);
@@ -95,7 +96,7 @@ class WindowTest {
   @ParameterizedTest
   @ValueSource(longs = {0, 100_000, 1 << 30})
   void it_behaves_like_a_map_from_ids_to_messages_over_random_histories(long memoryBytes) {
-    var window = new Window(new LoopBudgets(new NodeBudgets(memoryBytes), Runnable::run));
+    var window = new Window(new LoopBudgets(new NodeBudgets(memoryBytes, false), Runnable::run));
     long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
     List<Window.Sent> model = new ArrayList<>();

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.access.Client;
+import io.relais.broker.settings.RateConfiguration;
+import io.relais.broker.settings.RatesConfiguration;
 import io.relais.protocol.ProtocolVersion;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -83,7 +85,7 @@ class AtomicTokenBucketTest {
 
   @Test
   void an_allowance_is_evicted_when_it_is_unused_and_fully_refilled() {
-    var all = new Allowances(new RateLimits(5, 1, 0, 0), 1, 100, false);
+    var all = new Allowances(new RateConfiguration(5, 1, 0, 0), 1, 100, false);
     Allowance used = requireNonNull(all.use("a", NOW));
     assertThat(all.mayConnect("b", NOW)).isTrue();
 
@@ -98,7 +100,7 @@ class AtomicTokenBucketTest {
 
   @Test
   void an_overdrawn_allowance_is_kept_for_a_client_that_reconnects() {
-    var all = new Allowances(new RateLimits(0, 1, 0, 0), 1, 100, false);
+    var all = new Allowances(new RateConfiguration(0, 1, 0, 0), 1, 100, false);
     Allowance used = requireNonNull(all.use("a", NOW));
     requireNonNull(used.messages).charge(60, 0, NOW);
     all.release("a", used, NOW);
@@ -110,7 +112,7 @@ class AtomicTokenBucketTest {
 
   @Test
   void names_above_the_limit_share_one_allowance() {
-    var all = new Allowances(new RateLimits(1, 0, 0, 0), 1, 10, false);
+    var all = new Allowances(new RateConfiguration(1, 0, 0, 0), 1, 10, false);
     for (int i = 0; i < 10; i++) {
       assertThat(all.mayConnect("name" + i, NOW)).isTrue();
     }
@@ -122,11 +124,14 @@ class AtomicTokenBucketTest {
 
   @Test
   void a_refused_address_does_not_consume_the_rate_of_its_listener() throws Exception {
-    var onePerSecond = new RateLimits(1, 0, 0, 0);
+    var onePerSecond = new RateConfiguration(1, 0, 0, 0);
     var rates =
         new Rates(
-            new RateSettings(
-                RateLimits.OFF, RateLimits.OFF, onePerSecond, new RateLimits(2, 0, 0, 0)),
+            new RatesConfiguration(
+                RateConfiguration.OFF,
+                RateConfiguration.OFF,
+                onePerSecond,
+                new RateConfiguration(2, 0, 0, 0)),
             1,
             100,
             false);

@@ -2,6 +2,7 @@ package io.relais.broker.rate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.settings.FlappingConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,8 +12,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FlappingWatchTest {
-  private static final FlappingLimits THREE_IN_A_SECOND =
-      new FlappingLimits(3, Duration.ofSeconds(1), Duration.ofMinutes(5));
+  private static final FlappingConfiguration THREE_IN_A_SECOND =
+      new FlappingConfiguration(3, Duration.ofSeconds(1), Duration.ofMinutes(5));
 
   private final FlappingWatch watch = new FlappingWatch(THREE_IN_A_SECOND, 100);
 
@@ -72,17 +73,18 @@ class FlappingWatchTest {
     for (long seed = first; seed < first + 300; seed++) {
       var random = new Random(seed);
       int attempts = 1 + random.nextInt(6);
-      var limits = new FlappingLimits(attempts, Duration.ofMillis(100), Duration.ofMinutes(5));
+      var limits =
+          new FlappingConfiguration(attempts, Duration.ofSeconds(1), Duration.ofMinutes(5));
       var found = new FlappingWatch(limits, 100);
       Map<String, List<Long>> all = new HashMap<>();
       long now = 0;
       for (int i = 0; i < 200; i++) {
-        now += random.nextInt(30);
+        now += 10L * random.nextInt(30);
         long at = now;
         String id = "id-" + random.nextInt(3);
         List<Long> times = all.computeIfAbsent(id, absent -> new ArrayList<>());
         times.add(at);
-        boolean tooOften = times.stream().filter(time -> at - time < 100).count() > attempts;
+        boolean tooOften = times.stream().filter(time -> at - time < 1_000).count() > attempts;
 
         assertThat(found.onConnected(id, at)).as("seed %d, step %d", seed, i).isEqualTo(tooOften);
         if (tooOften) {

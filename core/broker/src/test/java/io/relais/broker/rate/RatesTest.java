@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Grant;
+import io.relais.broker.settings.RateConfiguration;
+import io.relais.broker.settings.RatesConfiguration;
 import io.relais.protocol.Mount;
 import io.relais.protocol.ProtocolVersion;
 import java.net.InetAddress;
@@ -18,14 +20,17 @@ class RatesTest {
 
   private final Rates rates =
       new Rates(
-          new RateSettings(
-              new RateLimits(1, 0, 0, 1), RateLimits.OFF, RateLimits.OFF, RateLimits.OFF),
+          new RatesConfiguration(
+              new RateConfiguration(1, 0, 0, 1),
+              RateConfiguration.OFF,
+              RateConfiguration.OFF,
+              RateConfiguration.OFF),
           1,
           10,
           false);
 
   RatesTest() {
-    rates.setTenants(Map.of(ACME, new RateLimits(2, 0, 0, 2)));
+    rates.setTenants(Map.of(ACME, new RateConfiguration(2, 0, 0, 2)));
   }
 
   @Test
@@ -68,6 +73,7 @@ class RatesTest {
         Grant.NONE,
         false,
         null,
-        ACME);
+        ACME,
+        false);
   }
 }

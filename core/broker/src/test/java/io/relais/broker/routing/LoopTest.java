@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.relais.broker.SharedPolicy;
 import io.relais.broker.count.Drops;
 import io.relais.broker.forwarding.RemoteNode;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.loop.NodeBudgets;
+import io.relais.broker.settings.SharedPolicy;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;
@@ -68,7 +68,7 @@ class LoopTest {
           });
   private final SubscriptionTree tree = new SubscriptionTree(2, SharedPolicy.ROUND_ROBIN);
   private final Router router = new Router(tree, store.durable(), 2, List.of());
-  private final NodeBudgets budgets = new NodeBudgets(16 << 20);
+  private final NodeBudgets budgets = new NodeBudgets(16 << 20, false);
   private final Distributor first = distributor(0);
   private final Distributor second = distributor(1);
 
@@ -144,7 +144,7 @@ class LoopTest {
             new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN), store.durable(), 1, List.of());
     Route wrong = routerOfOneLoop.route("a", "a".getBytes(StandardCharsets.UTF_8));
     first.delivery().begin(message(1 << 20), 0);
-    budgets.chargeHandOff(handOff.add(first.delivery(), wrong, false, null, false));
+    budgets.chargeHandOff(handOff.add(first.delivery(), wrong, (byte) 0, null, false));
     handOff.post();
     handOff.wake();
     assertThat(first.isAhead()).isTrue();

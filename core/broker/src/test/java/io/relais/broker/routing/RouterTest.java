@@ -2,7 +2,7 @@ package io.relais.broker.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.broker.SharedPolicy;
+import io.relais.broker.settings.SharedPolicy;
 import io.relais.cluster.Store;
 import io.relais.storage.table.HeapTables;
 import java.nio.charset.StandardCharsets;

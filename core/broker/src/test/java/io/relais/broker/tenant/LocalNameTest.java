@@ -2,7 +2,7 @@ package io.relais.broker.tenant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.broker.rate.RateLimits;
+import io.relais.broker.settings.RateConfiguration;
 import io.relais.protocol.Mount;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +12,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LocalNameTest {
   private final Tenancy tenancy =
       Tenancy.NONE.changed(
-          new Tenancy.Settings(List.of(tenant("acme/"), tenant("eu/globex/")), Set.of(), Set.of()),
+          new Tenancy.Settings(
+              List.of(tenant("acme/"), tenant("eu/globex/")),
+              Set.of(),
+              Set.of(),
+              Tenancy.RecordedMembers.NONE),
           "n1");
 
   private static TenantSettings tenant(String mountPoint) {
@@ -25,7 +29,9 @@ class LocalNameTest {
         0,
         0,
         0,
-        RateLimits.OFF);
+        RateConfiguration.OFF,
+        0,
+        false);
   }
 
   @ParameterizedTest

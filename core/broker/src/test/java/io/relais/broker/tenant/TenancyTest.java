@@ -6,9 +6,9 @@ import io.relais.broker.access.Ban;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Grant;
-import io.relais.broker.rate.RateLimits;
-import io.relais.broker.rate.RateSettings;
 import io.relais.broker.rate.Rates;
+import io.relais.broker.settings.RateConfiguration;
+import io.relais.broker.settings.RatesConfiguration;
 import io.relais.protocol.Mount;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.storage.table.ByteReader;
@@ -25,7 +25,10 @@ class TenancyTest {
   private final Tenancy tenancy =
       Tenancy.NONE.changed(
           new Tenancy.Settings(
-              List.of(tenant("a"), tenant("b")), Set.of("public"), Set.of("named")),
+              List.of(tenant("a"), tenant("b")),
+              Set.of("public"),
+              Set.of("named"),
+              Tenancy.RecordedMembers.NONE),
           "n1");
 
   private static TenantSettings tenant(String name) {
@@ -38,7 +41,9 @@ class TenancyTest {
         2,
         1,
         100,
-        RateLimits.OFF);
+        RateConfiguration.OFF,
+        0,
+        false);
   }
 
   private static Client client(String listener, String user, String group, String id) {
@@ -134,9 +139,15 @@ class TenancyTest {
 
   @Test
   void the_rate_limits_of_a_tenant_apply_across_all_nodes() {
-    var off = new RateSettings(RateLimits.OFF, RateLimits.OFF, RateLimits.OFF, RateLimits.OFF);
+    var off =
+        new RatesConfiguration(
+            RateConfiguration.OFF,
+            RateConfiguration.OFF,
+            RateConfiguration.OFF,
+            RateConfiguration.OFF);
     List<Rates> nodes = List.of(new Rates(off, 1, 10, true), new Rates(off, 1, 10, true));
-    nodes.forEach(rates -> rates.setTenants(Map.of(new Mount("a/"), new RateLimits(1, 0, 0, 0))));
+    nodes.forEach(
+        rates -> rates.setTenants(Map.of(new Mount("a/"), new RateConfiguration(1, 0, 0, 0))));
     Client client = client("a", "a", "a", "x");
     var use = new ByteWriter(64);
 

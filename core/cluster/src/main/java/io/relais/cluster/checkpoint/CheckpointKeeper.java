@@ -31,6 +31,10 @@ public final class CheckpointKeeper implements AutoCloseable {
 
   private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  // Checkpoints are renewed when the disk has lost this fraction of its room, and this many bytes.
+  private static final int LOST_DIVISOR = 4;
+  private static final long LOST_BYTES_MIN = 4 << 20;
+
   private final Clock clock;
   private final CheckpointStorage checkpoints;
   private final Supplier<Map<String, Presence>> others;
@@ -47,6 +51,8 @@ public final class CheckpointKeeper implements AutoCloseable {
   private long bytes;
   private long createdNanos;
   private int renewals;
+  private long renewalNanos;
+  private long sparePeakBytes; // since the last renewal for lack of space
 
   /// @param wake wakes the applier, so that it calls [#poll] soon
   /// @param thread the executor for writing and syncing, which [#close] shuts down
@@ -85,6 +91,18 @@ public final class CheckpointKeeper implements AutoCloseable {
   /// checkpoints, so it takes two new ones to get rid of the data.
   public void renewAll() {
     renewals = 2;
+    renewalNanos = RENEWAL_NANOS;
+  }
+
+  /// Renews the checkpoints at once when the disk has lost a part of its room. The log, and the
+  /// files that only checkpoints still contain, would otherwise use up the room of a small disk.
+  public void onDiskChecked(long spareBytes) {
+    sparePeakBytes = Math.max(sparePeakBytes, spareBytes);
+    if (sparePeakBytes - spareBytes > Math.max(LOST_BYTES_MIN, spareBytes / LOST_DIVISOR)) {
+      sparePeakBytes = spareBytes;
+      renewals = 2;
+      renewalNanos = 0;
+    }
   }
 
   /// Whether a checkpoint has been requested, but cannot be created until the log has a new entry.
@@ -94,7 +112,7 @@ public final class CheckpointKeeper implements AutoCloseable {
 
   /// Returns true once for each checkpoint that is due.
   public boolean takeDue() {
-    long dueNanos = renewals > 0 ? RENEWAL_NANOS : DUE_NANOS;
+    long dueNanos = renewals > 0 ? renewalNanos : DUE_NANOS;
     boolean isDue = bytes >= DUE_BYTES || bytes > 0 && clock.nanos() - createdNanos >= dueNanos;
     if (!isDue || isCreating.get()) {
       return false;

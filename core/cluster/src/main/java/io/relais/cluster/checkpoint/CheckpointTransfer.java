@@ -63,9 +63,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
     this.clock = clock;
     this.checkpoints = checkpoints;
     this.transfers = transfers;
-    transfers.offer(
-        Transfers.WHOLE_CHECKPOINT, (to, unused, out) -> send(to, "", Map.of(), false, out));
-    transfers.offer(KIND, (to, in, out) -> send(to, in.readUTF(), readSizes(in), true, out));
+    transfers.offer(KIND, (to, in, out) -> send(to, in.readUTF(), readSizes(in), out));
     transfers.offer(REJECTION, (from, unused, unused2) -> onRejected(from));
   }
 
@@ -103,14 +101,11 @@ public final class CheckpointTransfer implements CheckpointStorage {
   ///
   /// @param resumedId the ID of the [Offer] whose download the receiver wants to resume
   /// @param present how many bytes of each file the receiver already has, keyed by file name
-  private void send(
-      String to, String resumedId, Map<String, Long> present, boolean sendsId, DataOutputStream out)
+  private void send(String to, String resumedId, Map<String, Long> present, DataOutputStream out)
       throws IOException {
     Offer offer = enter(to, resumedId);
     try {
-      if (sendsId) {
-        out.writeUTF(offer == null ? "" : offer.id);
-      }
+      out.writeUTF(offer == null ? "" : offer.id);
       out.writeUTF(offer == null ? "" : offer.folder.getFileName().toString());
       Transfers.send(
           offer == null ? List.of() : files(offer.folder),
@@ -219,8 +214,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
     }
   }
 
-  /// Notifies the source that its checkpoint is damaged. Nodes of older versions ignore the
-  /// request.
+  /// Notifies the source that its checkpoint is damaged.
   private void reject(String source) {
     try {
       transfers.ask(source, REJECTION, (unused, unused2) -> true);
@@ -231,13 +225,12 @@ public final class CheckpointTransfer implements CheckpointStorage {
 
   private String receive(String from, Position after, Path into) throws IOException {
     PrivateFiles.createFolder(into);
-    boolean canResume = transfers.isKnownBy(from);
     String name =
         transfers.ask(
             from,
-            canResume ? KIND : Transfers.WHOLE_CHECKPOINT,
+            KIND,
             (in, out) -> {
-              String id = canResume ? requestRemainder(into, in, out) : "";
+              String id = requestRemainder(into, in, out);
               if (id.isEmpty() || !id.equals(downloading)) {
                 DataDirectory.delete(into);
                 PrivateFiles.createFolder(into);

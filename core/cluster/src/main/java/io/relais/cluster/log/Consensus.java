@@ -2,7 +2,6 @@ package io.relais.cluster.log;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.LogLinks;
-import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.Receipt;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,12 +25,8 @@ public interface Consensus {
   /// @param cluster the ID of the cluster. Messages from nodes of other clusters are ignored
   /// @param node the name of this node
   /// @param folder where the log is stored
-  /// @param bind the address of the separate port that older versions use for log replication. This
-  ///   node listens there only while another node runs such a version, which lacks [LogLinks]
-  /// @param addresses the addresses of that separate port on all nodes that can be members,
-  ///   including this one
+  /// @param addresses the addresses of all nodes that can be members, including this one
   /// @param votes tests whether a member should be a voter
-  /// @param tls the TLS configuration, or null if connections between nodes are not encrypted
   /// @param founders the members that vote if there is no log yet. Empty if this node joins a
   ///   cluster or has lost its log. Such a node must not vote, because with an empty log it accepts
   ///   any candidate, and could elect a leader that lacks acknowledged entries
@@ -42,10 +37,8 @@ public interface Consensus {
       UUID cluster,
       String node,
       Path folder,
-      InetSocketAddress bind,
       Supplier<Map<String, InetSocketAddress>> addresses,
       Predicate<String> votes,
-      @Nullable NodeTls tls,
       List<String> founders,
       Duration election,
       BiFunction<String, byte[], Receipt> courier,

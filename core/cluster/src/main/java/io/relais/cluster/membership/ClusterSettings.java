@@ -7,8 +7,6 @@ import io.relais.cluster.peer.Roster;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// How the nodes of a cluster reach each other.
@@ -35,10 +33,6 @@ public record ClusterSettings(
     long diskReserveBytes,
     @Nullable LogServer log) {
 
-  /// Up to version 1.0, the cluster's log uses a separate port: the port on which the node listens
-  /// for other nodes, plus this number.
-  public static final int LOG_PORT_OFFSET = 100;
-
   public String logType() {
     return log == null ? Presence.OWN_LOG : log.type();
   }
@@ -53,18 +47,5 @@ public record ClusterSettings(
   public static InetSocketAddress addressBelow(InetSocketAddress discovery, String node) {
     return InetSocketAddress.createUnresolved(
         node + "." + discovery.getHostString(), discovery.getPort());
-  }
-
-  /// Returns the address of the separate port that the log of older versions uses, for each member.
-  /// See [#LOG_PORT_OFFSET].
-  public static Map<String, InetSocketAddress> logAddresses(
-      Map<String, InetSocketAddress> members) {
-    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-    members.forEach((name, at) -> addresses.put(name, logAddress(at)));
-    return addresses;
-  }
-
-  public static InetSocketAddress logAddress(InetSocketAddress at) {
-    return InetSocketAddress.createUnresolved(at.getHostString(), at.getPort() + LOG_PORT_OFFSET);
   }
 }

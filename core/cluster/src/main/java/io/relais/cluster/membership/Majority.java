@@ -42,8 +42,7 @@ public record Majority(Roster roster, List<Presence> nodes) {
         votersExcept(member)
             .filter(node -> voters.contains(node.node()) && node.isHealthy() && !node.isDiskFull())
             .count();
-    return 2 * withRoom > roster.voters().size()
-        && nodes.stream().allMatch(node -> node.health().isKnown());
+    return 2 * withRoom > roster.voters().size();
   }
 
   /// Whether a node with damaged data can give up its vote, so that it can be repaired. This

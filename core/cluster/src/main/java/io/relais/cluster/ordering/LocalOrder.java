@@ -1,6 +1,5 @@
 package io.relais.cluster.ordering;
 
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.health.SpaceReclaimer;
 import io.relais.cluster.ordering.Requests.Read;
 import io.relais.cluster.ordering.Requests.Request;
@@ -8,6 +7,7 @@ import io.relais.cluster.ordering.Requests.Submission;
 import io.relais.cluster.state.Generation;
 import io.relais.cluster.state.NodeState;
 import io.relais.cluster.state.SyncSchedule;
+import io.relais.storage.Admission;
 import io.relais.storage.Command;
 import io.relais.storage.State;
 import io.relais.storage.StateSizes;
@@ -37,6 +37,7 @@ public final class LocalOrder implements Order {
   private final Requests requests;
   private final long incarnation;
   private final DiskSpace space;
+  private final Intake intake;
   private final SpaceReclaimer reclaimer;
   private final SyncSchedule syncSchedule;
 
@@ -55,7 +56,8 @@ public final class LocalOrder implements Order {
     this.state = nodeState.state;
     this.requests = requests;
     this.syncSchedule = nodeState.syncSchedule;
-    this.space = new DiskSpace(nodeState.tables, reserveBytes);
+    this.space = new DiskSpace(nodeState.tables, reserveBytes, state.sizes()::heldBytes);
+    this.intake = new Intake(space, state.admission());
     this.reclaimer = new SpaceReclaimer(nodeState.tables, state);
     this.incarnation = state.incarnation(node) + 1;
     state.beginBatch(nodeState.clock.millis());
@@ -82,7 +84,22 @@ public final class LocalOrder implements Order {
   @Override
   public void begin(StoreLimits limits) {
     apply(new Command.SetLimits(limits));
+    updateCapacity();
     state.commit(nodeState.clock.millis());
+  }
+
+  private void updateNearLimit() {
+    requests.setNearLimit(state.sizes().isNearLimit() || space.isFull());
+  }
+
+  private boolean isCapacityOutdated() {
+    return space.isWorthLogging(space.capacityBytes(), state.diskCapacityBytes());
+  }
+
+  private void updateCapacity() {
+    if (isCapacityOutdated()) {
+      apply(new Command.SetDiskCapacity(space.capacityBytes()));
+    }
   }
 
   private void apply(Command command) {
@@ -141,11 +158,12 @@ public final class LocalOrder implements Order {
       requests.gather(batch, BATCH_BYTES);
     }
     space.poll(now);
+    updateNearLimit();
     reclaimer.poll(now);
     boolean isSyncDue = now >= syncSchedule.dueMillis();
     boolean isBatchDue =
         lingers && !isSyncDue ? !Requests.areOnlyAcknowledgements(batch) : !batch.isEmpty();
-    if (isBatchDue || state.nextDueMillis() <= now || state.hasGarbage()) {
+    if (isBatchDue || state.nextDueMillis() <= now || state.hasGarbage() || isCapacityOutdated()) {
       apply(now);
       return true;
     }
@@ -183,16 +201,16 @@ public final class LocalOrder implements Order {
     long before = state.position();
     state.beginBatch(nodeState.clock.millis());
     boolean awaited = nodeState.applyWhatIsDue(now);
+    updateCapacity();
     List<Request> applied = new ArrayList<>(batch.size());
     // Allow twice the batch size, so that wills and delayed messages that have just been published
     // leave room for requests.
     while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) {
       Request request = batch.remove();
       if (request instanceof Submission submission) {
-        if (space.hasRoomFor(submission, false)) {
+        state.admission().begin(Admission.ROOM_IS_LOGGED);
+        if (intake.admits(submission, false)) {
           submission.onApplied(state.apply(submission.command, now));
-        } else {
-          submission.outcome = DiskSpace.FULL;
         }
       }
       awaited |= request.isAwaited() && !canWaitForInterval(request);
@@ -215,6 +233,7 @@ public final class LocalOrder implements Order {
       syncSchedule.beginLinger(nodeState.logTimeMillis());
       requests.setPolling(true);
     }
+    updateNearLimit();
     requests.evaluate(applied, state);
     for (Request request : applied) {
       if (syncs || request instanceof Read<?> || canWaitForInterval(request)) {

@@ -1,6 +1,5 @@
 package io.relais.cluster.ordering;
 
-import io.relais.cluster.ClusterView;
 import io.relais.storage.StoreLimits;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.relais.cluster.ordering;
 
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.checkpoint.CheckpointKeeper;
 import io.relais.cluster.health.Lag;
 import io.relais.cluster.health.LeaderLoss;
@@ -27,6 +26,7 @@ import io.relais.cluster.state.ReplicaCheck;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.runtime.Clock;
+import io.relais.storage.Admission;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Command.Served;
@@ -34,6 +34,7 @@ import io.relais.storage.CommandCodec;
 import io.relais.storage.DropReason;
 import io.relais.storage.Outcome;
 import io.relais.storage.State;
+import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.StoreException;
@@ -136,6 +137,7 @@ public final class ReplicatedOrder implements Order {
   private final SlowNodes slow;
   private final Lag lag = new Lag();
   private final DiskSpace space;
+  private final Intake intake;
 
   // Used only by the applier.
   private final List<Request> fresh = new ArrayList<>();
@@ -151,6 +153,8 @@ public final class ReplicatedOrder implements Order {
   private @Nullable Iterator<Command.Disown> toDisown;
   private long lastEntryNanos; // when this node created its last log entry
   private long sequence;
+  private boolean isDiskTight;
+  private boolean isCapacityDue; // whether the disk was checked since the last `logCapacity`
   private final LeaderLoss leaderLoss = new LeaderLoss();
   private @Nullable String leader; // the leader at the last check
 
@@ -202,7 +206,8 @@ public final class ReplicatedOrder implements Order {
     this.checkpoints = checkpoints;
     this.peers = peers;
     this.members = members;
-    this.space = new DiskSpace(nodeState.tables, reserveBytes);
+    this.space = new DiskSpace(nodeState.tables, reserveBytes, state.sizes()::heldBytes);
+    this.intake = new Intake(space, state.admission());
     this.reclaimer = new SpaceReclaimer(nodeState.tables, state);
     this.check = new ReplicaCheck(node, this::voters, clock);
     this.slow = new SlowNodes(() -> peers == null ? List.of() : peers.present().values());
@@ -314,9 +319,7 @@ public final class ReplicatedOrder implements Order {
       nodeState.resumeTime(reportedTimeMillis());
       hasTime = true;
       // Send an empty log entry with the correct times, because this node's first entry carried an
-      // outdated value of the store's clock. Nodes of version 1.2 or older would conclude that this
-      // node's system clock is far ahead. After a later outage of the cluster, they would then not
-      // add the downtime to the store's clock (see SystemClocks).
+      // outdated value of the store's clock, so `SystemClocks` could not use it.
       send(List.of());
       return;
     }
@@ -423,7 +426,9 @@ public final class ReplicatedOrder implements Order {
     // Release the sessions of absent nodes first. This node may always have commands to send, which
     // would otherwise delay the release forever.
     boolean isBusy =
-        !isClosing && releaseAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
+        !isClosing && (releaseAbsentNodes() || logCapacity())
+            || sendGathered(isClosing)
+            || sendAgainIfLost();
     return next != null || hasRead || isBusy;
   }
 
@@ -468,7 +473,16 @@ public final class ReplicatedOrder implements Order {
 
   /// Runs the periodic tasks.
   private void runHousekeeping() {
-    space.poll(nodeState.logTimeMillis());
+    if (space.poll(nodeState.logTimeMillis())) {
+      isCapacityDue = true;
+      if (checkpoints != null && !space.isFull()) {
+        checkpoints.onDiskChecked(space.spareBytes());
+      }
+      // Before the room is logged, only the disk itself shows that a queue may be full.
+      isDiskTight =
+          isDiskFull() || space.spareBytes() <= state.sizes().heldBytes() / StateSizes.FULL_FACTOR;
+    }
+    requests.setNearLimit(isDiskTight || state.sizes().isNearLimit());
     slow.poll(clock.nanos());
     reportLeader();
     cancelEntryToFormerLeader();
@@ -529,6 +543,42 @@ public final class ReplicatedOrder implements Order {
       send(commands);
     }
     return !commands.isEmpty();
+  }
+
+  /// On the leader, logs the disk capacity of the node with the least space, if it has changed.
+  private boolean logCapacity() {
+    if (!isCapacityDue || sent != null) {
+      return false;
+    }
+    isCapacityDue = false;
+    if (!node.equals(leader) || format() < ClusterFormats.NINTH) {
+      return false;
+    }
+    // A node whose disk is already full does not count. It either makes all nodes refuse messages,
+    // or pauses its replication so that the others can go on.
+    long others = smallestCapacityElsewhere();
+    if (space.isFull() && others == Long.MAX_VALUE) {
+      return false;
+    }
+    long bytes = space.isFull() ? others : Math.min(others, space.capacityBytes());
+    boolean isOutdated = space.isWorthLogging(bytes, state.diskCapacityBytes());
+    if (isOutdated) {
+      send(List.of(new Command.SetDiskCapacity(bytes)));
+    }
+    return isOutdated;
+  }
+
+  private long smallestCapacityElsewhere() {
+    return peers == null
+        ? Long.MAX_VALUE
+        : peers.present().values().stream()
+            .mapToLong(other -> other.health().capacityBytes())
+            .min()
+            .orElse(Long.MAX_VALUE);
+  }
+
+  private int format() {
+    return members == null ? ClusterFormats.OWN.newest() : members.roster().format();
   }
 
   // ---- sending
@@ -621,6 +671,14 @@ public final class ReplicatedOrder implements Order {
     ByteWriter entry = beginEntry();
     List<Request> included = new ArrayList<>(gathered.size());
     boolean isFullElsewhere = isDiskFullElsewhere();
+    state
+        .admission()
+        .begin(
+            format() >= ClusterFormats.NINTH
+                ? Admission.ROOM_IS_LOGGED
+                : Math.min(
+                    space.spareBytes(),
+                    Math.max(0, smallestCapacityElsewhere() - state.sizes().heldBytes())));
     // A large command gets an entry of its own, so that other commands cannot make it too large.
     while (!gathered.isEmpty()
         && entry.length() < NodeState.BATCH_BYTES
@@ -637,8 +695,7 @@ public final class ReplicatedOrder implements Order {
   /// Adds a command to the entry, or returns false if the command is refused. This is the last
   /// chance to refuse it, because all nodes must apply every command that is in the log.
   private boolean add(Submission submission, ByteWriter entry, boolean isFullElsewhere) {
-    if (!space.hasRoomFor(submission, isFullElsewhere)) {
-      submission.outcome = DiskSpace.FULL;
+    if (!intake.admits(submission, isFullElsewhere)) {
       return false;
     }
     int before = entry.length();
@@ -697,7 +754,7 @@ public final class ReplicatedOrder implements Order {
     sequence++;
     lastEntryNanos = clock.nanos();
     return LogEntry.begin(
-        members == null ? ClusterFormats.OWN.newest() : members.roster().format(),
+        format(),
         new Command.BeginBatch(node, incarnation, sequence),
         hasTime ? nodeState.logTimeMillis() : state.logTimeMillis(),
         clock.millis(),

@@ -1,6 +1,5 @@
 package io.relais.cluster.ordering;
 
-import io.relais.cluster.Lane;
 import io.relais.cluster.state.CommandCost;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
@@ -53,6 +52,7 @@ public final class Requests {
   // happens to be waiting for a lock.
   private volatile boolean isWoken;
   private volatile boolean isPolling;
+  private volatile boolean isNearLimit;
 
   /// Sets the thread to wake when requests arrive.
   public void setApplier(Thread thread) {
@@ -83,6 +83,13 @@ public final class Requests {
   /// must call [#gather] once more after it has stopped polling, or it could miss them.
   void setPolling(boolean polls) {
     isPolling = polls;
+  }
+
+  /// See [Lane#isNearLimit].
+  void setNearLimit(boolean isNear) {
+    if (isNearLimit != isNear) {
+      isNearLimit = isNear;
+    }
   }
 
   static boolean areOnlyAcknowledgements(Collection<Request> requests) {
@@ -274,9 +281,16 @@ public final class Requests {
       this.awaited = awaited;
     }
 
+    void setOutcome(Outcome result) {
+      outcome = result;
+      if (series != null && result instanceof Outcome.Refused) {
+        series.refusal = result;
+      }
+    }
+
     /// Called by the applier when it has applied the command.
     void onApplied(Outcome result) {
-      outcome = result;
+      setOutcome(result);
       // The outcome contains retained messages, which count against the memory limit for read
       // results. Unlike a read, a command cannot be deferred until there is room. So if there is
       // none, omit the messages, and let the caller read them itself.
@@ -546,6 +560,11 @@ public final class Requests {
       if (!canWait || !isPolling) {
         wake();
       }
+    }
+
+    @Override
+    public boolean isNearLimit() {
+      return isNearLimit;
     }
 
     @Override

@@ -118,12 +118,9 @@ public final class AddressClaims {
     }
   }
 
-  /// Whether another node still has to accept this node's new address. Returns false for nodes of
-  /// older versions, because they never respond.
+  /// Whether another node still has to accept this node's new address.
   public boolean awaits(Presence other, String node, InetSocketAddress address) {
-    return other.health().isKnown()
-        && isNeededBy(other, node, address)
-        && !acceptedBy.contains(other.node());
+    return isNeededBy(other, node, address) && !acceptedBy.contains(other.node());
   }
 
   /// If this process is a duplicate of a running node, returns the address of that node. Otherwise

@@ -12,8 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends log entries to the leader. A transfer may take any amount of time, as long as it makes
-/// progress. The leader responds with a receipt that says whether it has accepted the entry, unless
-/// one of the two nodes runs an older version.
+/// progress. The leader responds with a receipt that says whether it has accepted the entry.
 ///
 /// Owner: one thread calls [#send], and one thread calls [#offer]. Any thread may close. Limits:
 /// [#ENTRY_BYTES_MAX] per entry.
@@ -30,13 +29,11 @@ final class EntryLinks {
   private static final int TAKEN = 1;
   private static final int REFUSED = 2;
 
-  private record Open(Link link, boolean isAnswered) {}
-
   private final Peers peers;
-  private final Map<String, Open> links = new ConcurrentHashMap<>();
+  private final Map<String, Link> links = new ConcurrentHashMap<>();
 
   private final ReentrantLock sending = new ReentrantLock(); // guards the three fields below
-  private @Nullable Open proven; // the connection on which the leader accepted the last log entry
+  private @Nullable Link proven; // the connection on which the leader accepted the last log entry
   // the last log entry that `offer` wrote to the connection in `proven`
   private byte @Nullable [] offered;
   // how many of the leader's responses on the connection in `proven` are still unread
@@ -57,7 +54,7 @@ final class EntryLinks {
       if (proven == null || !proven.equals(links.get(leader)) || unread == UNREAD_MAX) {
         return false;
       }
-      Peers.write(entry, proven.link.out);
+      Peers.write(entry, proven.out);
       offered = entry;
       unread++;
       return true;
@@ -72,31 +69,26 @@ final class EntryLinks {
   Receipt send(String leader, byte[] entry) {
     sending.lock();
     try {
-      boolean hasReceipts = peers.knows(leader, Request.ANSWERED_ENTRY);
-      Open open = links.get(leader);
-      if (open == null || hasReceipts && !open.isAnswered) {
-        close(leader);
-        open =
-            new Open(
-                peers.openWatched(leader, hasReceipts ? Request.ANSWERED_ENTRY : Request.ENTRY),
-                hasReceipts);
-        links.put(leader, open);
+      Link link = links.get(leader);
+      if (link == null) {
+        link = peers.openWatched(leader, Request.ANSWERED_ENTRY);
+        links.put(leader, link);
       }
-      if (proven != null && !proven.equals(open)) {
+      if (proven != null && !proven.equals(link)) {
         // do not reuse the previous link, because it may have unread responses
         links.values().remove(proven);
-        Peers.close(proven.link);
+        Peers.close(proven);
       }
-      int receipts = open.equals(proven) ? unread : 0;
+      int receipts = link.equals(proven) ? unread : 0;
       if (receipts == 0 || !Arrays.equals(offered, entry)) {
-        Peers.write(entry, open.link.out);
+        Peers.write(entry, link.out);
         receipts++;
       }
-      Receipt last = Receipt.UNKNOWN;
-      for (; open.isAnswered && receipts > 0; receipts--) {
-        last = receipt(open.link);
+      for (; receipts > 1; receipts--) {
+        var unused = receipt(link);
       }
-      proven = last == Receipt.TAKEN ? open : null;
+      Receipt last = receipt(link);
+      proven = last == Receipt.TAKEN ? link : null;
       unread = 0;
       return last;
     } catch (IOException e) {
@@ -145,10 +137,7 @@ final class EntryLinks {
   }
 
   void close(String leader) {
-    Open open = links.remove(leader);
-    if (open != null) {
-      Peers.close(open.link);
-    }
+    Peers.close(links.remove(leader));
   }
 
   void close() {

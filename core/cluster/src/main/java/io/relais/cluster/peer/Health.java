@@ -3,6 +3,7 @@ package io.relais.cluster.peer;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,9 +19,11 @@ import java.util.List;
 /// @param milestones some of the log entries that the node has applied, including the last one.
 ///   Nodes compare them to detect diverged logs
 /// @param logTimeMillis the current time on the clock of the node's store, or 0 if the node is
-///   still starting or runs version 1.2
+///   still starting
 /// @param lastEntryAtStart the index of the last log entry that the node was known to have stored
 ///   when it started, even if its files had lost that entry, or -1 if unknown
+/// @param capacityBytes the node's value for [io.relais.storage.Command.SetDiskCapacity], or
+///   `Long.MAX_VALUE` if the value is unknown or the node's disk is already full
 public record Health(
     long process,
     boolean isDamaged,
@@ -29,14 +32,8 @@ public record Health(
     int diskWaitMillis,
     List<Milestone> milestones,
     long logTimeMillis,
-    long lastEntryAtStart) {
-  /// The value for a node of version 1.1 or older, which does not report its health.
-  public static final Health UNKNOWN = new Health(0, false, false, false, 0, List.of(), 0, -1);
-
-  public boolean isKnown() {
-    return process != 0;
-  }
-
+    long lastEntryAtStart,
+    long capacityBytes) {
   /// Whether the two nodes have applied different logs.
   public boolean contradicts(Health other) {
     return milestones.stream()
@@ -57,6 +54,7 @@ public record Health(
     }
     out.writeLong(logTimeMillis);
     out.writeLong(lastEntryAtStart);
+    out.writeLong(capacityBytes);
   }
 
   static Health read(DataInputStream in) throws IOException {
@@ -67,8 +65,14 @@ public record Health(
         in.readBoolean(),
         in.readInt(),
         readMilestones(in),
-        Presence.added(in::readLong, 0L),
-        Presence.added(in::readLong, -1L));
+        in.readLong(),
+        in.readLong(),
+        readCapacity(in));
+  }
+
+  private static long readCapacity(DataInputStream in) throws IOException {
+    byte[] bytes = in.readNBytes(Long.BYTES); // the response of 1.4.0 ends here
+    return bytes.length < Long.BYTES ? Long.MAX_VALUE : ByteBuffer.wrap(bytes).getLong();
   }
 
   private static List<Milestone> readMilestones(DataInputStream in) throws IOException {

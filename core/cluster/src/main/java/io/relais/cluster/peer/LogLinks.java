@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The connections over which the nodes replicate their log. The log implementation defines the
@@ -48,7 +47,4 @@ public interface LogLinks {
 
   /// @param server the handler for incoming connections, or null to refuse them
   void setServer(@Nullable Server server);
-
-  /// Returns the members that run an older version, which does not support `LogLinks`.
-  Set<String> older();
 }

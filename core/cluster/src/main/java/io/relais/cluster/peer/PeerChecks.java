@@ -35,8 +35,7 @@ public final class PeerChecks {
     /// [PeerChecks#onAddressClaim].
     ///
     /// @return an empty string if the address is accepted, otherwise the address at which another
-    ///   process already runs as this node. An older version returns no result, which counts as
-    ///   acceptance
+    ///   process already runs as this node
     String claimAddress(Presence other, InetSocketAddress localAddress) throws IOException;
 
     /// Closes the connections that lead to the former address of a member.
@@ -259,8 +258,7 @@ public final class PeerChecks {
   /// the leader has reached it there.
   private void claimOwnAddress(Presence other) throws IOException {
     InetSocketAddress localAddress = address(node);
-    if (AddressClaims.isNeededBy(other, node, localAddress)
-        && Peers.Request.ADDRESS.ordinal() < other.requests()) {
+    if (AddressClaims.isNeededBy(other, node, localAddress)) {
       claims.onResponse(other.node(), network.claimAddress(other, localAddress));
     }
   }

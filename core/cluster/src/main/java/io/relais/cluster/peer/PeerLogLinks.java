@@ -77,11 +77,6 @@ final class PeerLogLinks implements LogLinks {
     server = next;
   }
 
-  @Override
-  public Set<String> older() {
-    return peers.lacking(Peers.Request.LOG);
-  }
-
   boolean isPaused() {
     return isPaused;
   }

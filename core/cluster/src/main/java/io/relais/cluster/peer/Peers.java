@@ -36,9 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class Peers implements PeerView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
-  /// The number of request types that this version supports.
-  public static final int REQUESTS = Request.values().length;
-
   /// A node that has not responded for this long is considered unreachable, rather than just busy.
   public static final Duration UNREACHABLE = Duration.ofSeconds(5);
 
@@ -113,8 +110,10 @@ public final class Peers implements PeerView, AutoCloseable {
   /// The request types. A type is sent as its ordinal, so add new types at the end.
   enum Request {
     PRESENCE(UNIDENTIFIED_MAX),
+    /// Entries without receipts, which 1.4.0 sends to a leader that has missed a check.
     ENTRY(1),
     CHANGE(8),
+    /// Not served. The constant keeps the ordinals of the later types.
     CHECKPOINT(1),
     ABOUT(64),
     BUS(1),
@@ -281,24 +280,6 @@ public final class Peers implements PeerView, AutoCloseable {
     return checks.isSilentFor(other, time);
   }
 
-  /// Whether a node responded to its last check, and its version supports the given request type.
-  boolean knows(String other, Request request) {
-    Presence presence = checks.present(other);
-    return presence != null && request.ordinal() < presence.requests();
-  }
-
-  /// Returns the nodes that responded to their last check, but whose version does not support the
-  /// given request type.
-  Set<String> lacking(Request request) {
-    Set<String> older = new TreeSet<>();
-    for (Presence other : present().values()) {
-      if (request.ordinal() >= other.requests()) {
-        older.add(other.node());
-      }
-    }
-    return older;
-  }
-
   @Override
   public Map<String, String> incompatible() {
     return checks.incompatible();
@@ -396,12 +377,9 @@ public final class Peers implements PeerView, AutoCloseable {
       try (link.socket) {
         link.out.writeUTF(localAddress.getHostString());
         link.out.writeShort(localAddress.getPort());
-        boolean responds = other.health().isKnown();
-        if (responds) {
-          link.out.writeLong(duties.presence().health().process());
-        }
+        link.out.writeLong(duties.presence().health().process());
         link.out.flush();
-        return responds ? link.in.readUTF() : "";
+        return link.in.readUTF();
       }
     }
 
@@ -639,12 +617,11 @@ public final class Peers implements PeerView, AutoCloseable {
       case PRESENCE, ROSTER -> throw new IllegalStateException("That was answered before");
       case CHANGE ->
           link.out.writeUTF(duties.onChange(Change.valueOf(link.readName()), link.readName()));
-      case CHECKPOINT, TRANSFER -> {
+      case CHECKPOINT ->
+          LOG.debug("The node '{}' must request the checkpoint as a transfer", other);
+      case TRANSFER -> {
         watched.add(link);
-        transfers.respond(
-            other,
-            request == Request.TRANSFER ? link.readName() : Transfers.WHOLE_CHECKPOINT,
-            link);
+        transfers.respond(other, link.readName(), link);
       }
       case LOG -> {
         watched.add(link);
@@ -653,8 +630,7 @@ public final class Peers implements PeerView, AutoCloseable {
       case ADDRESS -> {
         var claimed =
             InetSocketAddress.createUnresolved(link.readName(), link.in.readUnsignedShort());
-        long process = Presence.added(link.in::readLong, Health.UNKNOWN.process());
-        link.out.writeUTF(checks.onAddressClaim(other, claimed, process));
+        link.out.writeUTF(checks.onAddressClaim(other, claimed, link.in.readLong()));
       }
       case ABOUT -> link.out.writeUTF(about.get());
       case QUESTION -> write(bus.handleRequest(link.read(REQUEST_BYTES_MAX)), link.out);

@@ -6,7 +6,6 @@ import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.StoreException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -24,11 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// @param clockAheadMillis how far the node's clock is ahead of the requesting node's clock
 /// @param logType the type of log, such as `raft` or `kafka`
 /// @param newestFormat the newest version of the cluster's data format that the node can read
-/// @param applied the index of the last log entry that the node has applied, or [#UNKNOWN] if not
-///   reported
-/// @param requests the number of request types that the node supports, or 0 if not reported
-/// @param limits the store limits in the node's configuration, or null if its version does not
-///   report them or the node does not know them yet
+/// @param applied the index of the last log entry that the node has applied, or [#UNKNOWN] if its
+///   data is not open yet
+/// @param limits the store limits in the node's configuration, or null if the node does not know
+///   them yet
 public record Presence(
     String node,
     Standing standing,
@@ -42,7 +40,6 @@ public record Presence(
     String logType,
     int newestFormat,
     long applied,
-    int requests,
     @Nullable StoreLimits limits,
     Health health) {
   public static final long UNKNOWN = -1;
@@ -97,7 +94,7 @@ public record Presence(
     out.writeUTF(logType);
     out.writeByte(newestFormat);
     out.writeLong(applied);
-    out.writeByte(requests);
+    out.writeByte(Peers.Request.values().length); // 1.4.0 sends only the requests counted here
     var written = new ByteWriter(64);
     if (limits != null) {
       limits.write(written);
@@ -119,33 +116,19 @@ public record Presence(
           in.readBoolean(),
           in.readUTF(),
           in.readLong() - System.currentTimeMillis(),
-          added(in::readUTF, OWN_LOG),
-          added(in::readUnsignedByte, 1),
-          added(in::readLong, UNKNOWN),
-          added(in::readUnsignedByte, 0),
+          in.readUTF(),
+          in.readUnsignedByte(),
+          in.readLong(),
           readLimits(in),
-          added(() -> Health.read(in), Health.UNKNOWN));
+          Health.read(in));
     } catch (IllegalArgumentException | StoreException e) {
       throw new IOException("The node runs another version of Relais", e);
     }
   }
 
   private static @Nullable StoreLimits readLimits(DataInputStream in) throws IOException {
-    byte[] bytes = in.readNBytes(added(in::readUnsignedByte, 0));
+    in.skipNBytes(1); // the number of request types
+    byte[] bytes = in.readNBytes(in.readUnsignedByte());
     return bytes.length == 0 ? null : StoreLimits.read(new ByteReader(bytes));
-  }
-
-  interface Field<T> {
-    T read() throws IOException;
-  }
-
-  /// Reads a field, or returns `otherwise` if the input has ended, because older versions do not
-  /// send the field.
-  static <T> T added(Field<T> field, T otherwise) throws IOException {
-    try {
-      return field.read();
-    } catch (EOFException e) {
-      return otherwise;
-    }
   }
 }

@@ -19,10 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 ///
 /// Owner: any thread.
 public final class Transfers {
-  /// The transfer of a complete checkpoint, which cannot be resumed. This is the only kind of
-  /// transfer that nodes of older versions support.
-  public static final String WHOLE_CHECKPOINT = "whole checkpoint";
-
   /// The side of a transfer that has the files. It runs on its own thread.
   public interface Source {
     void answer(String to, DataInputStream in, DataOutputStream out) throws IOException;
@@ -44,21 +40,18 @@ public final class Transfers {
     sources.put(kind, source);
   }
 
-  /// Whether a node is running, and supports other kinds of transfer than [#WHOLE_CHECKPOINT].
-  public boolean isKnownBy(String other) {
-    return peers.knows(other, Request.TRANSFER);
+  /// Whether a node responded to its last check.
+  public boolean isReachable(String other) {
+    return peers.present().containsKey(other);
   }
 
   /// Requests a transfer from another node.
   ///
   /// @throws IOException if the transfer fails, or the other node does not offer this kind yet
   public <T> T ask(String other, String kind, Download<T> download) throws IOException {
-    boolean isOld = kind.equals(WHOLE_CHECKPOINT);
-    Link link = peers.openWatched(other, isOld ? Request.CHECKPOINT : Request.TRANSFER);
+    Link link = peers.openWatched(other, Request.TRANSFER);
     try (link.socket) {
-      if (!isOld) {
-        link.out.writeUTF(kind);
-      }
+      link.out.writeUTF(kind);
       link.out.flush();
       return download.run(link.in, link.out);
     }

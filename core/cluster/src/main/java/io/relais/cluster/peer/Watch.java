@@ -28,8 +28,7 @@ final class Watch implements AutoCloseable {
     opened.socket.setSoTimeout(timeoutMillis);
   }
 
-  /// @return the node's status, or null if there is no connection or the other node has closed it.
-  ///   A node of an older version closes it immediately
+  /// @return the node's status, or null if there is no connection or the other node has closed it
   /// @throws SocketTimeoutException if the other node is silent
   @Nullable Presence poll() throws SocketTimeoutException {
     if (link == null) {

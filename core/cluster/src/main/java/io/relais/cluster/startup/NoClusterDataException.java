@@ -7,7 +7,6 @@ public final class NoClusterDataException extends IOException {
   private static final long serialVersionUID = 1;
 
   NoClusterDataException(String node) {
-    // Managers before 1.4.0 look for "has no cluster data".
     super(
         "The node '%s' has no cluster data. Run this on a node that still has its disk"
             .formatted(node));

@@ -18,7 +18,7 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
     ACCEPTED,
     /// The command may use half of the reserve. A will may, because its client must still be able
     /// to connect and drain its queue. A Sparkplug birth message may, because the device's later
-    /// data cannot be interpreted without it.
+    /// data cannot be interpreted without it. So may a message that is already acknowledged.
     USES_HALF_OF_RESERVE,
     REFUSED
   }
@@ -30,7 +30,10 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
     // The cases are tested in order, so the frequent commands come first.
     return switch (command) {
       case Command.Append c ->
-          new CommandCost(c.message().heapBytes(), OnFullDisk.REFUSED, c.message().qos() == 0);
+          new CommandCost(
+              c.message().heapBytes(),
+              c.isAcknowledged() ? OnFullDisk.USES_HALF_OF_RESERVE : OnFullDisk.REFUSED,
+              c.message().qos() == 0);
       case Command.RecordMessage c ->
           new CommandCost(c.message().heapBytes(), OnFullDisk.REFUSED, true);
       case Command.Acknowledge unused -> SMALL;
@@ -57,6 +60,7 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
       case Command.NodeGone unused -> SMALL;
       case Command.Disown unused -> SMALL;
       case Command.SetLimits unused -> SMALL;
+      case Command.SetDiskCapacity unused -> BOOKKEEPING;
       case Command.LeaveSession unused -> SMALL;
       case Command.EndSession unused -> SMALL;
       case Command.ReleaseSession unused -> SMALL;
@@ -64,6 +68,8 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
       case Command.Subscribe unused -> SMALL;
       case Command.Unsubscribe unused -> SMALL;
       case Command.Withdraw unused -> SMALL;
+      case Command.SetRights unused -> SMALL;
+      case Command.SweepQueue unused -> BOOKKEEPING;
       case Command.TakeExclusive unused -> SMALL;
       case Command.DropExclusive unused -> SMALL;
       case Command.QueueRetained unused -> SMALL;
@@ -72,6 +78,7 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
       case Command.DropQueue unused -> SMALL;
       case Command.DropDelayed unused -> SMALL;
       case Command.Renumber unused -> SMALL;
+      case Command.ReturnShared unused -> SMALL;
       case Command.PutUser unused -> SMALL;
       case Command.ChangeUser unused -> SMALL;
       case Command.DropUser unused -> SMALL;
@@ -80,6 +87,9 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
       case Command.Together unused -> SMALL;
       case Command.DropDocument unused -> SMALL;
       case Command.WantStreams unused -> SMALL;
+      case Command.WantFeatureStreams unused -> SMALL;
+      case Command.DiscardBacklog unused -> SMALL;
+      case Command.PauseQueue unused -> SMALL;
       case Command.WantReplayStreams unused -> SMALL;
       case Command.Fire unused -> SMALL;
       case Command.Evict unused -> SMALL;

@@ -6,27 +6,17 @@ import io.relais.storage.Documents;
 import io.relais.storage.State;
 import io.relais.storage.StateSizes;
 
-/// The generation of an installation: a number that tells which release created it, and therefore
-/// which defaults it uses (see `ChangedDefault`). The generation is kept in the store, so all nodes
-/// of a cluster, and all backups and exports, have the same one. It is written once, before the
-/// first client connects.
+/// The generation of an installation: a number that tells which release created it. Migrations need
+/// it where the other stored data cannot tell an old installation from a new one. The generation is
+/// kept in the store, so all nodes of a cluster, and all backups and exports, have the same one. It
+/// is written once, before the first client connects.
 public final class Generation {
   /// Installations that were created by 1.1.0 or earlier. Those releases stored no generation, so
-  /// this value applies if none is found.
+  /// this value applies if none is found. Release 1.2.0 stored 1, and 1.3.0 stored 2.
   public static final int UP_TO_1_1 = 0;
 
-  /// Installations that were created by the first release after 1.1.0.
-  public static final int AFTER_1_1 = 1;
-
-  /// Installations that were created by the first release after 1.2.0.
-  public static final int AFTER_1_2 = 2;
-
-  /// Installations that were created by the first release after 1.3.0.
+  /// Installations that were created by 1.4.0 or later.
   public static final int AFTER_1_3 = 3;
-
-  /// The generation number given to installations that this build creates. It selects their default
-  /// settings.
-  private static final int NEWEST = AFTER_1_3;
 
   public static final String COLLECTION = "installation";
   private static final String ID = "generation";
@@ -53,9 +43,9 @@ public final class Generation {
         && sizes.delayedMessages() == 0;
   }
 
-  /// Returns the command that marks a new installation (see [#isUnused]) as using this release's
-  /// defaults. If several nodes send the command, the first one wins.
+  /// Returns the command that stores the generation of a new installation (see [#isUnused]). If
+  /// several nodes send the command, the first one wins.
   public static Command storeNewest() {
-    return new Command.PutDocument(COLLECTION, ID, true, Integer.toString(NEWEST));
+    return new Command.PutDocument(COLLECTION, ID, true, Integer.toString(AFTER_1_3));
   }
 }

@@ -1,7 +1,5 @@
 package io.relais.cluster.state;
 
-import io.relais.cluster.Replication;
-import io.relais.cluster.SyncTimes;
 import io.relais.runtime.Clock;
 import io.relais.storage.Command;
 import io.relais.storage.State;

@@ -24,6 +24,20 @@ class CheckpointKeeperTest {
   }
 
   @Test
+  void a_disk_that_loses_its_room_gets_two_checkpoints_at_once() {
+    keeper.onDiskChecked(100 << 20);
+    keeper.onApplied(20);
+    keeper.onDiskChecked(85 << 20);
+    assertThat(keeper.takeDue()).isFalse();
+
+    for (boolean isDue : new boolean[] {true, true, false}) {
+      keeper.onDiskChecked(75 << 20);
+      keeper.onApplied(20);
+      assertThat(keeper.takeDue()).isEqualTo(isDue);
+    }
+  }
+
+  @Test
   void a_renewal_makes_two_checkpoints_soon_even_on_a_quiet_node() {
     keeper.renewAll();
 

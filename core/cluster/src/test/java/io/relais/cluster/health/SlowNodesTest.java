@@ -78,8 +78,7 @@ class SlowNodesTest {
         "raft",
         2,
         applied,
-        0,
         null,
-        Health.UNKNOWN);
+        new Health(1, false, false, false, 0, List.of(), 0, -1, Long.MAX_VALUE));
   }
 }

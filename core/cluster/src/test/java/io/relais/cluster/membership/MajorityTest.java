@@ -29,8 +29,7 @@ class MajorityTest {
         List.of(
             TestPresence.of("n2").full(),
             TestPresence.of("n2").aside(),
-            TestPresence.of("n2").damaged(),
-            TestPresence.of("n2").process(0))) {
+            TestPresence.of("n2").damaged())) {
       assertThat(of(n1, n2.build()).hasRoomWithout("n3", VOTERS)).isFalse();
     }
   }

@@ -2,7 +2,6 @@ package io.relais.cluster.ordering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.cluster.Lane;
 import io.relais.cluster.state.NodeState;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.SubscriptionFilter;

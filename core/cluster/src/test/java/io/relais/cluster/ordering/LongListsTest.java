@@ -3,7 +3,6 @@ package io.relais.cluster.ordering;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.peer.Receipt;
@@ -111,10 +110,12 @@ class LongListsTest {
         new Command.RemoveShared(queue, 1, sequences),
         new Command.PutBack(queue, messages),
         new Command.Acknowledge("c", 1, sequences),
+        new Command.ReturnShared("c", 1, sequences),
         new Command.PutUser("u", "hash", names, false),
         new Command.ChangeUser("u", null, null, names),
         new Command.Together(nCopies(COUNT, new Command.DropUser(NAME))),
         new Command.WantStreams("n1", streams),
+        new Command.WantFeatureStreams("$f/", "n1", streams),
         new Command.Republish(0, new Command.Followed(1, "f", 1, 0, 0, 0), messages),
         new Command.WantReplayStreams("n1", streams),
         new Command.TrimReplayStreams(1, nCopies(ENTRY_BYTES_MAX, new Command.Cutoff(1, 1))),

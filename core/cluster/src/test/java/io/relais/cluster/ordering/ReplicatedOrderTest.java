@@ -4,8 +4,6 @@ import static io.relais.cluster.Fakes.fake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.cluster.ClusterView;
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
 import io.relais.cluster.TestPresence;
 import io.relais.cluster.log.ReplicatedLog;

@@ -57,9 +57,8 @@ class PeersTest {
           "raft",
           2,
           -1,
-          Peers.REQUESTS,
           null,
-          Health.UNKNOWN);
+          new Health(1, false, false, false, 0, List.of(), 0, -1, Long.MAX_VALUE));
     }
 
     @Override
@@ -188,7 +187,7 @@ class PeersTest {
   }
 
   @Test
-  void a_peer_that_does_not_support_watches_is_polled_on_new_connections() throws IOException {
+  void a_peer_that_closes_its_watch_is_polled_on_a_new_connection() throws IOException {
     try (var n2 = listenAsN2()) {
       for (int i = 0; i < 3; i++) {
         Link watch = awaitWatch(n2);
@@ -333,7 +332,11 @@ class PeersTest {
             "BUS",
             "QUESTION",
             "ROSTER",
-            "WATCH");
+            "WATCH",
+            "ANSWERED_ENTRY",
+            "TRANSFER",
+            "ADDRESS",
+            "LOG");
     assertThat(Peers.Change.values())
         .extracting(Enum::name)
         .contains("RESIGN", "JOIN", "REMOVE", "TRANSFER", "DRAIN", "RESUME");
@@ -341,7 +344,7 @@ class PeersTest {
 
   /// Before you change this test, read "Rolling upgrades" in docs/internals/releases.md.
   @Test
-  void the_presence_of_format_1_never_changes_but_may_grow() throws IOException {
+  void the_presence_never_changes_but_may_grow() throws IOException {
     Roster roster =
         new Roster(6, 1, Map.of()).with("n1", InetSocketAddress.createUnresolved("h", 9), true);
     var presence =
@@ -358,29 +361,20 @@ class PeersTest {
             "raft",
             1,
             -1,
-            0,
             null,
-            Health.UNKNOWN);
+            new Health(1, false, false, false, 0, List.of(), 0, -1, Long.MAX_VALUE));
     String recorded = "\0\2n1\0\6MEMBER\0\1c\1\0\0\n7\nn1 h 9 7\1\0\3h:1";
-    String added = "\0\4raft\1" + "\377".repeat(Long.BYTES);
-    String later = "\0\0"; // the `requests` field is 0, and `limits` is empty
-    String health = "\0".repeat(16);
-    // the fields for the time on the store's clock and for the last log entry
-    String since13 = "\0".repeat(Long.BYTES) + "\377".repeat(Long.BYTES);
+    String log = "\0\4raft\1" + "\377".repeat(Long.BYTES);
+    String requestsAndLimits = "\15\0"; // 1.4.0 uses gRPC with a node that counts fewer requests
+    String health = "\0".repeat(7) + "\1" + "\0".repeat(16) + "\377".repeat(Long.BYTES);
+    String afterClockOf140 = log + requestsAndLimits + health;
+    String afterClock = afterClockOf140 + "\177" + "\377".repeat(7); // no known disk capacity
     var bytes = new ByteArrayOutputStream();
 
     presence.write(new DataOutputStream(bytes));
 
-    assertThat(bytes.toString(ISO_8859_1))
-        .startsWith(recorded)
-        .endsWith(added + later + health + since13);
-    for (String rest :
-        List.of(
-            "",
-            added,
-            added + later,
-            added + later + health,
-            added + later + health + since13 + "a later field")) {
+    assertThat(bytes.toString(ISO_8859_1)).startsWith(recorded).endsWith(afterClock);
+    for (String rest : List.of(afterClockOf140, afterClock, afterClock + "a later field")) {
       byte[] sent = (recorded + "\0".repeat(Long.BYTES) + rest).getBytes(ISO_8859_1);
       assertThat(Presence.read(new DataInputStream(new ByteArrayInputStream(sent))))
           .usingRecursiveComparison()
@@ -396,6 +390,34 @@ class PeersTest {
     sendEntry(new ClusterFormats(ClusterFormats.OWN.written(), 1, 99), 2);
 
     assertThat(entries.poll(60, TimeUnit.SECONDS)).containsExactly(2);
+  }
+
+  @Test
+  void only_the_previous_release_can_send_entries_in_an_old_format() throws Exception {
+    sendEntry(new ClusterFormats(2, 1, 7), 1);
+    assertThat(isClosed(clients.getFirst(), 60_000)).isTrue();
+    sendEntry(new ClusterFormats(2, 1, 8), 2);
+
+    assertThat(entries.poll(60, TimeUnit.SECONDS)).containsExactly(2);
+  }
+
+  @Test
+  void a_peer_before_the_previous_release_is_refused_with_advice() throws IOException {
+    try (var n2 = listenAsN2()) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(
+              () -> {
+                clients.add(n2.accept());
+                var response = new ByteArrayOutputStream();
+                new ClusterFormats(2, 1, 6).write(new DataOutputStream(response));
+                response.writeTo(clients.getLast().getOutputStream());
+                assertThat(node.incompatible().get("n2"))
+                    .contains("older than 1.4.0", "stop all nodes");
+              });
+
+      assertThat(node.present()).isEmpty();
+    }
   }
 
   private void sendEntry(ClusterFormats formats, int content) throws IOException {

@@ -2,7 +2,6 @@ package io.relais.cluster.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.cluster.ChangedDefault;
 import io.relais.cluster.Store;
 import io.relais.storage.Command;
 import io.relais.storage.State;
@@ -11,44 +10,29 @@ import io.relais.storage.table.HeapTables;
 import org.junit.jupiter.api.Test;
 
 class GenerationTest {
-  private static final ChangedDefault<String> DEFAULT =
-      new ChangedDefault<>("a.setting", Generation.AFTER_1_1, "old", "new");
-
   private final HeapTables tables = new HeapTables();
 
   @Test
-  void an_empty_store_gets_the_new_default_and_keeps_it_after_it_was_used() {
-    assertThat(DEFAULT.resolve(null, open())).isEqualTo("new");
+  void an_empty_store_gets_the_newest_generation_and_keeps_it_after_it_was_used() {
+    assertThat(open().generation()).isEqualTo(Generation.AFTER_1_3);
 
     write(new Command.SetLimits(StoreLimits.defaults()));
 
-    assertThat(DEFAULT.resolve(null, open())).isEqualTo("new");
+    assertThat(open().generation()).isEqualTo(Generation.AFTER_1_3);
   }
 
   @Test
-  void a_store_that_an_earlier_release_has_only_started_keeps_the_old_default() {
+  void a_store_that_an_earlier_release_has_only_started_is_not_new() {
     write(new Command.SetLimits(StoreLimits.defaults()));
 
-    assertThat(DEFAULT.resolve(null, open())).isEqualTo("old");
+    assertThat(open().generation()).isEqualTo(Generation.UP_TO_1_1);
   }
 
   @Test
-  void imported_data_without_limits_keeps_the_old_default() {
+  void imported_data_without_limits_is_not_new() {
     write(new Command.PutDocument("accounts", "admin", true, "{}"));
 
-    assertThat(DEFAULT.resolve(null, open())).isEqualTo("old");
-  }
-
-  @Test
-  void a_generation_of_a_later_release_has_the_new_default() {
-    write(new Command.PutDocument(Generation.COLLECTION, "generation", true, "99"));
-
-    assertThat(DEFAULT.resolve(null, open())).isEqualTo("new");
-  }
-
-  @Test
-  void a_configured_value_wins() {
-    assertThat(DEFAULT.resolve("configured", open())).isEqualTo("configured");
+    assertThat(open().generation()).isEqualTo(Generation.UP_TO_1_1);
   }
 
   private void write(Command command) {

@@ -25,8 +25,8 @@ class MilestonesTest {
   }
 
   private static boolean contradict(Milestones first, Milestones second) {
-    return new Health(1, false, false, false, 0, first.all(), 0, -1)
-        .contradicts(new Health(2, false, false, false, 0, second.all(), 0, -1));
+    return new Health(1, false, false, false, 0, first.all(), 0, -1, Long.MAX_VALUE)
+        .contradicts(new Health(2, false, false, false, 0, second.all(), 0, -1, Long.MAX_VALUE));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.formats.Urls;
 import io.relais.formats.tls.ClientTls;
+import io.relais.runtime.LimitedBody;
 import io.relais.runtime.RepeatableRequest;
 import io.relais.runtime.WebService;
 import io.relais.spi.Sink;
@@ -12,27 +13,21 @@ import io.relais.spi.toolkit.Endpoint;
 import io.relais.spi.toolkit.HttpSender;
 import io.relais.spi.toolkit.Secret;
 import io.relais.spi.toolkit.Toolkit;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -132,7 +127,7 @@ public final class Requests implements HttpSender {
             .header("Content-Type", contentType)
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     addHeaders(request);
-    HttpResponse.BodyHandler<byte[]> bodyHandler = unused -> new LimitedBodySubscriber();
+    var bodyHandler = LimitedBody.truncating(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX);
     // Retry only with an existing HTTP client, whose keep-alive connection the server may have
     // closed. A new client opens a fresh connection.
     var pending =
@@ -150,7 +145,7 @@ public final class Requests implements HttpSender {
           "%s did not respond within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);
     } catch (ExecutionException e) {
       close(); // discard the HTTP client, so that the next attempt reloads the CA certificates
-      throw new IOException("Cannot reach %s: %s".formatted(endpoint, quote(reason(e))), e);
+      throw unreachable(e);
     } finally {
       pending.cancel(true);
     }
@@ -164,7 +159,7 @@ public final class Requests implements HttpSender {
     try {
       return Urls.forHttpClient(url);
     } catch (UnknownHostException e) {
-      throw new IOException("Cannot reach %s: the host name is unknown".formatted(endpoint), e);
+      throw unreachable(e);
     }
   }
 
@@ -211,27 +206,11 @@ public final class Requests implements HttpSender {
     }
   }
 
-  /// Returns a readable reason for a failure. The JDK's client provides no message for the most
-  /// common failures.
-  private static String reason(ExecutionException failure) {
-    for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-      if (cause instanceof UnresolvedAddressException) {
-        return "the host name is unknown";
-      }
-      if (cause.getMessage() != null) {
-        return cause.getMessage() + advice(cause.getMessage());
-      }
-    }
-    return failure.getCause() instanceof ConnectException
-        ? "the connection was refused"
-        : "the connection failed";
-  }
-
-  private static String advice(String message) {
-    if (message.contains("PKIX path building")) {
-      return "; to trust a private CA, set ca";
-    }
-    return message.startsWith("Tunnel failed") ? "; " + WebService.PROXY_REFUSES : "";
+  private IOException unreachable(Exception failure) {
+    String problem = WebService.problem(failure);
+    String advice = problem.contains("PKIX path building") ? "; to trust a private CA, set ca" : "";
+    return new IOException(
+        "Cannot reach %s: %s".formatted(endpoint, quote(problem + advice)), failure);
   }
 
   @Override
@@ -263,47 +242,6 @@ public final class Requests implements HttpSender {
     if (client != null) {
       client.shutdownNow();
       client = null;
-    }
-  }
-
-  /// Reads a body up to the size limit, and then aborts the transfer.
-  private static final class LimitedBodySubscriber implements HttpResponse.BodySubscriber<byte[]> {
-    private final CompletableFuture<byte[]> body = new CompletableFuture<>();
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    private Flow.@Nullable Subscription subscription;
-
-    @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      this.subscription = subscription;
-      subscription.request(Long.MAX_VALUE);
-    }
-
-    @Override
-    public void onNext(List<ByteBuffer> buffers) {
-      for (ByteBuffer buffer : buffers) {
-        byte[] part = new byte[Math.min(buffer.remaining(), RESPONSE_BYTES_MAX - bytes.size())];
-        buffer.get(part);
-        bytes.writeBytes(part);
-      }
-      if (bytes.size() == RESPONSE_BYTES_MAX) {
-        onComplete();
-        Objects.requireNonNull(subscription).cancel();
-      }
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      body.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onComplete() {
-      body.complete(bytes.toByteArray());
-    }
-
-    @Override
-    public CompletionStage<byte[]> getBody() {
-      return body;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.relais.connectors.message;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.formats.PayloadText;
 import io.relais.spi.Batch;
 import io.relais.spi.Message;
 import io.relais.spi.Message.UserProperty;
@@ -9,7 +10,6 @@ import io.relais.spi.Point;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -113,12 +113,10 @@ public enum Packing {
   }
 
   private static void write(JsonGenerator json, Batch.Entry entry, Message message) {
-    byte[] payload = message.payload();
-    String text = SourceRecords.text(payload);
+    var payload = PayloadText.of(message.payload());
     json.writeStringProperty("topic", message.topic());
-    json.writeStringProperty(
-        "payload", text == null ? Base64.getEncoder().encodeToString(payload) : text);
-    json.writeStringProperty("encoding", text == null ? "base64" : "text");
+    json.writeStringProperty("payload", payload.value());
+    json.writeStringProperty("encoding", payload.encoding());
     json.writeNumberProperty("qos", message.qos()).writeBooleanProperty("retain", message.retain());
     json.writeStringProperty("time", Instant.ofEpochMilli(entry.arrivalMillis()).toString());
     json.writeStringProperty("clientId", entry.clientId());

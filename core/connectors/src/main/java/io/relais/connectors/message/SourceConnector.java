@@ -23,8 +23,7 @@ public record SourceConnector(String type, Source.Settings settings, SourcePubli
     return () -> run(thread);
   }
 
-  @Override
-  public void run(ConnectorThread thread) throws IOException, InterruptedException {
+  private void run(ConnectorThread thread) throws IOException, InterruptedException {
     var saved = new SourcePosition(thread.name(), address(), thread.broker().administration());
     try {
       settings.open().run(new Context(thread, publisher, saved));

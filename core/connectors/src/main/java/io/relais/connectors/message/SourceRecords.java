@@ -1,26 +1,12 @@
 package io.relais.connectors.message;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.relais.spi.SourceRecord;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Helpers for converting the bytes from other servers into a [SourceRecord].
 public final class SourceRecords {
   private SourceRecords() {}
-
-  /// @return the decoded string, or null if the bytes are null or not valid UTF-8
-  public static @Nullable String text(byte @Nullable [] bytes) {
-    try {
-      return bytes == null ? null : UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      return null;
-    }
-  }
 
   /// Truncates an oversized payload to one byte more than the limit, which is just enough for it to
   /// be rejected.

@@ -46,30 +46,6 @@ public final class PermissionRow {
   private @Nullable String problem;
   private long bytes = 250;
 
-  /// The constructor of release 1.1.0, kept for compatibility.
-  ///
-  /// @param qos the QoS levels that the row applies to, such as `1` or `0,1`, or null for all
-  ///   levels
-  /// @param retain the retain flag that the row applies to, or null for both values
-  /// @throws IllegalArgumentException if the row is invalid
-  public PermissionRow(
-      @Nullable String permission,
-      @Nullable String action,
-      @Nullable String topic,
-      @Nullable String qos,
-      @Nullable String retain) {
-    this(
-        Map.of(
-            "permission", requireNonNullElse(permission, ""),
-            "action", requireNonNullElse(action, ""),
-            "qos", requireNonNullElse(qos, ""),
-            "retain", requireNonNullElse(retain, "")),
-        List.of(requireNonNullElse(topic, "")));
-    if (problem != null) {
-      throw new IllegalArgumentException(problem);
-    }
-  }
-
   /// @param columns the values, keyed by the names in [#COLUMNS]. An empty value counts as missing
   public PermissionRow(Map<String, String> columns, List<String> filters) {
     boolean hasRefusedRegex = noteRefusedRegex(columns);

@@ -14,7 +14,7 @@ import io.relais.connectors.directory.Directory.Finding;
 import io.relais.formats.tls.ClientTls;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
-import io.relais.telemetry.sink.Secret;
+import io.relais.spi.toolkit.Secret;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

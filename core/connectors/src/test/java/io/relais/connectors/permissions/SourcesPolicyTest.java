@@ -1,7 +1,7 @@
 package io.relais.connectors.permissions;
 
+import static java.util.Objects.requireNonNullElse;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Client;
@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -275,17 +276,35 @@ class SourcesPolicyTest {
       boolean isPublish,
       String topic,
       Decision expected) {
-    var rows =
-        new Permissions.Rows(List.of(new PermissionRow(permission, action, filter, qos, retain)));
+    var rows = new Permissions.Rows(List.of(row(permission, action, filter, qos, retain)));
     assertThat(rows.decide(new TopicQuestion(ANN, isPublish, topic, 1, false))).isEqualTo(expected);
   }
 
   @ParameterizedTest
   @CsvSource({"no, all, a, permission", "deny, pubsub, a, action", "deny, all,, topic"})
-  void an_invalid_row_is_an_error_instead_of_being_skipped(
+  void an_invalid_row_names_its_problem(
       String permission, String action, String filter, String invalidColumn) {
-    assertThatThrownBy(() -> new PermissionRow(permission, action, filter, null, null))
-        .hasMessageStartingWith("a rule has the " + invalidColumn);
+    assertThat(row(permission, action, filter, null, null).problem())
+        .startsWith("a rule has the " + invalidColumn);
+  }
+
+  private static PermissionRow row(
+      String permission,
+      String action,
+      @Nullable String filter,
+      @Nullable String qos,
+      @Nullable String retain) {
+    return new PermissionRow(
+        Map.of(
+            "permission",
+            permission,
+            "action",
+            action,
+            "qos",
+            requireNonNullElse(qos, ""),
+            "retain",
+            requireNonNullElse(retain, "")),
+        List.of(requireNonNullElse(filter, "")));
   }
 
   @ParameterizedTest
@@ -299,8 +318,7 @@ class SourcesPolicyTest {
   })
   void for_a_tenant_allow_rows_match_the_full_topic_and_deny_rows_also_the_relative_one(
       String permission, String filter, Decision expected) {
-    var rows =
-        new Permissions.Rows(List.of(new PermissionRow(permission, "all", filter, null, null)));
+    var rows = new Permissions.Rows(List.of(row(permission, "all", filter, null, null)));
     assertThat(
             rows.decide(
                 new TopicQuestion(

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds certificates and keys in a PEM or DER file. Error messages contain the file name, but
 /// nothing from key files.
 public final class Pem {
-  private static final Pattern BLOCK =
+  /// Matches a PEM block. Group 1 is its label, and group 2 is its Base64 content.
+  public static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
   /// The size limit for a private key: three times the size of the largest RSA key. A limit is
@@ -56,6 +57,16 @@ public final class Pem {
           file + ": contains no certificate (expected -----BEGIN CERTIFICATE-----, or DER)");
     }
     return certificates;
+  }
+
+  /// Returns the first public key in a PEM file, in the X.509 encoding.
+  public static byte[] publicKey(TlsFile file) throws IOException {
+    for (Block block : blocks(file)) {
+      if (block.label.equals("PUBLIC KEY")) {
+        return block.der;
+      }
+    }
+    throw new IOException(file + ": contains no public key (expected -----BEGIN PUBLIC KEY-----)");
   }
 
   /// Returns the first private key in the file, decrypted if necessary.

@@ -28,7 +28,7 @@ public record TlsFile(Path path, byte[] bytes) {
 
   public static TlsFile read(Path path, int bytesMax) throws IOException {
     if (Files.isDirectory(path)) {
-      throw new IOException(path + ": is a directory, not a PEM file");
+      throw new IOException(path + ": is a directory, not a file");
     }
     try (InputStream in = Files.newInputStream(path)) {
       byte[] bytes = in.readNBytes(bytesMax + 1);

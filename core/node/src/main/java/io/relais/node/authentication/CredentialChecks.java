@@ -1,6 +1,6 @@
 package io.relais.node.authentication;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.cluster.state.Generation;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;

@@ -1,6 +1,6 @@
 package io.relais.node.builtin;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.cluster.time.CalendarTime;

@@ -7,6 +7,9 @@ import io.relais.broker.access.Workers;
 import io.relais.connectors.permissions.CachedPermissions;
 import io.relais.connectors.permissions.PermissionSource;
 import io.relais.connectors.permissions.SourcesPolicy;
+import io.relais.node.config.AuthorizationConfiguration;
+import io.relais.node.config.PermissionSection;
+import io.relais.node.config.RuleEffect;
 import io.relais.node.context.ApiParts;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.AlarmKind;
@@ -18,9 +21,6 @@ import io.relais.rest.NodeRpc;
 import io.relais.rest.Operations;
 import io.relais.runtime.Closeables;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.AuthorizationConfiguration;
-import io.relais.server.config.PermissionSection;
-import io.relais.server.config.RuleEffect;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,8 +86,6 @@ public final class PermissionsFeature implements Feature {
     var clearAll =
         api.questions()
             .define("clear permissions", Boolean.class, Boolean.class, unused -> clear(null));
-    // Clearing one user is a separate request type between nodes. If the user name were a new field
-    // of the existing request, a 1.1.0 node would ignore it and clear the whole cache.
     var clearUser =
         api.questions()
             .define("clear permissions of user", String.class, Boolean.class, this::clear);
@@ -123,15 +121,9 @@ public final class PermissionsFeature implements Feature {
   private static void requireAllNodes(NodeAnswers<?> answers) {
     List<String> missing = answers.missing();
     if (missing != null) {
-      boolean hasOlderNode =
-          answers.refused().values().stream().anyMatch(error -> error.problem().status() == 404);
       throw ApiException.unavailable(
-          "These nodes may still use their cached permissions: %s. %s"
-              .formatted(
-                  String.join(", ", missing),
-                  hasOlderNode
-                      ? "A node of an older version can only clear its whole cache; repeat the request without username"
-                      : "Repeat the request when they are reachable"));
+          "These nodes may still use their cached permissions: %s. Repeat the request when they are reachable"
+              .formatted(String.join(", ", missing)));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.relais.node.builtin;
 
-import io.relais.broker.AccessControl;
 import io.relais.broker.access.Rules;
+import io.relais.broker.administration.AccessControl;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.node.feature.AlarmKind;

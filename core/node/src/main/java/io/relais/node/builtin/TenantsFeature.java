@@ -3,24 +3,23 @@ package io.relais.node.builtin;
 import io.relais.api.Items;
 import io.relais.api.Role;
 import io.relais.api.TenantStatus;
-import io.relais.broker.AccessControl;
+import io.relais.broker.administration.AccessControl;
 import io.relais.broker.control.AccessRules;
+import io.relais.broker.settings.LimitsConfiguration;
+import io.relais.broker.settings.QueueFull;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
 import io.relais.cluster.Store;
+import io.relais.node.config.Configuration;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.Feature;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
-import io.relais.node.settings.ChangedDefaults;
 import io.relais.node.settings.TenancySettings;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.Call;
 import io.relais.rest.Pages;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.LimitsConfiguration;
-import io.relais.server.config.QueueFull;
 import io.relais.storage.ClusterFormats;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,8 +81,8 @@ public final class TenantsFeature implements Feature {
   private CompletableFuture<?> follow(Configuration configuration) {
     LimitsConfiguration limits = configuration.limits();
     boolean evicts =
-        limits.queueFull() == QueueFull.DROP_OLDEST
-            && ChangedDefaults.TENANT_EVICTION.resolve(limits.tenantEviction(), store)
+        limits.queueFull() != QueueFull.REJECT
+            && limits.tenantEviction()
             && store.format() >= ClusterFormats.FIFTH;
     Tenancy.Settings desired = TenancySettings.of(configuration, evicts, members);
     members.recordMounts(desired.tenants());

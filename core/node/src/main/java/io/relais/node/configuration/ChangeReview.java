@@ -2,12 +2,15 @@ package io.relais.node.configuration;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.relais.broker.AccessControl;
 import io.relais.broker.access.Rule;
+import io.relais.broker.administration.AccessControl;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Bans;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.JwtConfiguration;
+import io.relais.node.config.ListenerConfiguration;
 import io.relais.node.feature.Feature;
 import io.relais.node.feature.Features;
 import io.relais.node.settings.Settings;
@@ -18,9 +21,6 @@ import io.relais.node.tenant.MovedMounts;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.node.tenant.UnprefixedRules;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.JwtConfiguration;
-import io.relais.server.config.ListenerConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

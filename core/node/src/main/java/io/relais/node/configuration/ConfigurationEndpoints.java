@@ -12,12 +12,14 @@ import io.relais.api.Items;
 import io.relais.api.Json;
 import io.relais.api.Problem.FieldError;
 import io.relais.api.Role;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.control.Revisions;
 import io.relais.broker.control.SecretFields;
 import io.relais.node.declared.Declarable;
+import io.relais.node.loader.ConfigurationSchema;
+import io.relais.node.loader.SettingSecrets;
 import io.relais.node.secrets.Secrets;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.AuditLog;
@@ -30,8 +32,6 @@ import io.relais.rest.Operations;
 import io.relais.rest.Pages;
 import io.relais.runtime.WebService;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.ConfigurationSchema;
-import io.relais.server.config.SettingSecrets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -321,7 +321,8 @@ public final class ConfigurationEndpoints {
 
   private synchronized ConfigurationResult revert(Call call) {
     long number = number(call);
-    Map<String, JsonNode> values = number == 0 ? Map.of() : Revisions.values(revision(number));
+    Map<String, JsonNode> stored = number == 0 ? Map.of() : Revisions.values(revision(number));
+    Map<String, JsonNode> values = OriginMigration.valuesOf(number, stored, broker.store());
     requireScopeAllows(call.caller(), values);
     return set(call, values, number);
   }

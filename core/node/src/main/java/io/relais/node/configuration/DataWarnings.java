@@ -3,11 +3,11 @@ package io.relais.node.configuration;
 import static java.util.stream.Collectors.toSet;
 
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.QueueConfiguration;
+import io.relais.node.config.StreamConfiguration;
 import io.relais.node.settings.TenancySettings;
 import io.relais.protocol.Mount;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.QueueConfiguration;
-import io.relais.server.config.StreamConfiguration;
 import io.relais.spi.Units;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,9 @@ final class DataWarnings {
   private void compareStream(String name, StreamConfiguration before) {
     StreamConfiguration after = to.streams().get(name);
     if (after == null) {
-      warnings.add("Removing or renaming the stream %s deletes its messages".formatted(name));
+      warnings.add(
+          "Removing or renaming the stream %s pauses it until it returns or you run 'relais ctl backlogs delete'"
+              .formatted(name));
     } else if (after.retention().compareTo(before.retention()) < 0) {
       warnings.add(
           "The shorter retention of the stream %s deletes its messages older than %s"
@@ -51,8 +53,8 @@ final class DataWarnings {
     QueueConfiguration after = to.queues().get(name);
     if (after == null || !after.filter().equals(before.filter())) {
       warnings.add(
-          ("The queue %1$s with the filter %2$s keeps its messages and collects more, until you run"
-                  + " 'relais ctl queues delete %1$s'")
+          ("The queue %1$s with the filter %2$s keeps its messages until you run"
+                  + " 'relais ctl queues delete %1$s', but collects more only if a client subscribes to it")
               .formatted(name, before.filter()));
     }
   }

@@ -2,10 +2,10 @@ package io.relais.node.configuration;
 
 import io.relais.broker.access.Rule;
 import io.relais.cluster.Store;
+import io.relais.node.config.Configuration;
+import io.relais.node.loader.RecordedTenants;
 import io.relais.node.tenant.MissingListeners;
 import io.relais.node.tenant.TenantMembers;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.RecordedTenants;
 import java.util.List;
 import java.util.function.UnaryOperator;
 

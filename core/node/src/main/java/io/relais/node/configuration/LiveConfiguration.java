@@ -8,32 +8,31 @@ import io.relais.broker.Broker;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Revisions;
 import io.relais.broker.control.RewriteRules;
+import io.relais.broker.settings.LimitsConfiguration;
 import io.relais.cluster.Store;
 import io.relais.node.authentication.AuthenticationSources;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.LogConfiguration;
+import io.relais.node.config.StoreKind;
 import io.relais.node.feature.Features;
 import io.relais.node.listener.Listeners;
+import io.relais.node.loader.ConfigurationSchema;
+import io.relais.node.loader.InvalidConfiguration;
+import io.relais.node.loader.KnownKey;
+import io.relais.node.loader.Loaded;
+import io.relais.node.loader.Origin;
+import io.relais.node.loader.Setting;
+import io.relais.node.loader.SettingSecrets;
+import io.relais.node.loader.StoreLimitKeys;
+import io.relais.node.loader.Stored;
 import io.relais.node.secrets.Keyring;
-import io.relais.node.settings.ChangedDefaults;
 import io.relais.node.settings.QueuesAndStreams;
 import io.relais.node.settings.Settings;
 import io.relais.node.settings.TenancySettings;
 import io.relais.node.store.Stores;
 import io.relais.node.tenant.TenantMembers;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ConfigurationSchema;
-import io.relais.server.config.Effect;
-import io.relais.server.config.InvalidConfiguration;
-import io.relais.server.config.KnownKey;
-import io.relais.server.config.LimitsConfiguration;
-import io.relais.server.config.Loaded;
-import io.relais.server.config.LogConfiguration;
-import io.relais.server.config.Origin;
-import io.relais.server.config.Setting;
-import io.relais.server.config.SettingSecrets;
-import io.relais.server.config.Spelling;
-import io.relais.server.config.StoreKind;
-import io.relais.server.config.StoreLimitKeys;
-import io.relais.server.config.Stored;
+import io.relais.runtime.settings.Effect;
+import io.relais.runtime.settings.Spelling;
 import io.relais.spi.SetBy;
 import io.relais.storage.Command;
 import io.relais.storage.StoreLimits;
@@ -142,7 +141,10 @@ public final class LiveConfiguration implements RunningConfiguration {
         (key, value) ->
             all.add(
                 "%s is %s in the cluster, but %s on this node"
-                    .formatted(key, value, value(local.get(key), false))));
+                    .formatted(
+                        key,
+                        value,
+                        Objects.requireNonNullElse(value(local.get(key), false), NONE))));
     return all.isEmpty() ? null : String.join(", ", all);
   }
 
@@ -157,8 +159,8 @@ public final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized List<ConfigurationKey> keys(boolean whole) {
-    Map<String, Setting> before = effective(start);
-    Map<String, Setting> now = effective(desired);
+    Map<String, Setting> before = byKey(start);
+    Map<String, Setting> now = byKey(desired);
     differingClusterLimits()
         .forEach(
             (key, value) ->
@@ -246,14 +248,6 @@ public final class LiveConfiguration implements RunningConfiguration {
     return schema
         .key(key, type -> written(settings.get(type)))
         .orElseThrow(() -> new IllegalStateException("A setting is no key: " + key));
-  }
-
-  /// Returns the settings by key, using the defaults that apply to this installation.
-  private Map<String, Setting> effective(Loaded loaded) {
-    Store store = broker.administration().store();
-    Map<String, Setting> settings = byKey(loaded);
-    settings.replaceAll((unused, setting) -> ChangedDefaults.resolve(setting, loaded, store));
-    return settings;
   }
 
   private static Map<String, Setting> byKey(Loaded loaded) {
@@ -412,8 +406,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
       change(desired, desired.withStored(next, parts.isolatedCopy().recordedTenants()), next);
-      // record which users, groups and listeners belong to tenants, in case the change came from a
-      // 1.1.0 node, which does not record them
+      // record which users, groups and listeners belong to tenants, because this node's file
+      // may add members that the other node does not know
       parts.tenantMembers().record(desired.configuration());
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
@@ -453,8 +447,8 @@ public final class LiveConfiguration implements RunningConfiguration {
   }
 
   private List<ConfigurationChange> changes(Loaded from, Loaded to) {
-    Map<String, Setting> before = effective(from);
-    Map<String, Setting> after = effective(to);
+    Map<String, Setting> before = byKey(from);
+    Map<String, Setting> after = byKey(to);
     Set<String> names = new LinkedHashSet<>(after.keySet());
     names.addAll(before.keySet());
     List<ConfigurationChange> changes = new ArrayList<>();
@@ -513,7 +507,7 @@ public final class LiveConfiguration implements RunningConfiguration {
         .rules()
         .change(Settings.rules(to), rulesOrigin(next), parts.isolatedCopy().ruleRestriction(to));
     prepared.use();
-    broker.change(Settings.broker(next, broker.administration().store()));
+    broker.change(Settings.broker(to));
     Stores.setSyncInterval(broker.administration().store(), to);
     QueuesAndStreams.follow(to, broker.administration());
     parts.rewrites().change(Settings.rewrites(to), rewriteOrigin(next));

@@ -1,9 +1,10 @@
 package io.relais.node.context;
 
-import io.relais.broker.Administration;
 import io.relais.broker.Broker;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentStore;
 import io.relais.node.FeatureFactory;
+import io.relais.node.config.Configuration;
 import io.relais.node.configuration.RunningConfiguration;
 import io.relais.node.declared.Declarable;
 import io.relais.node.extension.RunningPlugins;
@@ -21,7 +22,6 @@ import io.relais.node.secrets.Secrets;
 import io.relais.node.store.Backups;
 import io.relais.rest.Operations;
 import io.relais.runtime.Clock;
-import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

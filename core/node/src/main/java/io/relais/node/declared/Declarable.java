@@ -1,7 +1,7 @@
 package io.relais.node.declared;
 
+import io.relais.node.loader.Setting;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.Setting;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

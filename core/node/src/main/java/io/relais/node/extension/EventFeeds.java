@@ -2,9 +2,9 @@ package io.relais.node.extension;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.broker.ClientObserver;
 import io.relais.broker.access.Client;
 import io.relais.broker.count.Drop;
+import io.relais.broker.events.ClientObserver;
 import io.relais.protocol.Packet;
 import io.relais.spi.Broker;
 import io.relais.spi.Event;

@@ -3,9 +3,9 @@ package io.relais.node.extension;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.Administration;
-import io.relais.broker.Tap;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.limit.MessageLimits;
+import io.relais.broker.routing.Tap;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.Topics;
 import io.relais.spi.Broker;

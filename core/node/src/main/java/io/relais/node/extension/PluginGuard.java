@@ -1,10 +1,10 @@
 package io.relais.node.extension;
 
 import io.relais.connectors.Remote;
+import io.relais.rules.LastError;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.spi.Units;
-import io.relais.telemetry.LastError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.relais.node.feature;
 
-import io.relais.server.config.Configuration;
+import io.relais.node.config.Configuration;
 import java.io.IOException;
 import java.util.List;
 
 /// An optional service that runs in a node, such as webhooks. The broker's core does not depend on
 /// the service's class, and calls it only through this interface and the other interfaces in
 /// [io.relais.node.feature] that it implements. To add settings, use
-/// [io.relais.server.config.FeatureKeys].
+/// [io.relais.node.config.FeatureKeys].
 public interface Feature extends AutoCloseable {
   /// Prepares a configuration change. It must not change anything yet, because another part of the
   /// node may reject the change.

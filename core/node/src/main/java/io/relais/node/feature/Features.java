@@ -2,10 +2,10 @@ package io.relais.node.feature;
 
 import static java.util.Comparator.comparing;
 
+import io.relais.node.config.Configuration;
 import io.relais.node.declared.Declarable;
 import io.relais.rest.Operations;
 import io.relais.runtime.Closeables;
-import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

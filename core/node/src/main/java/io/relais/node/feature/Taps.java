@@ -1,8 +1,8 @@
 package io.relais.node.feature;
 
-import io.relais.broker.AckLevel;
-import io.relais.broker.Messages;
-import io.relais.broker.Tap;
+import io.relais.broker.administration.Messages;
+import io.relais.broker.routing.Tap;
+import io.relais.broker.settings.AckLevel;
 import io.relais.storage.Message;
 import io.relais.storage.State.RetainedPage;
 import java.util.concurrent.CompletableFuture;

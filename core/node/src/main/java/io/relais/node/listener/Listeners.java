@@ -1,23 +1,23 @@
 package io.relais.node.listener;
 
 import io.relais.api.Certificate;
-import io.relais.broker.AckLevel;
 import io.relais.broker.Broker;
-import io.relais.broker.OpenListener;
+import io.relais.broker.connection.OpenListener;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerSettings;
-import io.relais.broker.listener.Transport;
+import io.relais.broker.settings.AckLevel;
+import io.relais.broker.settings.HostPort;
+import io.relais.broker.settings.Transport;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.config.ClusterConfiguration;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.ListenerConfiguration;
 import io.relais.node.extension.Plugins;
 import io.relais.node.settings.Settings;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.Worker;
-import io.relais.server.config.ClusterConfiguration;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.HostPort;
-import io.relais.server.config.ListenerConfiguration;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateParsingException;
@@ -162,7 +162,7 @@ public final class Listeners {
           new ListenerSpec(
               listener,
               Settings.listener(listener, configuration, admin.admin(), tls, plugins),
-              Settings.ackLevel(listener.acknowledge(configuration.mqtt()))));
+              listener.acknowledge(configuration.mqtt())));
     }
     List<Open> left = new ArrayList<>(open);
     @Nullable Open[] next = new Open[desired.size()];

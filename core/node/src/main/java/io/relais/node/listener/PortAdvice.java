@@ -2,15 +2,15 @@ package io.relais.node.listener;
 
 import static java.util.stream.Collectors.joining;
 
+import io.relais.broker.settings.HostPort;
+import io.relais.broker.settings.Transport;
+import io.relais.node.config.ClusterConfiguration;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.DiscoveryConfiguration;
+import io.relais.node.config.ListenerConfiguration;
+import io.relais.node.config.Member;
+import io.relais.node.loader.Loaded;
 import io.relais.runtime.Ports;
-import io.relais.server.config.ClusterConfiguration;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.DiscoveryConfiguration;
-import io.relais.server.config.HostPort;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.Loaded;
-import io.relais.server.config.Member;
-import io.relais.server.config.Transport;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;

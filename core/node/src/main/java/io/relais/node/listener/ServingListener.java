@@ -2,8 +2,8 @@ package io.relais.node.listener;
 
 import io.relais.api.Certificate;
 import io.relais.api.Listener;
-import io.relais.server.config.HostPort;
-import io.relais.server.config.ListenerConfiguration;
+import io.relais.broker.settings.HostPort;
+import io.relais.node.config.ListenerConfiguration;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

@@ -1,6 +1,6 @@
 package io.relais.node.secrets;
 
-import io.relais.server.config.SecretsConfiguration;
+import io.relais.node.config.SecretsConfiguration;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;

@@ -65,7 +65,8 @@ public final class PeerKeyExchange implements KeyExchange {
   @Override
   public synchronized Reach run() {
     Set<String> others = store.bus().nodes();
-    long reached = others.stream().filter(transfers::isKnownBy).filter(this::exchangeWith).count();
+    long reached =
+        others.stream().filter(transfers::isReachable).filter(this::exchangeWith).count();
     if (reached == others.size()) {
       return Reach.ALL;
     }

@@ -3,7 +3,7 @@ package io.relais.node.settings;
 import io.relais.broker.access.AddressRange;
 import io.relais.broker.access.Loopback;
 import io.relais.formats.Urls;
-import io.relais.server.config.ProxyConfiguration;
+import io.relais.node.config.ProxyConfiguration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Proxy;

@@ -1,11 +1,12 @@
 package io.relais.node.settings;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.Administration;
-import io.relais.broker.ReplayStreams;
+import io.relais.broker.administration.Administration;
+import io.relais.broker.administration.ReplayStreams;
+import io.relais.node.config.Configuration;
 import io.relais.protocol.SubscriptionFilter;
-import io.relais.server.config.Configuration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,10 +43,11 @@ public final class QueuesAndStreams {
         .forEach(
             (name, stream) ->
                 streams.add(new ReplayStreams.Wanted(name, stream.filter(), stream.retention())));
+    long streamBytes = requireNonNullElse(configuration.limits().streamBytes(), Long.MAX_VALUE);
     try {
       CompletableFuture.allOf(
               broker.queues().configure(queues, shared),
-              broker.streams().configure(streams, configuration.limits().streamBytes()))
+              broker.streams().configure(streams, streamBytes))
           .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException unused) {
       LOG.warn("The queues and streams take effect when the store responds again");

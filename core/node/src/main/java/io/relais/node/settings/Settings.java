@@ -1,38 +1,28 @@
 package io.relais.node.settings;
 
-import io.relais.broker.AckLevel;
-import io.relais.broker.AckRule;
-import io.relais.broker.BrokerSettings;
-import io.relais.broker.NodeSettings;
-import io.relais.broker.SharedPolicy;
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.access.Rules;
-import io.relais.broker.listener.ClientCertificate;
 import io.relais.broker.listener.ListenerSettings;
 import io.relais.broker.listener.PskEngine;
 import io.relais.broker.listener.PskSettings;
 import io.relais.broker.listener.Reach;
 import io.relais.broker.listener.TlsSettings;
-import io.relais.broker.listener.Transport;
-import io.relais.broker.rate.FlappingLimits;
 import io.relais.broker.rewrite.Rewrites;
-import io.relais.broker.trace.TraceLimits;
+import io.relais.broker.settings.BrokerSettings;
+import io.relais.broker.settings.LimitsConfiguration;
+import io.relais.broker.settings.NodeSettings;
+import io.relais.broker.settings.QueueFull;
+import io.relais.broker.settings.Transport;
 import io.relais.broker.view.SlowLimits;
-import io.relais.cluster.Store;
+import io.relais.node.config.AdminConfiguration;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.ListenerConfiguration;
+import io.relais.node.config.PskConfiguration;
+import io.relais.node.config.RewriteConfiguration;
+import io.relais.node.config.RuleConfiguration;
+import io.relais.node.config.TlsConfiguration;
+import io.relais.node.config.WideFilters;
 import io.relais.node.extension.Plugins;
-import io.relais.server.config.Acknowledge;
-import io.relais.server.config.AdminConfiguration;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.LimitsConfiguration;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.Loaded;
-import io.relais.server.config.PskConfiguration;
-import io.relais.server.config.QueueFull;
-import io.relais.server.config.RewriteConfiguration;
-import io.relais.server.config.RuleConfiguration;
-import io.relais.server.config.SharedSubscriptionPolicy;
-import io.relais.server.config.TlsConfiguration;
-import io.relais.server.config.WideFilters;
 import io.relais.storage.StoreLimits;
 import java.io.IOException;
 import java.net.URI;
@@ -51,30 +41,23 @@ public final class Settings {
   public static NodeSettings node(
       Configuration configuration, long memoryBytes, boolean usesEpoll) {
     var mqtt = configuration.mqtt();
-    var traces = configuration.traces();
     return new NodeSettings(
         configuration.node().id(),
         configuration.threads().loops(),
-        policy(mqtt.sharedSubscriptionPolicy()),
-        configuration.limits().rates().settings(),
-        new TraceLimits(traces.controlPackets(), traces.messages(), traces.messagesPerSecond()),
-        mqtt.acknowledgeTopics().stream()
-            .map(topics -> new AckRule(topics.filter(), ackLevel(topics.level())))
-            .toList(),
+        mqtt.sharedSubscriptionPolicy(),
+        configuration.limits().rates(),
+        configuration.traces(),
+        mqtt.acknowledgeTopics(),
         memoryBytes,
         usesEpoll);
   }
 
   /// The settings that can change while the node runs.
-  public static BrokerSettings broker(Loaded loaded, Store store) {
-    Configuration configuration = loaded.configuration();
-    LimitsConfiguration limits = configuration.limits();
-    var flapping = limits.flapping();
+  public static BrokerSettings broker(Configuration configuration) {
     return new BrokerSettings(
-        limits,
+        configuration.limits(),
         configuration.mqtt(),
-        new FlappingLimits(flapping.attempts(), flapping.window(), flapping.ban()),
-        ChangedDefaults.logsRefusals(loaded, store),
+        configuration.log().refusals(),
         configuration.log().connections(),
         configuration.authorization().wideFilters() == WideFilters.NARROW);
   }
@@ -88,40 +71,23 @@ public final class Settings {
     return new Rewrites(configuration.rewrite().stream().map(RewriteConfiguration::rule).toList());
   }
 
-  public static AckLevel ackLevel(Acknowledge level) {
-    return switch (level) {
-      case RECEIVED -> AckLevel.RECEIVED;
-      case PERSISTED -> AckLevel.PERSISTED;
-      case REPLICATED -> AckLevel.REPLICATED;
-    };
-  }
-
-  private static SharedPolicy policy(SharedSubscriptionPolicy policy) {
-    return switch (policy) {
-      case ROUND_ROBIN -> SharedPolicy.ROUND_ROBIN;
-      case RANDOM -> SharedPolicy.RANDOM;
-      case STICKY -> SharedPolicy.STICKY;
-      case HASH_CLIENT -> SharedPolicy.HASH_CLIENT;
-      case HASH_TOPIC -> SharedPolicy.HASH_TOPIC;
-      case LEAST_IN_FLIGHT -> SharedPolicy.LEAST_IN_FLIGHT;
-    };
-  }
-
   public static StoreLimits storeLimits(
       LimitsConfiguration limits, boolean onDisk, long memoryBytes) {
     StoreLimits standard = StoreLimits.defaults(memoryBytes);
-    return new StoreLimits(
-        limits.queueMessages(),
-        limits.queueBytes(),
-        limits.queueFull() == QueueFull.REJECT,
-        limits.retainedMessages(),
-        limits.delayedMessages(),
-        onDisk ? limits.storeBytes() : Math.min(limits.storeBytes(), standard.totalBytes()),
-        limits.sessions(),
-        onDisk
-            ? standard.heapBytes()
-            // a smaller share, because an in-memory store also keeps its tables on the heap
-            : standard.heapBytes() / 3);
+    var configured =
+        new StoreLimits(
+            limits.queueMessages(),
+            limits.queueBytes(),
+            limits.queueFull() == QueueFull.REJECT,
+            limits.retainedMessages(),
+            limits.delayedMessages(),
+            onDisk ? limits.storeBytes() : Math.min(limits.storeBytes(), standard.totalBytes()),
+            limits.sessions(),
+            onDisk
+                ? standard.heapBytes()
+                // a smaller share, because an in-memory store also keeps its tables on the heap
+                : standard.heapBytes() / 3);
+    return limits.limitsStoredQueues() ? configured : configured.withoutQueueLimits();
   }
 
   /// Returns the settings of an MQTT listener.
@@ -142,7 +108,7 @@ public final class Settings {
     }
     return new ListenerSettings(
         listener.name(),
-        transport(listener.transport()),
+        listener.transport(),
         listener.bind(),
         listener.acceptsRemoteAnonymous(),
         listener.acceptsLocalAnonymous(),
@@ -187,7 +153,7 @@ public final class Settings {
 
   private static boolean leavesIpv6ToAnother(
       ListenerConfiguration listener, List<ListenerConfiguration> all) {
-    return listener.transport() != io.relais.server.config.Transport.UNIX
+    return listener.transport() != Transport.UNIX
         && !listener.bind().startsWith("[")
         && all.stream()
             .anyMatch(
@@ -211,11 +177,7 @@ public final class Settings {
         certificate,
         Objects.requireNonNullElse(tls.key(), certificate),
         tls.ca(),
-        switch (tls.clientCertificate()) {
-          case NONE -> ClientCertificate.NONE;
-          case OPTIONAL -> ClientCertificate.OPTIONAL;
-          case REQUIRED -> ClientCertificate.REQUIRED;
-        },
+        tls.clientCertificate(),
         tls.versions().stream().map(v -> "TLSv" + v).toList(),
         switch (tls.usernameFrom()) {
           case NONE -> CertificateName.NONE;
@@ -231,16 +193,6 @@ public final class Settings {
         tls.keyPasswordFile(),
         tls.ciphers(),
         tls.fromProgram() ? given : null);
-  }
-
-  private static Transport transport(io.relais.server.config.Transport transport) {
-    return switch (transport) {
-      case TCP -> Transport.TCP;
-      case TLS -> Transport.TLS;
-      case WEBSOCKET -> Transport.WEBSOCKET;
-      case SECURE_WEBSOCKET -> Transport.SECURE_WEBSOCKET;
-      case UNIX -> Transport.UNIX;
-    };
   }
 
   public static SlowLimits slow(Configuration configuration) {

@@ -2,8 +2,8 @@ package io.relais.node.settings;
 
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantSettings;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ListenerConfiguration;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.ListenerConfiguration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

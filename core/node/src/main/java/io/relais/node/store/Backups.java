@@ -3,7 +3,7 @@ package io.relais.node.store;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Json;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.cluster.Store;
 import io.relais.node.feature.Features;

@@ -5,7 +5,7 @@ import io.relais.formats.tls.Identity;
 import io.relais.formats.tls.Pem;
 import io.relais.formats.tls.TlsFile;
 import io.relais.formats.tls.Trust;
-import io.relais.server.config.ClusterTlsConfiguration;
+import io.relais.node.config.ClusterTlsConfiguration;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.Principal;

@@ -1,5 +1,6 @@
 package io.relais.node.store;
 
+import io.relais.broker.settings.HostPort;
 import io.relais.cluster.ClusterNode;
 import io.relais.cluster.Store;
 import io.relais.cluster.log.Consensus;
@@ -7,12 +8,11 @@ import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.startup.Engines;
+import io.relais.node.config.ClusterConfiguration;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.DiscoveryConfiguration;
+import io.relais.node.config.StoreKind;
 import io.relais.node.extension.Plugins;
-import io.relais.server.config.ClusterConfiguration;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.DiscoveryConfiguration;
-import io.relais.server.config.HostPort;
-import io.relais.server.config.StoreKind;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.table.HeapTables;
@@ -176,8 +176,7 @@ public final class Stores {
   /// Applies `mqtt.sync-interval`. It does not apply to an in-memory store, which never syncs.
   public static void setSyncInterval(Store store, Configuration configuration) {
     if (store.isDurable()) {
-      store.setSyncInterval(
-          Store.SYNC_INTERVAL.resolve(configuration.mqtt().syncInterval(), store));
+      store.setSyncInterval(configuration.mqtt().syncInterval());
     }
   }
 }

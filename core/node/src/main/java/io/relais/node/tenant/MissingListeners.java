@@ -3,10 +3,10 @@ package io.relais.node.tenant;
 import static java.util.stream.Collectors.toSet;
 
 import io.relais.broker.access.Rule;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.ListenerConfiguration;
+import io.relais.node.loader.RecordedTenants;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.RecordedTenants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,9 +2,9 @@ package io.relais.node.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.node.config.Configuration;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.node.settings.TenancySettings;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ConfigurationLoader;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DataWarningsTest {
   @ParameterizedTest
   @CsvSource({
-    "streams.a.filter=x, streams.b.filter=x, the stream a deletes its messages",
+    "streams.a.filter=x, streams.b.filter=x, the stream a pauses it",
     "streams.a.filter=x, streams.a.filter=x streams.a.retention=1h, older than 1h",
     "streams.a.filter=x, streams.a.filter=x streams.a.retention=48h,",
     "queues.a.filter=x, queues.b.filter=x, relais ctl queues delete a",

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.rules.sink.StreamBatch;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.relais.node.feature;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.AckLevel;
-import io.relais.broker.Tap;
+import io.relais.broker.routing.Tap;
+import io.relais.broker.settings.AckLevel;
 import io.relais.protocol.Topics;
 import io.relais.runtime.Clock;
 import io.relais.storage.Message;

@@ -4,20 +4,19 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.Broker;
-import io.relais.broker.NodeSettings;
-import io.relais.broker.SharedPolicy;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Policy;
+import io.relais.broker.settings.NodeSettings;
+import io.relais.broker.settings.SharedPolicy;
+import io.relais.broker.settings.TracesConfiguration;
 import io.relais.broker.tenant.Tenancy;
-import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
+import io.relais.node.config.Configuration;
 import io.relais.node.extension.Plugins;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.node.settings.Settings;
 import io.relais.node.settings.TenancySettings;
 import io.relais.runtime.Clock;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.Loaded;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.table.HeapTables;
 import java.io.IOException;
@@ -33,8 +32,7 @@ class ListenersTest {
   private static final String FIRST = "{name: first, bind: '127.0.0.1:0'}";
   private static final String SECOND = "{name: second, bind: '127.0.0.1:0', transport: websocket}";
 
-  private final Loaded loaded = load("listeners: [" + FIRST + ", " + SECOND + "]");
-  private final Configuration both = loaded.configuration();
+  private final Configuration both = configuration("listeners: [" + FIRST + ", " + SECOND + "]");
   private final Store store = Store.ofSingleNode("n1", new HeapTables(), 0, _ -> {});
 
   @AutoClose
@@ -44,10 +42,12 @@ class ListenersTest {
               "n1",
               1,
               SharedPolicy.ROUND_ROBIN,
-              both.limits().rates().settings(),
-              new TraceLimits(1, 1, 1),
-              List.of()),
-          Settings.broker(loaded, store),
+              both.limits().rates(),
+              new TracesConfiguration(1, 1, 1),
+              List.of(),
+              Runtime.getRuntime().maxMemory(),
+              true),
+          Settings.broker(both),
           store,
           StoreLimits.defaults(),
           new Authentication(List.of()),
@@ -78,7 +78,9 @@ class ListenersTest {
     Configuration next =
         configuration(
             "listeners: [" + FIRST + ", " + SECOND + "]\ntenants: {acme: {listeners: [second]}}");
-    var tenancy = new Tenancy.Settings(TenancySettings.tenants(next, false), Set.of(), Set.of());
+    var tenancy =
+        new Tenancy.Settings(
+            TenancySettings.tenants(next, false), Set.of(), Set.of(), Tenancy.RecordedMembers.NONE);
 
     var _ = broker.administration().access().setTenancy(tenancy).join();
 
@@ -95,13 +97,11 @@ class ListenersTest {
   }
 
   private static Configuration configuration(String yaml) {
-    return load(yaml).configuration();
-  }
-
-  private static Loaded load(String yaml) {
     List<String> settings =
         List.of("node.id=n1", "store=disk", "cluster.members=n1=127.0.0.1:7883");
     return ConfigurationLoader.load(
-        new ConfigurationLoader.Sources(null, Map.of(), List.of(), settings, false, yaml, false));
+            new ConfigurationLoader.Sources(
+                null, Map.of(), List.of(), settings, false, yaml, false))
+        .configuration();
   }
 }

@@ -2,7 +2,7 @@ package io.relais.node.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
+import io.relais.node.config.SecretsConfiguration;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.MemoryDocuments;
 import io.relais.node.feature.Trouble;
-import io.relais.server.config.SecretsConfiguration;
 import io.relais.storage.ClusterFormats;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

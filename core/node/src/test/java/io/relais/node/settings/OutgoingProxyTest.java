@@ -3,7 +3,7 @@ package io.relais.node.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.server.config.ProxyConfiguration;
+import io.relais.node.config.ProxyConfiguration;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;

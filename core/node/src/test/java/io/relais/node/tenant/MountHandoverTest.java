@@ -3,7 +3,7 @@ package io.relais.node.tenant;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.broker.rate.RateLimits;
+import io.relais.broker.settings.RateConfiguration;
 import io.relais.broker.tenant.TenantSettings;
 import io.relais.protocol.Mount;
 import java.util.List;
@@ -16,7 +16,17 @@ class MountHandoverTest {
 
   private static TenantSettings tenant(String name, String prefix) {
     return new TenantSettings(
-        name, new Mount(prefix), List.of(), List.of(name), List.of(), 0, 0, 0, RateLimits.OFF);
+        name,
+        new Mount(prefix),
+        List.of(),
+        List.of(name),
+        List.of(),
+        0,
+        0,
+        0,
+        RateConfiguration.OFF,
+        0,
+        false);
   }
 
   @ParameterizedTest

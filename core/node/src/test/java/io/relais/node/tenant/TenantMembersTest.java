@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.FormerMember;
 import io.relais.broker.tenant.TenantMember;
+import io.relais.node.config.Configuration;
 import io.relais.node.feature.MemoryDocuments;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

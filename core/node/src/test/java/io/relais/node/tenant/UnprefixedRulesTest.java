@@ -3,7 +3,7 @@ package io.relais.node.tenant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.access.Rule;
-import io.relais.broker.rate.RateLimits;
+import io.relais.broker.settings.RateConfiguration;
 import io.relais.broker.tenant.TenantSettings;
 import io.relais.protocol.Mount;
 import java.util.List;
@@ -36,7 +36,9 @@ class UnprefixedRulesTest {
             0,
             0,
             0,
-            RateLimits.OFF);
+            RateConfiguration.OFF,
+            0,
+            false);
 
     var warnings =
         UnprefixedRules.warnings(

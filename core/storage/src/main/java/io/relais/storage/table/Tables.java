@@ -28,6 +28,9 @@ public interface Tables extends AutoCloseable {
   /// How many bytes can still be written. Does not include the space that is needed to merge files.
   long usableBytes();
 
+  /// Starts to free the space of the write-ahead log early if the log exceeds this size.
+  default void limitLog(long bytesMax) {}
+
   /// The heap that the written records need, or 0 if they are in files.
   default long heapBytes() {
     return 0;

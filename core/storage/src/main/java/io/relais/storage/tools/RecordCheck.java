@@ -27,6 +27,7 @@ import io.relais.storage.Users;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.Tables;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -63,8 +64,7 @@ final class RecordCheck {
     tables.attempt(
         "the store metadata record", () -> meta = whole(new ByteReader(stored), Meta::read));
     found.meta = meta;
-    tables.each(
-        Keys.LIMITS, "limits", (at, value) -> whole(new ByteReader(value), StoreLimits::read));
+    tables.each(Keys.LIMITS, "limits", this::limits);
     tables.each(Keys.NODE, "node", (at, value) -> whole(new ByteReader(value), Nodes.Last::read));
     tables.each(Keys.USER, "user", this::user);
     tables.each(Keys.DOCUMENT, "document", this::document);
@@ -92,6 +92,15 @@ final class RecordCheck {
     new StreamCheck(tables).run();
     tables.attempt("the references to messages", this::references);
     sums();
+  }
+
+  private void limits(byte[] at, byte[] value) {
+    if (Arrays.equals(at, Keys.diskCapacity(key).copy())) {
+      whole(
+          new ByteReader(value), from -> from.variable() + (from.isAtEnd() ? 0 : from.variable()));
+    } else {
+      whole(new ByteReader(value), StoreLimits::read);
+    }
   }
 
   private void checkNumber(long number, String label) {
@@ -197,7 +206,12 @@ final class RecordCheck {
     SubscriptionFilter filter = filter(text(at));
     require(filter.isShared(), "it is not a shared filter");
     members.put(filter.text(), 0);
-    place(whole(new ByteReader(value), ByteReader::u8), new QueueCheck.Place(filter.text(), false));
+    var record = new ByteReader(value);
+    long queue = record.u8();
+    require(
+        record.isAtEnd() || whole(record, ByteReader::u1) == 1,
+        "it has an unknown flag after the ID of its queue");
+    place(queue, new QueueCheck.Place(filter.text(), false));
   }
 
   private void subscription(byte[] at, byte[] value) {

@@ -36,8 +36,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the contents of a store as a sequence of [StoredItem]s. It omits the leftover entries of
-/// deleted queues, and the messages that are stored only for delivery to sinks. It also omits the
-/// store's limits, because a node sets them when it starts.
+/// deleted queues, and the backlogs in which no message waits. It also omits the store's limits,
+/// because a node sets them when it starts.
 ///
 /// Owner: one thread, while nothing is written. Limits: one session or entry at a time is in
 /// memory, in addition to the IDs of deleted queues and what [PoolReferences] needs.
@@ -114,16 +114,19 @@ public final class StoreReader {
       return;
     }
     StreamState stream = StreamState.read(id, new ByteReader(value));
-    if (!stream.followers().containsKey(Streams.REPLAY)) {
+    if (stream.followers().containsKey(Streams.REPLAY)) {
+      items.accept(
+          new StoredItem.Stream(
+              id,
+              stream.name().substring(Streams.REPLAY.length()),
+              stream.filter(),
+              stream.first(),
+              List.copyOf(stream.wanted().keySet())));
+    } else if (stream.followers().keySet().stream().anyMatch(name -> stream.waiting(name) > 0)) {
+      items.accept(backlog(stream));
+    } else {
       return;
     }
-    items.accept(
-        new StoredItem.Stream(
-            id,
-            stream.name().substring(Streams.REPLAY.length()),
-            stream.filter(),
-            stream.first(),
-            List.copyOf(stream.wanted().keySet())));
     byte[] blocks = Keys.number(new ByteWriter(16), Keys.BLOCK, id).copy();
     try (Cursor cursor = tables.cursor(blocks, Keys.behind(blocks))) {
       for (; cursor.isValid(); cursor.next()) {
@@ -134,6 +137,30 @@ public final class StoreReader {
         }
       }
     }
+  }
+
+  private static StoredItem.Backlog backlog(StreamState stream) {
+    List<StoredItem.Follower> followers = new ArrayList<>();
+    stream
+        .followers()
+        .forEach(
+            (name, at) -> {
+              List<String> nodes =
+                  stream.wanted().entrySet().stream()
+                      .filter(request -> request.getValue().contains(name))
+                      .map(Map.Entry::getKey)
+                      .toList();
+              followers.add(
+                  new StoredItem.Follower(name, at.offset(), nodes, stream.skippedBy(name)));
+            });
+    return new StoredItem.Backlog(
+        stream.id(),
+        stream.name(),
+        stream.filter(),
+        stream.first(),
+        stream.next(),
+        stream.gaps(),
+        followers);
   }
 
   private void each(char table, BiConsumer<byte[], byte[]> record) {
@@ -222,7 +249,8 @@ public final class StoreReader {
             received,
             session.willDueMillis,
             session.separateCopies,
-            session.user));
+            session.user,
+            session.rights()));
     if (!gone.contains(queue)) {
       entries.read(queue);
     }
@@ -258,8 +286,9 @@ public final class StoreReader {
   }
 
   private void group(String filter, byte[] value, Entries entries) {
-    Queue queue = queue(new ByteReader(value).u8(), SharedQueue.FIRST_SEQUENCE);
-    items.accept(new StoredItem.Group(Records.filter(filter), bounds(queue)));
+    var record = new ByteReader(value);
+    Queue queue = queue(record.u8(), SharedQueue.FIRST_SEQUENCE);
+    items.accept(new StoredItem.Group(Records.filter(filter), bounds(queue), !record.isAtEnd()));
     entries.read(queue.id);
   }
 

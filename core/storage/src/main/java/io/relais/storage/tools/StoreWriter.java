@@ -2,7 +2,6 @@ package io.relais.storage.tools;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.protocol.Topics;
 import io.relais.storage.Command;
 import io.relais.storage.Command.Due;
 import io.relais.storage.ExclusiveHolder;
@@ -16,10 +15,7 @@ import io.relais.storage.Records;
 import io.relais.storage.SharedQueue;
 import io.relais.storage.StoreFormat;
 import io.relais.storage.StoredSession;
-import io.relais.storage.StoredStream;
-import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
-import io.relais.storage.Streams;
 import io.relais.storage.Users;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
@@ -27,10 +23,7 @@ import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Fills an empty store with [StoredItem]s, which must arrive in the order in which [StoreReader]
@@ -45,13 +38,13 @@ public final class StoreWriter {
 
   private final Tables tables;
   private final Writes writes = new Writes();
+  private final StreamWriter streams = new StreamWriter(writes);
   private final Set<ByteBuffer> pending = new HashSet<>(); // keys in `writes`
   private final Set<Long> queues = new HashSet<>();
   private final ByteWriter key = new ByteWriter(256);
   private final ByteWriter value = new ByteWriter(4096);
   private StoredItem.@Nullable Header header;
   private StoredItem.@Nullable QueueBounds queue; // the queue that the next entries belong to
-  private @Nullable StreamState stream; // the stream that the next messages belong to
   private boolean isGroup;
   private long lastSequence; // the sequence number of the last queue entry
   private int queueCount;
@@ -103,8 +96,9 @@ public final class StoreWriter {
       case StoredItem.Entry e -> entry(e);
       case StoredItem.Retained r -> retained(r);
       case StoredItem.Delayed d -> delayed(d);
-      case StoredItem.Stream s -> stream(s);
-      case StoredItem.Recorded r -> recorded(r);
+      case StoredItem.Stream s -> beginStream(streams.begin(s));
+      case StoredItem.Backlog b -> beginStream(streams.begin(b));
+      case StoredItem.Recorded r -> streams.add(r);
       case StoredItem.Exclusive e -> {
         new ExclusiveHolder(e.clientId(), e.node(), e.incarnation()).write(value.clear());
         putOnce(Keys.text(key, Keys.EXCLUSIVE, e.filter()), "exclusive filter " + e.filter());
@@ -187,6 +181,7 @@ public final class StoreWriter {
     session.willDueMillis = s.willDueMillis();
     session.separateCopies = s.separateCopies();
     session.user = s.user();
+    session.setRights(s.rights());
     Command.StoredWill will = s.will();
     if (will != null) {
       session.willBytes = will.message().bytes();
@@ -246,6 +241,9 @@ public final class StoreWriter {
     }
     begin(g.queue(), true);
     value.clear().u8(g.queue().queue());
+    if (g.paused()) {
+      value.u1(1);
+    }
     putOnce(Keys.text(key, Keys.GROUP, g.filter().text()), "group '" + g.filter().text() + "'");
   }
 
@@ -383,57 +381,9 @@ public final class StoreWriter {
 
   // ---- streams
 
-  private void stream(StoredItem.Stream s) throws InvalidItemException {
-    if (s.nodes().isEmpty()
-        || (Topics.problemWithFilter(s.filter()) != null
-            && (s.filter().isEmpty()
-                || s.filter()
-                    .lines()
-                    .anyMatch(filter -> Topics.problemWithFilter(filter) != null)))) {
-      throw new InvalidItemException(
-          "stream '" + s.name() + "' needs a valid filter and at least one node");
-    }
-    Map<String, List<String>> followersByNode = new TreeMap<>();
-    s.nodes().forEach(node -> followersByNode.put(node, List.of(Streams.REPLAY)));
-    var start = new StreamState.Position(s.first(), s.first(), 0, 0, 0, 0);
-    stream =
-        new StreamState(
-            s.id(),
-            Streams.REPLAY + s.name(),
-            s.filter(),
-            s.first(),
-            s.first(),
-            0,
-            0,
-            followersByNode,
-            Map.of(Streams.REPLAY, start));
+  private void beginStream(StreamState stream) throws InvalidItemException {
     stream.write(value.clear());
-    putOnce(Keys.number(key, Keys.STREAM, s.id()), "stream " + s.id());
-  }
-
-  private void recorded(StoredItem.Recorded r) throws InvalidItemException {
-    StreamState s = stream;
-    if (s == null) {
-      throw new InvalidItemException("a recorded message must follow its stream");
-    }
-    StreamBlock.add(value.clear(), s.next(), r.arrivalMillis(), r.message());
-    long size = (long) value.length() + StoredStream.BLOCK_OVERHEAD_BYTES;
-    new StreamBlock.Key(s.id(), s.next() + 1, r.storedAtMillis(), size).write(key);
-    writes.put(key, value);
-    long oldestMillis = s.first() == s.next() ? r.storedAtMillis() : s.oldestMillis();
-    stream =
-        new StreamState(
-            s.id(),
-            s.name(),
-            s.filter(),
-            s.first(),
-            s.next() + 1,
-            s.bytes() + size,
-            oldestMillis,
-            s.wanted(),
-            s.followers());
-    stream.write(value.clear());
-    writes.put(Keys.number(key, Keys.STREAM, s.id()), value);
+    putOnce(Keys.number(key, Keys.STREAM, stream.id()), "stream " + stream.id());
   }
 
   /// Counts the references to each message, and completes the store on disk.
@@ -445,6 +395,7 @@ public final class StoreWriter {
       throw new InvalidItemException("the input is empty; the first line must be the header");
     }
     endQueue();
+    streams.end();
     flush(false);
     countReferences();
     // Write the metadata in two batches. The second batch records that the first one was synced. A

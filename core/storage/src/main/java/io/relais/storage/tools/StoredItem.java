@@ -3,6 +3,8 @@ package io.relais.storage.tools;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
+import io.relais.storage.OffsetRanges;
+import io.relais.storage.SessionRights;
 import io.relais.storage.SessionUser;
 import io.relais.storage.StoredSubscription;
 import java.util.List;
@@ -111,7 +113,8 @@ public sealed interface StoredItem {
       List<Integer> receivedIds,
       long willDueMillis,
       boolean separateCopies,
-      @Nullable SessionUser user)
+      @Nullable SessionUser user,
+      SessionRights rights)
       implements StoredItem {}
 
   /// The time at which a client last published a retained message to a topic that a will also uses.
@@ -121,7 +124,10 @@ public sealed interface StoredItem {
   record WillTopic(String name, long publishedMillis) implements StoredItem {}
 
   /// The queue of a shared subscription.
-  record Group(SubscriptionFilter filter, QueueBounds queue) implements StoredItem {}
+  ///
+  /// @param paused see [Command.PauseQueue]
+  record Group(SubscriptionFilter filter, QueueBounds queue, boolean paused)
+      implements StoredItem {}
 
   /// @param queue the ID of the queue, which must belong to the most recent [Session] or [Group]
   ///   item
@@ -166,7 +172,31 @@ public sealed interface StoredItem {
   record Stream(long id, String name, String filter, long first, List<String> nodes)
       implements StoredItem {}
 
-  /// A message of a stream. It belongs to the closest preceding [Stream] item.
+  /// The stream of a data rule or webhook in which messages are waiting. The messages follow as
+  /// separate items.
+  ///
+  /// @param filter the topic filters, one per line
+  /// @param first the offset of the first message
+  /// @param next the offset that a new message will get
+  /// @param gaps the offsets in between that have no message, because no follower needs them
+  record Backlog(
+      long id,
+      String name,
+      String filter,
+      long first,
+      long next,
+      OffsetRanges gaps,
+      List<Follower> followers)
+      implements StoredItem {}
+
+  /// A destination of a [Backlog].
+  ///
+  /// @param offset the offset of the first message that the follower has not finished
+  /// @param nodes the nodes that have requested the follower. Empty if it is paused
+  /// @param skipped the offsets that are recorded while it is paused
+  record Follower(String name, long offset, List<String> nodes, OffsetRanges skipped) {}
+
+  /// A message of a stream. It belongs to the closest preceding [Stream] or [Backlog] item.
   ///
   /// @param arrivalMillis the arrival time, by the system clock
   record Recorded(long storedAtMillis, long arrivalMillis, Message message) implements StoredItem {}

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Checks that the stored blocks of messages of each stream contain every offset from the stream's
-/// first to its last, without gaps or overlaps.
+/// first to its last, except for its known gaps, and without overlaps.
 ///
 /// Owner: one thread, while nothing is written.
 final class StreamCheck {
@@ -77,7 +77,7 @@ final class StreamCheck {
     require(seen != null, "its stream does not exist");
     if (seen != null) {
       long from = seen.next;
-      seen.next = key.below();
+      seen.next = seen.stream.gaps().firstOutside(key.below());
       seen.bytes += value.length + StoredStream.BLOCK_OVERHEAD_BYTES;
       List<StreamBlock.Entry> entries = new StreamBlock(value).entries();
       require(

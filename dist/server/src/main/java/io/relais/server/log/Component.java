@@ -1,7 +1,7 @@
 package io.relais.server.log;
 
-import io.relais.server.config.LogLevel;
-import io.relais.server.config.LogLevelsConfiguration;
+import io.relais.node.config.LogLevel;
+import io.relais.node.config.LogLevelsConfiguration;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ enum Component {
   WEBHOOKS("features.webhooks"),
   MQTT("broker"),
   CLUSTER("cluster", "plugins.raft"),
-  TELEMETRY("telemetry", "features.telemetry", "plugins.history", "plugins.http", "plugins.sql"),
+  TELEMETRY("rules", "features.telemetry", "plugins.history", "plugins.http", "plugins.sql"),
   CONNECTORS(
       "connectors",
       "features.connectors",

@@ -8,8 +8,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.relais.server.config.LogConfiguration;
-import io.relais.server.config.LogLevel;
+import io.relais.node.config.LogConfiguration;
+import io.relais.node.config.LogLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -22,11 +22,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: Logback calls it once, before the first event.
 public final class StderrLog extends ContextAwareBase implements Configurator {
-  /// gRPC logs through `java.util.logging`, bypassing Logback. The JDK keeps a logger's level only
-  /// while the logger is referenced, which is why this field exists.
-  private static final java.util.logging.Logger GRPC =
-      java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty");
-
+  /// The PostgreSQL driver logs through `java.util.logging`, bypassing Logback. The JDK keeps a
+  /// logger's level only while the logger is referenced, which is why this field exists.
   private static final java.util.logging.Logger POSTGRESQL =
       java.util.logging.Logger.getLogger("org.postgresql");
 
@@ -62,7 +59,6 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
     // are not needed, because Relais logs which node is the leader.
     context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
     setClientLevel(context, Level.OFF);
-    GRPC.setLevel(java.util.logging.Level.SEVERE);
     POSTGRESQL.setLevel(java.util.logging.Level.OFF); // Relais itself reports the driver's failures
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }

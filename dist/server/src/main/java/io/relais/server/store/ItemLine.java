@@ -2,18 +2,18 @@ package io.relais.server.store;
 
 import io.relais.broker.access.Groups;
 import io.relais.broker.access.Passwords;
+import io.relais.formats.PayloadText;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
+import io.relais.storage.SessionRights;
 import io.relais.storage.SessionUser;
 import io.relais.storage.StoredSubscription;
 import io.relais.storage.tools.InvalidItemException;
 import io.relais.storage.tools.StoredItem;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -87,6 +87,9 @@ public final class ItemLine {
       case StoredItem.Group g -> {
         to.put("type", "group").put("filter", g.filter().text());
         bounds(to, g.queue());
+        if (g.paused()) {
+          to.put("paused", true);
+        }
       }
       case StoredItem.Entry e -> entry(to, e);
       case StoredItem.Retained r -> retained(to, r);
@@ -102,6 +105,7 @@ public final class ItemLine {
             .put("first", s.first());
         s.nodes().forEach(to.putArray("nodes")::add);
       }
+      case StoredItem.Backlog b -> BacklogLine.write(to.put("type", "backlog"), b);
       case StoredItem.Recorded r -> {
         to.put("type", "recorded")
             .put("storedAtMillis", r.storedAtMillis())
@@ -134,12 +138,8 @@ public final class ItemLine {
   }
 
   private static void bytes(ObjectNode to, byte[] payload) {
-    try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload)).toString();
-      to.put("payload", text).put("encoding", "text");
-    } catch (CharacterCodingException e) {
-      to.put("payload", Base64.getEncoder().encodeToString(payload)).put("encoding", "base64");
-    }
+    var text = PayloadText.of(payload);
+    to.put("payload", text.value()).put("encoding", text.encoding());
   }
 
   private static void bounds(ObjectNode to, StoredItem.QueueBounds queue) {
@@ -181,6 +181,12 @@ public final class ItemLine {
           .put("name", user.name())
           .put("owner", user.isOwner())
           .put("inFile", user.isInFile());
+    }
+    SessionRights rights = s.rights();
+    if (!rights.equals(SessionRights.NONE)) {
+      ObjectNode object = to.putObject("rights");
+      object.put("login", rights.login()).put("deniesOthers", rights.deniesOthers());
+      rights.rules().forEach(object.putArray("rules")::add);
     }
     scheduled(to, "willAt", s.willAt());
     scheduled(to, "endAt", s.endAt());
@@ -276,7 +282,7 @@ public final class ItemLine {
           case "session" -> session(from);
           case "will-topic" ->
               new StoredItem.WillTopic(from.text("name"), from.number("publishedMillis", 1));
-          case "group" -> new StoredItem.Group(filter(from), bounds(from));
+          case "group" -> new StoredItem.Group(filter(from), bounds(from), from.is("paused"));
           case "entry" -> entry(from);
           case "retained" -> retained(from);
           case "delayed" ->
@@ -289,6 +295,7 @@ public final class ItemLine {
                   from.text("filter"),
                   from.number("first", 0),
                   from.strings("nodes"));
+          case "backlog" -> BacklogLine.read(from);
           case "recorded" ->
               new StoredItem.Recorded(
                   from.number("storedAtMillis", 0), from.number("arrivalMillis", 0), message(from));
@@ -300,7 +307,7 @@ public final class ItemLine {
                   from.numberOr("incarnation", 0));
           default ->
               throw new InvalidItemException(
-                  "the type is '%s'; it must be one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, recorded, will-topic"
+                  "the type is '%s'; it must be one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, backlog, recorded, will-topic"
                       .formatted(type));
         };
     from.end();
@@ -411,7 +418,18 @@ public final class ItemLine {
         from.positiveInts("receivedIds", 65_535),
         from.numberOr("willDueMillis", 0),
         from.is("separateCopies"),
-        sessionUser(from.objectOrNull("user")));
+        sessionUser(from.objectOrNull("user")),
+        sessionRights(from.objectOrNull("rights")));
+  }
+
+  private static SessionRights sessionRights(@Nullable Fields from) throws InvalidItemException {
+    if (from == null) {
+      return SessionRights.NONE;
+    }
+    var rights =
+        new SessionRights(from.text("login"), from.strings("rules"), from.is("deniesOthers"));
+    from.end();
+    return rights;
   }
 
   private static @Nullable SessionUser sessionUser(@Nullable Fields from)

@@ -2,12 +2,14 @@ package io.relais.server.store;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.formats.SavedText;
 import io.relais.node.builtin.Isolation;
+import io.relais.node.config.SecretsConfiguration;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.node.secrets.BackupSecrets;
 import io.relais.node.secrets.Keyring;
 import io.relais.plugins.rocksdb.RocksEngine;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.SecretsConfiguration;
+import io.relais.rules.history.History;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.Documents;
@@ -20,7 +22,6 @@ import io.relais.storage.tools.InvalidItemException;
 import io.relais.storage.tools.StoreCheck;
 import io.relais.storage.tools.StoreImport;
 import io.relais.storage.tools.StoreReader;
-import io.relais.telemetry.history.History;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -293,8 +294,7 @@ public final class StoreFiles {
         for (String line; (line = bounded.readLine()) != null; ) {
           number++;
           if (!line.isBlank()) {
-            // Some editors begin a file with a byte order mark.
-            to.put(ItemLine.read(number == 1 ? line.replaceFirst("^\uFEFF", "") : line));
+            to.put(ItemLine.read(number == 1 ? SavedText.withoutByteOrderMark(line) : line));
           }
         }
       } catch (InvalidItemException e) {

@@ -60,6 +60,12 @@ class ExportFuzzTest implements FuzzTarget {
           {"type":"session","clientId":"c","persistent":true,"queue":1,"head":0,"next":0,"epoch":2,"window":5,"subscriptions":[{"filter":"$replay/s/t/#","qos":1,"owedAfter":"2 10 0"}]}
           {"type":"stream","id":2,"name":"s","filter":"t/#","first":10,"nodes":["n"]}
           {"type":"recorded","storedAtMillis":900,"arrivalMillis":800,"topic":"t","payload":"x","messageQos":1}
+          """,
+          """
+          {"type":"group","filter":"$queue/q/s","queue":7,"head":4611686018427387904,"next":4611686018427387904,"paused":true}
+          {"type":"backlog","id":2,"name":"r","filter":"t/#","first":10,"next":14,"gaps":[{"from":11,"below":13}],"followers":[{"name":"db","offset":13,"nodes":["n"]},{"name":"old","offset":10,"skipped":[{"from":11}]}]}
+          {"type":"recorded","storedAtMillis":900,"arrivalMillis":800,"topic":"t","payload":"x","messageQos":1}
+          {"type":"recorded","storedAtMillis":900,"arrivalMillis":800,"topic":"t","payload":"y","messageQos":0}
           """);
 
   @Override

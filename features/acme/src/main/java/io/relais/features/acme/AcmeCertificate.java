@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.api.AcmeStatus;
 import io.relais.broker.control.SecretFields;
+import io.relais.node.config.AcmeConfiguration;
+import io.relais.rules.rule.Texts;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.AcmeConfiguration;
 import io.relais.storage.PrivateFiles;
-import io.relais.telemetry.rule.Texts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

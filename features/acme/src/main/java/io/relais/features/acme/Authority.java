@@ -2,9 +2,9 @@ package io.relais.features.acme;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.node.config.AcmeConfiguration;
 import io.relais.runtime.Threads;
 import io.relais.runtime.WebService;
-import io.relais.server.config.AcmeConfiguration;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;

@@ -9,8 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 
-/// A stored certificate. Do not add fields: nodes that run 1.0.0 read this record too, and they
-/// reject unknown fields.
+/// A stored certificate.
 ///
 /// @param pem the certificate chain and the private key
 record Issued(String pem, Instant validFrom, Instant expiresAt) {

@@ -1,7 +1,7 @@
 package io.relais.features.acme;
 
 import io.relais.broker.control.SecretFields;
-import io.relais.server.config.AcmeConfiguration.KeyType;
+import io.relais.node.config.AcmeConfiguration.KeyType;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;

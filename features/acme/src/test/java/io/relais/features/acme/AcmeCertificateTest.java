@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.node.config.AcmeConfiguration;
 import io.relais.node.feature.MemoryDocuments;
+import io.relais.node.loader.Configured;
 import io.relais.runtime.Clock;
 import io.relais.runtime.ManualClock;
-import io.relais.server.config.AcmeConfiguration;
-import io.relais.server.config.Configured;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.relais.features.alarms;
 
 import io.relais.api.Alarm;
 import io.relais.api.Json;
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
-import io.relais.cluster.ClusterView;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.cluster.time.CalendarTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -90,6 +90,15 @@ final class AlarmLog implements Alarms.Listener {
   public void cleared(Alarm alarm) {
     LOG.info("Alarm {}{} has ended", alarm.name(), of(alarm));
     storeAndPublish(alarm, "$events/alarm/cleared");
+  }
+
+  /// Replaces the stored copy of an active alarm, without a log line or an event.
+  void update(Alarm alarm) {
+    try {
+      documents.putLater(alarm.id(), alarm);
+    } catch (IllegalStateException e) {
+      LOG.debug("The node is stopping before an alarm could be updated: {}", e.toString());
+    }
   }
 
   private static String of(Alarm alarm) {

@@ -3,20 +3,21 @@ package io.relais.features.alarms;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.api.Listener;
-import io.relais.broker.Administration;
-import io.relais.broker.Measurements;
 import io.relais.broker.access.Authentication.SourceCounts;
+import io.relais.broker.administration.Administration;
+import io.relais.broker.administration.Measurements;
 import io.relais.broker.count.Counter;
+import io.relais.broker.count.Drop;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.cluster.ClusterControl;
-import io.relais.cluster.ClusterView;
-import io.relais.cluster.SyncTimes;
+import io.relais.cluster.ordering.ClusterView;
+import io.relais.cluster.state.SyncTimes;
 import io.relais.features.alarms.Thresholds.Cause;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.ListenerConfiguration;
 import io.relais.node.feature.ProcessLoad;
 import io.relais.node.listener.ListenerStatus;
 import io.relais.runtime.Clock;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ListenerConfiguration;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -41,6 +43,13 @@ final class AlarmWatch {
   // the name by which alarms refer to the cluster certificate
   private static final String CLUSTER_SUBJECT = "cluster.tls";
   private static final int DISK_CHECK_SECONDS = 5;
+  private static final Set<Counter> REFUSING =
+      Set.of(
+          Counter.DROPPED_NO_ROOM,
+          Counter.DROPPED_QUEUE_FULL,
+          Counter.DROPPED_STORE_FULL,
+          Counter.DROPPED_TENANT_FULL,
+          Counter.DROPPED_DISK_FULL);
 
   /// Measures how long a thread takes to run a new task.
   private final class Ping {
@@ -134,7 +143,8 @@ final class AlarmWatch {
     thresholds.onControlCharacters(measured.controlCharacters(), broker.store().logTimeMillis());
     thresholds.onRefusedLogins(measured.count(Counter.REFUSED_CONNECTS), this::refusalCauses);
     thresholds.onDrops(
-        measured.droppedMessages() - measured.count(Counter.DROPPED_EXPIRED), this::dropCauses);
+        measured.droppedWithoutRefusal() - measured.count(Counter.DROPPED_EXPIRED),
+        this::dropCauses);
     stall();
     seconds++;
   }
@@ -282,6 +292,7 @@ final class AlarmWatch {
         broker.store().logTimeMillis() - TimeUnit.SECONDS.toMillis(Thresholds.RATE_SECONDS);
     return broker.history().drops().stream()
         .filter(drop -> drop.timeMillis() >= since && drop.reason() != Counter.DROPPED_EXPIRED)
+        .filter(drop -> !isRefusal(drop))
         .map(
             drop ->
                 new Cause(
@@ -292,6 +303,11 @@ final class AlarmWatch {
                         : drop.clientId(),
                     drop.reason().reason()))
         .toList();
+  }
+
+  /// A limit that stops a QoS 1 or 2 message for all subscribers refuses its publisher.
+  private static boolean isRefusal(Drop drop) {
+    return drop.clientId() == null && drop.qos() > 0 && REFUSING.contains(drop.reason());
   }
 
   private void stall() {

@@ -5,9 +5,9 @@ import io.relais.api.Channel;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.TimeIds;
 import io.relais.cluster.ClusterControl;
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.Store;
 import io.relais.cluster.health.NodeProblem;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.features.alarms.RemoteAlarms.Active;
 import io.relais.node.FeatureFactory;
 import io.relais.node.context.ApiParts;
@@ -46,6 +46,7 @@ public final class AlarmsFeature implements Feature {
   private final Store store;
   private final AlarmLog log;
   private final Alarms alarms;
+  private final AlarmUpdates updates;
   private final RemoteAlarms remote;
   private final AlarmWatch kernel;
   private final ClusterWatch cluster;
@@ -65,6 +66,7 @@ public final class AlarmsFeature implements Feature {
     ApiParts api = context.api();
     log = new AlarmLog(context.broker());
     alarms = new Alarms(store.node(), store::logTimeMillis, new TimeIds("%019d", store), log);
+    updates = new AlarmUpdates(context.clock().nanos());
     NodeRpc.Question<Boolean, Active> active =
         api.questions()
             .define(
@@ -108,6 +110,10 @@ public final class AlarmsFeature implements Feature {
                 api.audit())
             ::addTo);
     context.alarms(List.of(CHANNEL_FAILING), this::failingChannels);
+    var queues =
+        QueueWatch.of(context.broker(), () -> context.configuration().limits(), context.clock());
+    context.alarms(List.of(QueueAlarms.FILLING, QueueAlarms.FULL), queues::troubles);
+    context.routes(new LongQueueEndpoints(queues, context.broker(), context.clock())::addTo);
     var limits = new LimitWatch(context.clock());
     context.alarms(List.of(LimitWatch.REACHED), () -> limits.troubles(context.registeredLimits()));
     context.limits(() -> LimitWatch.ofKernel(context.broker().measurements()::count));
@@ -173,6 +179,9 @@ public final class AlarmsFeature implements Feature {
     plugins.check(context.clock().instant());
     if (context.listeners().isReady()) {
       checkFeatures();
+    }
+    if (view != null) {
+      updates.due(alarms.active(), !view.isCutOff(), context.clock().nanos()).forEach(log::update);
     }
     if (store.leads() && store.hasQuorum()) {
       log.trim();

@@ -44,12 +44,21 @@ final class Channels {
     documents = secrets.collection("channels", Channel.class, Channels::replaceSecrets);
   }
 
+  /// Whether the URL contains a token. Such a URL is stored encrypted, is never shown or exported,
+  /// and is kept if a change omits it.
+  static boolean hasSecretUrl(Channel.Kind type) {
+    return switch (type) {
+      case SLACK -> true;
+      case NTFY, TELEGRAM, EMAIL, MQTT -> false;
+    };
+  }
+
   private static Channel replaceSecrets(Channel channel, SecretFields.Replacement replacement) {
     String url = channel.url();
     String secret = channel.secret();
     return with(
         channel,
-        url != null && channel.type() == Channel.Kind.SLACK
+        url != null && hasSecretUrl(channel.type())
             ? replacement.of("channel " + channel.name(), url)
             : url,
         secret == null ? null : replacement.of("channel " + channel.name(), secret),
@@ -68,7 +77,7 @@ final class Channels {
   static Channel withoutSecrets(Channel channel, @Nullable String problem) {
     return with(
         channel,
-        channel.type() == Channel.Kind.SLACK ? null : channel.url(),
+        hasSecretUrl(channel.type()) ? null : channel.url(),
         null,
         lacksSecret(channel) ? LACKS_SECRET : problem);
   }
@@ -109,17 +118,15 @@ final class Channels {
     Optional<Channel> before =
         Optional.ofNullable(documents.get(name))
             .filter(existing -> existing.type() == given.type());
-    String url =
-        text(
-            "url",
-            given.url(),
-            switch (given.type()) {
-              case NTFY -> "https://ntfy.sh";
-              case TELEGRAM -> "https://api.telegram.org";
-              case SLACK -> before.map(Channel::url).orElse("");
-              case EMAIL, MQTT -> "";
-            },
-            check);
+    String defaultUrl =
+        switch (given.type()) {
+          case NTFY -> "https://ntfy.sh";
+          case TELEGRAM -> "https://api.telegram.org";
+          case SLACK, EMAIL, MQTT -> "";
+        };
+    Optional<String> storedUrl =
+        before.filter(existing -> hasSecretUrl(existing.type())).map(Channel::url);
+    String url = text("url", given.url(), storedUrl.orElse(defaultUrl), check);
     boolean isInsecure = Boolean.TRUE.equals(given.insecure());
     String stored =
         before
@@ -262,7 +269,7 @@ final class Channels {
       if (!text.matches(
               isMail
                   ? "smtps?://[^/]+/?"
-                  : type == Channel.Kind.SLACK ? "https?://[^#]+" : "https?://[^?#]+")
+                  : hasSecretUrl(type) ? "https?://[^#]+" : "https?://[^?#]+")
           || host == null
           || Urls.userInfo(url) != null
           || Urls.port(url) > 65_535) {

@@ -1,7 +1,7 @@
 package io.relais.features.alarms;
 
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.health.NodeProblem;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.node.feature.AlarmKind;
 import java.util.List;
 import java.util.Map;

@@ -27,7 +27,7 @@ record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents
         (name, channel) ->
             Channels.with(
                 channel,
-                channel.type() == Channel.Kind.SLACK ? KEPT : channel.url(),
+                Channels.hasSecretUrl(channel.type()) ? KEPT : channel.url(),
                 hasSecret(channel) ? KEPT : null,
                 null));
     return all;

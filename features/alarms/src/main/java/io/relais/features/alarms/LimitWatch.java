@@ -52,14 +52,20 @@ final class LimitWatch {
             "limits.queue-messages",
             counts.applyAsLong(Counter.DROPPED_QUEUE_FULL)
                 + counts.applyAsLong(Counter.DROPPED_SLOW_CONSUMER),
-            "messages were dropped or refused, because a queue is full; find its client among the"
-                + " dropped messages, or raise this setting and limits.queue-bytes. If the queue"
-                + " is below both limits, the memory for waiting messages is full, and the node needs"
-                + " a larger heap"),
+            "messages were dropped or refused, because the queue of a clean session is full, or a"
+                + " stored queue with limits.queue-full. Drain or delete the queue, or raise this"
+                + " setting and limits.queue-bytes. If no queue is that long, the memory for waiting"
+                + " messages is full, and the node needs a larger heap"),
+        new LimitCount(
+            "no-room",
+            counts.applyAsLong(Counter.DROPPED_NO_ROOM),
+            "messages were refused, because a queue, a backlog or a stream holds four times the room"
+                + " that is left; the queue-full or backlog-full alarm names it. Drain or delete it,"
+                + " or make room on the disk or in limits.store-bytes"),
         new LimitCount(
             "limits.store-bytes",
             counts.applyAsLong(Counter.DROPPED_STORE_FULL),
-            "messages were dropped or refused, because the store is full"),
+            "messages were dropped or refused, because the store is full, or has reached limits.retained-messages or limits.delayed-messages"),
         new LimitCount(
             "limits.disk-reserve-bytes",
             counts.applyAsLong(Counter.DROPPED_DISK_FULL),
@@ -67,7 +73,7 @@ final class LimitWatch {
         new LimitCount(
             "not-recorded",
             counts.applyAsLong(Counter.DROPPED_NOT_RECORDED),
-            "QoS 0 messages arrived faster than data rules could record them; use QoS 1, or narrow the rules"),
+            "QoS 0 messages were not recorded, because a backlog or a stream is full (see backlog-full) or they arrived too fast; use QoS 1, or narrow the rules"),
         new LimitCount(
             "events",
             counts.applyAsLong(Counter.DROPPED_EVENTS),

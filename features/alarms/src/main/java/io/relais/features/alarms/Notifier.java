@@ -86,13 +86,18 @@ final class Notifier implements Worker.Task {
   boolean onActiveAlarms(List<Alarm> active, Map<String, Trouble.Origin> origins) {
     activeKeys = active.stream().map(Incidents::key).collect(Collectors.toSet());
     for (Alarm alarm : active) {
-      boolean isValueAlarm = VALUE_ALARMS.contains(alarm.name());
+      boolean isValueAlarm = isOnValues(alarm);
       Trouble.Origin origin = isValueAlarm ? origins.get(alarm.subject()) : null;
       if ((origin != null || !isValueAlarm) && unseen.size() < Alarms.SUBJECTS_MAX) {
         unseen.put(Incidents.key(alarm), new Active(alarm, origin));
       }
     }
     return !unseen.isEmpty() || !incidents.open.isEmpty() || !queue.isIdle();
+  }
+
+  /// Whether a condition of a data rule has raised the alarm.
+  static boolean isOnValues(Alarm alarm) {
+    return VALUE_ALARMS.contains(alarm.name());
   }
 
   /// Returns the delivery problems, keyed by channel name. Only the leader has this information.

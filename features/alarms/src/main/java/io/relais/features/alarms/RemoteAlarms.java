@@ -81,8 +81,7 @@ final class RemoteAlarms {
         .toList();
   }
 
-  /// The nodes whose alarms may be outdated because a direct query failed: they did not respond, or
-  /// they run version 1.2, which does not support the query.
+  /// The nodes whose alarms may be outdated because a direct query failed.
   List<String> missing() {
     return Objects.requireNonNullElse(responses.missing(), List.of());
   }

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.broker.view.ControlCharacterUse;
 import io.relais.cluster.health.NodeProblem;
+import io.relais.node.config.AlarmsConfiguration;
 import io.relais.node.feature.AlarmKind;
 import io.relais.protocol.Topics;
 import io.relais.runtime.Clock;
-import io.relais.server.config.AlarmsConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -226,7 +226,7 @@ final class Thresholds {
   }
 
   /// Quotes a string, and replaces control characters with escape sequences.
-  private static String quoted(String text) {
+  static String quoted(String text) {
     var shown = new StringBuilder("'");
     text.codePoints()
         .limit(QUOTED_CHARS_MAX)

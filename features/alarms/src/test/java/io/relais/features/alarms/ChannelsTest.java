@@ -38,6 +38,16 @@ class ChannelsTest {
         .containsOnlyNulls();
   }
 
+  @Test
+  void a_secret_url_is_encrypted_and_kept_if_a_change_omits_it() {
+    String url = "https://example.com/T0/hush?thread=1";
+    channels.put("phone", completed(Channel.Kind.SLACK, url, null, null));
+
+    assertThat(store.texts("channels").get("phone")).doesNotContain("hush");
+    assertThat(completed(Channel.Kind.SLACK, null, null, null).url()).isEqualTo(url);
+    assertThat(completed(Channel.Kind.NTFY, null, "home", null).url()).isEqualTo("https://ntfy.sh");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "NTFY, http://example.com, home, url",

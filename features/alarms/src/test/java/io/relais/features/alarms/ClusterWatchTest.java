@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Alarm;
 import io.relais.broker.control.TimeIds;
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.health.NodeProblem;
+import io.relais.cluster.ordering.ClusterView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +39,19 @@ class ClusterWatchTest implements Alarms.Listener {
       int seconds, @Nullable String leader, Set<String> silent, Set<String> slow) {
     for (int i = 0; i < seconds; i++) {
       watch.checkNodes(
-          new ClusterView(leader, nodes.keySet(), silent, nodes, 0, 0, null, slow, Set.of()),
+          new ClusterView(
+              leader,
+              nodes.keySet(),
+              silent,
+              nodes,
+              0,
+              0,
+              null,
+              slow,
+              Set.of(),
+              null,
+              false,
+              Duration.ZERO),
           problems,
           Set.of(),
           false);
@@ -100,7 +113,8 @@ class ClusterWatchTest implements Alarms.Listener {
   }
 
   private ClusterView view(Set<String> voters) {
-    return new ClusterView("n1", voters, Set.of(), nodes, 0, 0, null, Set.of(), Set.of());
+    return new ClusterView(
+        "n1", voters, Set.of(), nodes, 0, 0, null, Set.of(), Set.of(), null, false, Duration.ZERO);
   }
 
   @Test

@@ -29,6 +29,15 @@ class LimitWatchTest {
   }
 
   @Test
+  void a_refusal_for_lack_of_room_does_not_blame_the_limits_of_queues() {
+    List<Trouble> troubles =
+        watch.troubles(LimitWatch.ofKernel(counter -> counter == Counter.DROPPED_NO_ROOM ? 1 : 0));
+
+    assertThat(troubles).map(Trouble::subject).containsExactly("no-room");
+    assertThat(troubles.getFirst().message()).doesNotContain("queue-messages");
+  }
+
+  @Test
   void a_limit_that_refuses_publishers_says_so() {
     assertThat(watch.troubles(LimitWatch.ofKernel(_ -> 1)))
         .filteredOn(trouble -> String.valueOf(trouble.subject()).startsWith("limits."))

@@ -4,7 +4,6 @@ import io.relais.api.ConnectorState;
 import io.relais.api.Items;
 import io.relais.api.Role;
 import io.relais.api.SinkCheck;
-import io.relais.broker.Broker;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.cluster.Store;
 import io.relais.connectors.Connector;
@@ -17,10 +16,10 @@ import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
+import io.relais.rules.LastError;
 import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.KeptSession;
-import io.relais.telemetry.LastError;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -91,9 +90,7 @@ record ConnectorEndpoints(
     return new Items<>(
         connectors.all().stream()
             .filter(status -> status.id().kind() == kind)
-            .map(
-                status ->
-                    state(status, section, sessions.get(Broker.BRIDGE_PREFIX + status.id().name())))
+            .map(status -> state(status, section, sessions.get(status.id().name())))
             .toList(),
         null);
   }

@@ -1,13 +1,12 @@
 package io.relais.features.connectors;
 
-import io.relais.broker.Broker;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorStatus;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Trouble;
+import io.relais.rules.LastError;
 import io.relais.storage.KeptSession;
-import io.relais.telemetry.LastError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ final class ConnectorHealth {
           "messages.sent",
           "Messages that a bridge has published to the remote broker",
           status.sent());
-      KeptSession session = sessions.get(Broker.BRIDGE_PREFIX + status.id().name());
+      KeptSession session = sessions.get(status.id().name());
       if (session != null) {
         meters.gauge(
             "backlog.messages",

@@ -6,14 +6,14 @@ import io.relais.connectors.Connectors;
 import io.relais.connectors.message.SourceConnector;
 import io.relais.connectors.message.SourcePublisher;
 import io.relais.node.FeatureFactory;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.SourceSection;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.extension.RunningPlugins;
 import io.relais.node.feature.EntryTester;
 import io.relais.node.feature.Feature;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Stage;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.SourceSection;
 import io.relais.spi.toolkit.Template;
 import java.io.IOException;
 import java.util.HashMap;
@@ -73,7 +73,7 @@ public final class ConnectorsFeature implements Feature, EntryTester {
     return from.bridges().keySet().stream()
         .filter(name -> !to.bridges().containsKey(name))
         .map(
-            "Removing or renaming the bridge %s deletes the messages that it has not sent"
+            "Removing or renaming the bridge %s pauses its backlog until it returns or you run 'relais ctl backlogs delete'"
                 ::formatted)
         .toList();
   }

@@ -6,7 +6,7 @@ import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorStatus;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Trouble;
-import io.relais.telemetry.LastError;
+import io.relais.rules.LastError;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.relais.features.discovery;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.telemetry.rule.JsonPayload;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.JsonPayload;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

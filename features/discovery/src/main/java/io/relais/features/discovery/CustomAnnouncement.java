@@ -1,6 +1,6 @@
 package io.relais.features.discovery;
 
-import static io.relais.telemetry.jinja.Template.quoted;
+import static io.relais.rules.jinja.Template.quoted;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 

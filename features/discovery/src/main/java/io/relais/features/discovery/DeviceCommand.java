@@ -1,6 +1,6 @@
 package io.relais.features.discovery;
 
-import static io.relais.telemetry.jinja.Template.quoted;
+import static io.relais.rules.jinja.Template.quoted;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -8,11 +8,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.DeviceControl;
 import io.relais.api.DeviceControl.Action;
 import io.relais.protocol.Topics;
-import io.relais.telemetry.jinja.Template;
-import io.relais.telemetry.jinja.TemplateException;
-import io.relais.telemetry.rule.JsonPayload;
-import io.relais.telemetry.rule.TemplateInput;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.jinja.Template;
+import io.relais.rules.jinja.TemplateException;
+import io.relais.rules.rule.JsonPayload;
+import io.relais.rules.rule.TemplateInput;
+import io.relais.rules.rule.Unreadable;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

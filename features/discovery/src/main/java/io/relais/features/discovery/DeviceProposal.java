@@ -1,13 +1,13 @@
 package io.relais.features.discovery;
 
-import static io.relais.telemetry.jinja.Template.quoted;
+import static io.relais.rules.jinja.Template.quoted;
 
 import io.relais.api.CustomDevice;
 import io.relais.api.CustomDevice.Kind;
-import io.relais.telemetry.rule.JsonPayload;
-import io.relais.telemetry.rule.Quantities;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.JsonPayload;
+import io.relais.rules.rule.Quantities;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import java.math.BigDecimal;
 import java.text.Normalizer;
 import java.util.ArrayList;

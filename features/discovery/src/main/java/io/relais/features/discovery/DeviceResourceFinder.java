@@ -9,7 +9,7 @@ import io.relais.features.telemetry.alarm.EndedSeries.Ending;
 import io.relais.features.telemetry.alarm.EndedSeries.Selector;
 import io.relais.features.telemetry.board.DeviceTiles;
 import io.relais.features.telemetry.rule.DeviceRuleEditor;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.Rule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

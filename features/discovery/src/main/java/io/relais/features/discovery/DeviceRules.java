@@ -3,9 +3,9 @@ package io.relais.features.discovery;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.StoredField;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Texts;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Texts;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;

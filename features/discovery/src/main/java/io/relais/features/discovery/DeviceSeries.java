@@ -3,8 +3,8 @@ package io.relais.features.discovery;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.features.telemetry.alarm.EndedSeries.Selector;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -13,7 +13,7 @@ import io.relais.api.ValueStatus;
 import io.relais.broker.control.DocumentStore;
 import io.relais.features.telemetry.board.TileDevices;
 import io.relais.rest.Caller;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.Unreadable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

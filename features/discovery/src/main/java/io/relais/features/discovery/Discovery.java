@@ -2,9 +2,9 @@ package io.relais.features.discovery;
 
 import static java.util.function.Predicate.not;
 
-import io.relais.broker.Tap;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.DocumentStore;
+import io.relais.broker.routing.Tap;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Taps;

@@ -1,17 +1,17 @@
 package io.relais.features.discovery;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.TelemetryFeature;
 import io.relais.features.telemetry.rule.RuleChangeEndpoints;
 import io.relais.node.FeatureFactory;
+import io.relais.node.config.AdminConfiguration;
+import io.relais.node.config.Configuration;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.Feature;
 import io.relais.rest.Call;
 import io.relais.runtime.Worker;
-import io.relais.server.config.AdminConfiguration;
-import io.relais.server.config.Configuration;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.StreamState;

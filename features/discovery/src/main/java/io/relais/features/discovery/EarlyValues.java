@@ -1,6 +1,6 @@
 package io.relais.features.discovery;
 
-import io.relais.broker.Devices;
+import io.relais.broker.administration.Devices;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.protocol.TopicTree;

@@ -1,7 +1,7 @@
 package io.relais.features.discovery;
 
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Texts;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Texts;
 import java.util.Comparator;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.relais.features.discovery;
 
 import io.relais.api.DiscoveredDevice.Availability;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.relais.features.discovery;
 
-import static io.relais.telemetry.jinja.Template.quoted;
+import static io.relais.rules.jinja.Template.quoted;
 
 import io.relais.api.DeviceControl.Action;
 import io.relais.api.DiscoveredDevice.Availability;

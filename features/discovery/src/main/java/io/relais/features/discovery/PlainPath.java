@@ -2,7 +2,7 @@ package io.relais.features.discovery;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.Trees;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.RuleDefinition.Field;
 import io.relais.features.telemetry.rule.RuleChangeEndpoints;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.relais.features.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.rest.NodeRpc;

@@ -1,10 +1,10 @@
 package io.relais.features.discovery;
 
-import static io.relais.telemetry.jinja.Template.quoted;
+import static io.relais.rules.jinja.Template.quoted;
 
 import io.relais.api.DeviceControl.Action;
 import io.relais.api.DiscoveredDevice.Availability;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

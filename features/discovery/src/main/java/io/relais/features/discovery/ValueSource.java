@@ -1,8 +1,8 @@
 package io.relais.features.discovery;
 
 import io.relais.protocol.Topics;
-import io.relais.telemetry.jinja.Template;
-import io.relais.telemetry.rule.Texts;
+import io.relais.rules.jinja.Template;
+import io.relais.rules.rule.Texts;
 import java.util.regex.Pattern;
 
 /// Describes where to find a value in the messages of a topic. The template includes all payload

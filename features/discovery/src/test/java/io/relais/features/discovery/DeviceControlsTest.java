@@ -35,7 +35,7 @@ class DeviceControlsTest {
         .send(
             home.announced(),
             new DeviceControl.Request(
-                "switch/a", Action.ON, null, seen == null ? null : seen.fingerprint()),
+                "switch/a", Action.ON, null, seen == null ? null : seen.fingerprint(), null),
             _ -> sent.add("audit"));
   }
 

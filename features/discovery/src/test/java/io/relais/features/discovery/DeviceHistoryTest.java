@@ -3,7 +3,7 @@ package io.relais.features.discovery;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.telemetry.rule.NamedFilter;
+import io.relais.rules.rule.NamedFilter;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -85,7 +85,8 @@ class FirmwaresTest {
                 requireNonNull(entity.id()),
                 Action.valueOf(words[1]),
                 words.length > 2 ? Integer.valueOf(words[2]) : null,
-                requireNonNull(entity.control()).fingerprint()),
+                requireNonNull(entity.control()).fingerprint(),
+                null),
             _ -> {});
     return sent.toString();
   }

@@ -1,9 +1,9 @@
 package io.relais.features.discovery;
 
-import io.relais.broker.released.Conversion;
 import io.relais.features.telemetry.rule.DeviceRuleEditor;
 import io.relais.rest.Call;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.RecordComponents;
+import io.relais.rules.rule.Rule;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -60,8 +60,9 @@ final class MemoryRuleEditor implements DeviceRuleEditor {
   }
 
   private void replace(Rule rule, String component, Object value) {
-    Map<String, Object> values = Conversion.components(rule);
+    Map<String, Object> values = RecordComponents.of(rule);
     values.put(component, value);
-    rules.put(rule.name(), Conversion.construct(Rule.class, key -> values.get(key.getName())));
+    rules.put(
+        rule.name(), RecordComponents.construct(Rule.class, key -> values.get(key.getName())));
   }
 }

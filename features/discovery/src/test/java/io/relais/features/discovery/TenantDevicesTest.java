@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.DeviceChange;
 import io.relais.api.DiscoveredDevice;
-import io.relais.broker.rate.RateLimits;
+import io.relais.broker.settings.RateConfiguration;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantSettings;
 import io.relais.protocol.Mount;
@@ -62,9 +62,12 @@ class TenantDevicesTest {
                         0,
                         0,
                         0,
-                        RateLimits.OFF))
+                        RateConfiguration.OFF,
+                        0,
+                        false))
             .toList();
-    return Tenancy.NONE.changed(new Tenancy.Settings(tenants, Set.of(), Set.of()), "n1");
+    return Tenancy.NONE.changed(
+        new Tenancy.Settings(tenants, Set.of(), Set.of(), Tenancy.RecordedMembers.NONE), "n1");
   }
 
   private void setTenants(String... mountPoints) {

@@ -1,7 +1,7 @@
 package io.relais.features.homeassistant;
 
-import io.relais.server.config.FeatureKeys;
-import io.relais.server.config.WebAddress;
+import io.relais.node.config.FeatureKeys;
+import io.relais.node.config.WebAddress;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Violations;

@@ -1,6 +1,6 @@
 package io.relais.features.influxql;
 
-import io.relais.telemetry.history.PointFilter.Operator;
+import io.relais.rules.history.PointFilter.Operator;
 
 /// The arithmetic of InfluxQL: integers stay integers except in a division, and a division by zero
 /// gives 0.

@@ -1,7 +1,7 @@
 package io.relais.features.influxql;
 
 import com.google.re2j.Pattern;
-import io.relais.telemetry.history.PointFilter.Operator;
+import io.relais.rules.history.PointFilter.Operator;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -11,7 +11,7 @@ import io.relais.features.influxql.Expression.Literal;
 import io.relais.features.influxql.Expression.Reference;
 import io.relais.features.influxql.Expression.Regex;
 import io.relais.features.influxql.Expression.Wildcard;
-import io.relais.telemetry.history.PointFilter.Operator;
+import io.relais.rules.history.PointFilter.Operator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.relais.features.influxql;
 
-import io.relais.telemetry.history.Aggregate;
-import io.relais.telemetry.history.ValueType;
+import io.relais.rules.history.Aggregate;
+import io.relais.rules.history.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

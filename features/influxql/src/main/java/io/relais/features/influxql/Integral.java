@@ -1,6 +1,6 @@
 package io.relais.features.influxql;
 
-import io.relais.telemetry.history.Snapshot.Area;
+import io.relais.rules.history.Snapshot.Area;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

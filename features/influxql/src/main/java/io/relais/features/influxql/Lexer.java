@@ -2,7 +2,7 @@ package io.relais.features.influxql;
 
 import io.relais.features.influxql.Expression.DurationLiteral;
 import io.relais.features.influxql.Expression.Literal;
-import io.relais.telemetry.history.QueryException;
+import io.relais.rules.history.QueryException;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntPredicate;

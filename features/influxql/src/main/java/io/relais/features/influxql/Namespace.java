@@ -3,8 +3,8 @@ package io.relais.features.influxql;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.features.telemetry.database.Databases;
-import io.relais.telemetry.history.QueryException;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.history.QueryException;
+import io.relais.rules.rule.Rule;
 import java.util.stream.Stream;
 
 /// The database and the retention policy that a request specifies. An empty name means the default.

@@ -3,10 +3,10 @@ package io.relais.features.influxql;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.features.influxql.SubqueryTable.Point;
-import io.relais.telemetry.history.Aggregate;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.PointFilter.Operator;
-import io.relais.telemetry.history.Snapshot;
+import io.relais.rules.history.Aggregate;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.PointFilter.Operator;
+import io.relais.rules.history.Snapshot;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -2,10 +2,10 @@ package io.relais.features.influxql;
 
 import static java.util.stream.Collectors.joining;
 
-import io.relais.telemetry.history.Scan;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.history.Snapshot;
-import io.relais.telemetry.history.ValueBudget;
+import io.relais.rules.history.Scan;
+import io.relais.rules.history.Series;
+import io.relais.rules.history.Snapshot;
+import io.relais.rules.history.ValueBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package io.relais.features.influxql;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.telemetry.history.Aggregate;
+import io.relais.rules.history.Aggregate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.relais.features.influxql;
 
-import io.relais.telemetry.history.Snapshot;
+import io.relais.rules.history.Snapshot;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;

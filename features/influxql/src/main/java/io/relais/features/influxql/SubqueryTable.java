@@ -1,9 +1,9 @@
 package io.relais.features.influxql;
 
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.history.ValueType;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Measurement;
+import io.relais.rules.history.Series;
+import io.relais.rules.history.ValueType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.relais.features.influxql;
 
-import io.relais.telemetry.history.QueryException;
+import io.relais.rules.history.QueryException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;

@@ -2,8 +2,8 @@ package io.relais.features.influxql;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.telemetry.history.PointFilter.Operator;
-import io.relais.telemetry.history.ValueType;
+import io.relais.rules.history.PointFilter.Operator;
+import io.relais.rules.history.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,8 +2,8 @@ package io.relais.features.influxql;
 
 import io.relais.features.influxql.Expression.Binary;
 import io.relais.features.influxql.Expression.Junction;
-import io.relais.telemetry.history.PointFilter.Operator;
-import io.relais.telemetry.history.QueryException;
+import io.relais.rules.history.PointFilter.Operator;
+import io.relais.rules.history.QueryException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.relais.features.influxql;
 
 import io.relais.features.telemetry.database.Databases;
+import io.relais.rules.history.QueryException;
 import io.relais.runtime.problem.ApiException;
-import io.relais.telemetry.history.QueryException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.FuzzTarget;
-import io.relais.telemetry.history.QueryException;
+import io.relais.rules.history.QueryException;
 import java.util.List;
 
 class InfluxQlFuzzTest implements FuzzTarget {

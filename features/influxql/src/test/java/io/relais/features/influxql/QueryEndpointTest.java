@@ -2,8 +2,8 @@ package io.relais.features.influxql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.telemetry.history.Deletion;
-import io.relais.telemetry.history.TagFilter;
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.TagFilter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

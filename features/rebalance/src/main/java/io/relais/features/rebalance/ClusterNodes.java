@@ -33,8 +33,6 @@ final class ClusterNodes implements Rebalancing.Cluster {
     this.broker = broker;
     this.listeners = listeners;
     store = broker.administration().store();
-    // Nodes of release 1.1.0 do not report which clients they have moved. The request names here
-    // differ from those in 1.1.0, so that such nodes take no part in a rebalancing.
     load =
         rpc.define(
             "rebalance count",

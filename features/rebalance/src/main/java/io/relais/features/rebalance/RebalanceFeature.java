@@ -88,7 +88,7 @@ public final class RebalanceFeature implements Feature {
 
   private synchronized Rebalance status() {
     return last == null
-        ? new Rebalance(false, 0, "it has not been started on this leader")
+        ? new Rebalance(false, 0, "it has not been started on this leader", null)
         : last.status();
   }
 

@@ -44,7 +44,7 @@ class RebalancingTest implements Rebalancing.Cluster {
 
   @Test
   void clients_that_follow_the_server_reference_move_only_once() {
-    assertThat(run()).isEqualTo(new Rebalance(false, 300, null));
+    assertThat(run()).isEqualTo(new Rebalance(false, 300, null, null));
     assertThat(loads()).extracting(Rebalancing.Load::clients).containsOnly(300);
   }
 
@@ -106,7 +106,7 @@ class RebalancingTest implements Rebalancing.Cluster {
   void clients_that_reconnect_slowly_are_awaited() {
     reconnectSeconds = 25;
 
-    assertThat(run()).isEqualTo(new Rebalance(false, 300, null));
+    assertThat(run()).isEqualTo(new Rebalance(false, 300, null, null));
   }
 
   @Test
@@ -114,7 +114,7 @@ class RebalancingTest implements Rebalancing.Cluster {
     arePersistent = false;
     nextClientId = before -> before + "-again";
 
-    assertThat(run()).isEqualTo(new Rebalance(false, 300, null));
+    assertThat(run()).isEqualTo(new Rebalance(false, 300, null, null));
   }
 
   @Test
@@ -175,14 +175,14 @@ class RebalancingTest implements Rebalancing.Cluster {
     step();
     nodes.remove("n2");
 
-    assertThat(run()).isEqualTo(new Rebalance(false, 3, "the node n2 is no longer ready"));
+    assertThat(run()).isEqualTo(new Rebalance(false, 3, "the node n2 is no longer ready", null));
   }
 
   @Test
   void nearly_balanced_nodes_are_left_alone() {
     connect("n2", 430);
 
-    assertThat(run()).isEqualTo(new Rebalance(false, 0, null));
+    assertThat(run()).isEqualTo(new Rebalance(false, 0, null, null));
   }
 
   private void connect(String node, int count) {

@@ -1,9 +1,9 @@
 package io.relais.features.signon;
 
 import io.relais.formats.tls.ClientTls;
+import io.relais.node.config.OidcConfiguration;
 import io.relais.runtime.WebService;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.OidcConfiguration;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

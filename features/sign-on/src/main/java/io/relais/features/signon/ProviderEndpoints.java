@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.relais.features.signon.Transport.Request;
+import io.relais.node.config.OidcConfiguration;
+import io.relais.node.config.WebAddress;
 import io.relais.runtime.Clock;
 import io.relais.runtime.WebService;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.OidcConfiguration;
-import io.relais.server.config.WebAddress;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.List;

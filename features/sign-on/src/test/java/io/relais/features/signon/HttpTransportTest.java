@@ -3,8 +3,8 @@ package io.relais.features.signon;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.node.loader.Configured;
 import io.relais.runtime.StaleConnectionServer;
-import io.relais.server.config.Configured;
 import org.junit.jupiter.api.Test;
 
 class HttpTransportTest {

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Role;
 import io.relais.node.feature.MemoryDocuments;
+import io.relais.node.loader.Configured;
 import io.relais.rest.BearerTokens;
 import io.relais.rest.Caller;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.Configured;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

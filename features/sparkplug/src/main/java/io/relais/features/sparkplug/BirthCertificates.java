@@ -1,7 +1,7 @@
 package io.relais.features.sparkplug;
 
-import io.relais.broker.MessageCopier;
 import io.relais.broker.tenant.LocalName;
+import io.relais.broker.tenant.MessageCopier;
 import io.relais.formats.protobuf.Birth;
 import io.relais.formats.protobuf.Sparkplug;
 import io.relais.storage.Command;

@@ -3,8 +3,8 @@ package io.relais.features.sparkplug;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.broker.MessageCopier;
 import io.relais.broker.tenant.LocalName;
+import io.relais.broker.tenant.MessageCopier;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import java.util.HexFormat;

@@ -3,7 +3,7 @@ package io.relais.features.telemetry;
 import io.relais.api.Board;
 import io.relais.api.Explanation;
 import io.relais.api.HistoryStatus;
-import io.relais.broker.BrokerSettings;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.cluster.Store;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.alarm.EndedAlarms;
@@ -29,6 +29,8 @@ import io.relais.features.telemetry.service.Telemetry;
 import io.relais.features.telemetry.service.TelemetryMetrics;
 import io.relais.features.telemetry.stream.TelemetrySettings;
 import io.relais.node.FeatureFactory;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.SinkSection;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.extension.RunningPlugins;
 import io.relais.node.feature.Feature;
@@ -39,16 +41,15 @@ import io.relais.node.feature.Trouble;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Caller;
 import io.relais.rest.Operations;
+import io.relais.rules.history.Damage;
+import io.relais.rules.history.Growth;
+import io.relais.rules.history.History;
+import io.relais.rules.history.NoHistory;
+import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.SinkSection;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
-import io.relais.telemetry.history.Damage;
-import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.NoHistory;
-import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -102,8 +103,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
       telemetry.holdSinks();
     }
     // Apply nothing if this node has rejected the settings that were made through the API. The
-    // remaining settings lack the data rules from the API, so applying them would delete the
-    // waiting messages of those rules and use the wrong retention.
+    // remaining settings lack the data rules from the API, so applying them would pause
+    // those rules and use the wrong retention.
     if (context.running().rejectionReason() == null) {
       try {
         apply(settings);
@@ -142,6 +143,10 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
 
   private void measure(Meters meters) {
     TelemetryMetrics.measure(telemetry.rules(), telemetry.sinks(), meters);
+    Growth growth = telemetry.history().growth();
+    if (growth != null) {
+      TelemetryMetrics.measure(growth, meters);
+    }
     HistoryStatus status = historyStatus();
     if (status != null) {
       TelemetryMetrics.measure(status, meters);
@@ -236,7 +241,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
             .map(sink -> sink(sink.getKey(), sink.getValue(), plugins))
             .toList(),
         Objects.requireNonNullElseGet(telemetry.history(), NoHistory::new),
-        telemetry.backlogBytes(),
+        Objects.requireNonNullElse(telemetry.backlogBytes(), Long.MAX_VALUE),
         telemetry.backlogAge(),
         telemetry.libraries(),
         BrokerSettings.messageLimits(configuration.limits(), configuration.mqtt()),

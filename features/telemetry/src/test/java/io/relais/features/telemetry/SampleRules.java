@@ -1,8 +1,8 @@
 package io.relais.features.telemetry;
 
 import io.relais.api.Json;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.telemetry.rule.Rule;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.rules.rule.Rule;
 
 /// Data rules for tests.
 public final class SampleRules {

@@ -1,15 +1,16 @@
 package io.relais.features.webhooks;
 
-import io.relais.broker.Tap;
+import io.relais.broker.routing.Tap;
 import io.relais.formats.tls.ClientTls;
+import io.relais.node.config.WebhookEvent;
+import io.relais.rules.Failures;
+import io.relais.rules.LastError;
+import io.relais.rules.RuleErrors;
 import io.relais.runtime.Clock;
 import io.relais.runtime.OutageLog;
 import io.relais.runtime.Worker;
-import io.relais.server.config.WebhookEvent;
 import io.relais.spi.toolkit.Bisector;
 import io.relais.storage.Message;
-import io.relais.telemetry.Failures;
-import io.relais.telemetry.LastError;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,19 +23,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends events and messages to an HTTP service in JSON batches. The webhook subscribes to the
-/// topics of its events, so the broker does not create events that nobody needs.
+/// topics of its events, so the broker does not create events that nobody needs. QoS 1 and 2
+/// messages come from its [Backlog] instead.
 ///
 /// Owner: event loops add events, and the `relais-webhook-NAME` thread sends them. Only one thread
 /// at a time may start or change the webhook. Limits: see [EventQueue].
 public final class Webhook implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
 
+  /// How often an idle webhook checks whether its node has become the one that sends the backlog.
+  private static final Duration DUTY_POLL = Duration.ofSeconds(1);
+
   /// Collects the messages that match a filter, on the node to which their publisher is connected.
   private record Tapped(
-      Webhook webhook, String filter, WebhookEvent event, List<String> earlierFilters)
+      Webhook webhook,
+      String filter,
+      WebhookEvent event,
+      List<String> earlierFilters,
+      boolean isRecordable)
       implements Tap {
     @Override
     public void offer(Message message) {
+      if (message.qos() > 0 && isRecordable && webhook.backlog.isRecording(filter)) {
+        return;
+      }
       WebhookScope scope = webhook.settings.scope();
       if (scope.contains(message.topic())) {
         webhook.offer(
@@ -50,16 +62,28 @@ public final class Webhook implements AutoCloseable {
 
   private final Clock clock;
   private final Worker worker;
-  private final EventQueue queue = new EventQueue();
+  private final Backlog backlog;
+  private final EventQueue queue;
   private final WebhookSender.Tally tally;
   private final AtomicLong queueFull = new AtomicLong();
   private final List<Tapped> taps = new ArrayList<>();
   private volatile WebhookSettings settings;
   private volatile WebhookSender sender;
   private WebhookClient client;
+  private long reportedQueueFull; // this and the next field: guarded by this object's lock
+  private long reportedGivenUp;
+  private long announcedBelow; // owned by the applier
 
+  /// Creates a webhook that keeps all events in memory.
+  ///
   /// @throws IOException if the CA file cannot be used
   public Webhook(WebhookSettings settings, Clock clock) throws IOException {
+    this(settings, Backlog.NONE, clock);
+  }
+
+  Webhook(WebhookSettings settings, Backlog backlog, Clock clock) throws IOException {
+    this.backlog = backlog;
+    queue = new EventQueue(backlog);
     this.settings = settings;
     this.clock = clock;
     if (settings.ca() != null) {
@@ -74,10 +98,17 @@ public final class Webhook implements AutoCloseable {
     worker = Worker.platform("webhook-" + settings.name(), new Sending());
   }
 
+  /// Whether this webhook can take the settings of another, and keep its own events.
+  boolean canBecome(Webhook other) {
+    return settings.scope().equals(other.settings.scope())
+        && backlog.name().equals(other.backlog.name());
+  }
+
   /// Starts collecting events.
   ///
   /// @param tap subscribes a [Tap] (a message receiver without a session) to a topic filter
   public void start(BiConsumer<String, Tap> tap) {
+    backlog.refresh();
     worker.start();
     change(settings, tap, (unused, unused2) -> {});
   }
@@ -92,7 +123,9 @@ public final class Webhook implements AutoCloseable {
       List<String> filters =
           next.scope().brokerFilters(topic == null ? next.topics() : List.of(topic));
       for (int i = 0; i < filters.size(); i++) {
-        desiredTaps.add(new Tapped(this, filters.get(i), event, filters.subList(0, i)));
+        boolean isRecordable = topic == null && WebhookStreams.canRecord(filters.get(i));
+        desiredTaps.add(
+            new Tapped(this, filters.get(i), event, filters.subList(0, i), isRecordable));
       }
     }
     for (Tapped tapped : desiredTaps) {
@@ -105,12 +138,29 @@ public final class Webhook implements AutoCloseable {
         .filter(tapped -> !desiredTaps.contains(tapped))
         .forEach(tapped -> untap.accept(tapped.filter, tapped));
     taps.retainAll(desiredTaps);
+    worker.wake();
   }
 
   /// Unsubscribes and stops a webhook that is no longer configured.
   public void remove(BiConsumer<String, Tap> untap) {
     taps.forEach(tapped -> untap.accept(tapped.filter, tapped));
     close();
+  }
+
+  /// Runs on the applier, after any stream has changed.
+  void onStreamsChanged() {
+    Backlog.Waiting waiting = backlog.waiting();
+    if (waiting != null && waiting.below() != announcedBelow) {
+      announcedBelow = waiting.below();
+      worker.wake();
+    }
+  }
+
+  /// Leaves the backlog in the store, and sends the events in memory without waiting for more.
+  void onStopping() {
+    backlog.close();
+    sender.onStopping();
+    worker.wake();
   }
 
   /// Runs on an event loop.
@@ -132,9 +182,12 @@ public final class Webhook implements AutoCloseable {
         client.close();
         open(latestSettings);
       }
+      backlog.refresh();
       Duration pause = sender.step();
       outage.update(problem());
-      return pause;
+      return latestSettings.topics().isEmpty() || pause.compareTo(DUTY_POLL) < 0
+          ? pause
+          : DUTY_POLL;
     }
 
     @Override
@@ -156,8 +209,9 @@ public final class Webhook implements AutoCloseable {
 
   public WebhookState state() {
     LastError error = tally.lastError;
+    Backlog.Waiting stored = backlog.waiting();
     return new WebhookState(
-        queue.size(),
+        queue.sizeInMemory() + (stored == null ? 0 : stored.below() - stored.from()),
         tally.sent.get(),
         tally.retries.get(),
         queueFull.get(),
@@ -173,18 +227,36 @@ public final class Webhook implements AutoCloseable {
     return unknownTenant == null ? sender.problem() : unknownTenant;
   }
 
+  /// Returns the number of events that a stop would lose.
+  long eventsInMemory() {
+    return queue.sizeInMemory();
+  }
+
+  /// Reports the events that were dropped since the last call.
+  synchronized void reportDrops(DropAlarm alarm) {
+    long full = queueFull.get();
+    long givenUp = tally.failed.get() + tally.refused.get();
+    alarm.onDropped(
+        settings.name(), full - reportedQueueFull, "its queue is full (queue-events, or 64 MiB)");
+    List<RuleErrors.Unread> last = tally.failures.last();
+    alarm.onDropped(
+        settings.name(), givenUp - reportedGivenUp, last.isEmpty() ? "" : last.getFirst().detail());
+    reportedQueueFull = full;
+    reportedGivenUp = givenUp;
+  }
+
   public Failures failures() {
     return tally.failures;
   }
 
-  /// Events that are still in the queue are lost.
+  /// Events that are still in memory are lost.
   @Override
   public void close() {
-    if (!worker.isStopped() && queue.size() > 0) {
+    if (!worker.isStopped() && queue.sizeInMemory() > 0) {
       LOG.warn(
           "The webhook {} is stopping, so its {} waiting events are lost",
           settings.name(),
-          queue.size());
+          queue.sizeInMemory());
     }
     worker.close();
   }

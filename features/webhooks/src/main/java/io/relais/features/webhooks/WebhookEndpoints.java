@@ -3,6 +3,7 @@ package io.relais.features.webhooks;
 import io.relais.api.Items;
 import io.relais.api.Role;
 import io.relais.api.SinkCheck;
+import io.relais.node.config.WebhookEvent;
 import io.relais.node.feature.FailureEndpoints;
 import io.relais.node.feature.Probe;
 import io.relais.rest.AuditLog;
@@ -12,7 +13,6 @@ import io.relais.rest.Operations;
 import io.relais.runtime.Clock;
 import io.relais.runtime.WebService;
 import io.relais.runtime.problem.ApiException;
-import io.relais.server.config.WebhookEvent;
 import java.time.Instant;
 
 /// The REST endpoints for webhooks.

@@ -1,7 +1,7 @@
 package io.relais.features.webhooks;
 
+import io.relais.node.config.TenantConfiguration;
 import io.relais.protocol.Mount;
-import io.relais.server.config.TenantConfiguration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

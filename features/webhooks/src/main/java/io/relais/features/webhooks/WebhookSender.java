@@ -1,6 +1,8 @@
 package io.relais.features.webhooks;
 
 import io.relais.connectors.http.Requests;
+import io.relais.rules.Failures;
+import io.relais.rules.LastError;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
@@ -11,8 +13,6 @@ import io.relais.runtime.delivery.DeliveryMachine;
 import io.relais.runtime.delivery.Verdict;
 import io.relais.spi.Sink;
 import io.relais.spi.toolkit.Bisector;
-import io.relais.telemetry.Failures;
-import io.relais.telemetry.LastError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /// Takes batches from a webhook's queue, sends them, and counts the outcome of each event.
 ///
-/// Owner: the webhook's thread. Any thread may call [#problem].
+/// Owner: the webhook's thread. Any thread may call [#problem] and [#onStopping].
 final class WebhookSender {
   private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
@@ -59,6 +59,7 @@ final class WebhookSender {
   private final Interval dropLog;
   private final Bisector<Occurrence> batches =
       new Bisector<>(Requests.BODY_BYTES, event -> event.message.bytes(), event -> event);
+  private volatile boolean isStopping;
   private long batchDueNanos;
   private int attempts; // consecutive failed attempts
   private long attemptedBelow; // end (exclusive) of the event numbers in the first failed attempt
@@ -76,7 +77,7 @@ final class WebhookSender {
     this.clock = clock;
     var backoff = new Backoff(settings.retryWait(), Duration.ofMinutes(1));
     delivery = new DeliveryMachine(clock, backoff, PROBE_PAUSE, new SplittableRandom());
-    queue.numbers().forEach(number -> delivery.onQueued(number, number + 1));
+    queue.forEachRange(delivery::onQueued);
     // Tell `delivery` the next sequence number that the queue will assign. The newest events may
     // already have been delivered, and it must not treat their numbers as waiting.
     delivery.onQueued(queue.end(), queue.end());
@@ -93,11 +94,13 @@ final class WebhookSender {
     if (queue.isEmpty()) {
       batchDueNanos = now + settings.batchTime().toNanos();
     }
-    queue.collect();
+    queue.collect(delivery::onRemoved);
     if (queue.isEmpty()) {
+      attempts = 0;
+      tally.failures.setWaiting(false);
       return Worker.UNTIL_WOKEN;
     }
-    if (batchDueNanos - now > 0 && queue.size() < settings.batchEvents()) {
+    if (batchDueNanos - now > 0 && !isStopping && queue.size() < settings.batchEvents()) {
       return Duration.ofNanos(batchDueNanos - now);
     }
     batchDueNanos = now;
@@ -109,20 +112,29 @@ final class WebhookSender {
     return switch (tally.failures.wantsSkip() ? delivery.nextToSkip() : delivery.next()) {
       case Action.Wait(Duration time) -> time.compareTo(PAUSE_MAX) < 0 ? time : PAUSE_MAX;
       case Action.Send send -> {
-        send(send.limit(settings.batchEvents()));
+        Action.Send batch = send.limit(settings.batchEvents());
+        List<Occurrence> events = queue.range(batch.from(), batch.below(), settings.scope());
+        if (events.isEmpty()) {
+          yield PAUSE_MAX;
+        }
+        send(batch.limit(events.size()), events.stream().filter(Occurrence::isInScope).toList());
+        queue.commit();
         tally.failures.setWaiting(delivery.problem() != null);
         yield Duration.ZERO;
       }
     };
   }
 
-  private void send(Action.Send send) throws InterruptedException {
+  private void send(Action.Send send, List<Occurrence> events) throws InterruptedException {
+    if (events.isEmpty()) {
+      remove(send.from(), send.below());
+      return;
+    }
     if (attempts == 0) {
       attemptedBelow = send.below();
     } else if (send.purpose() != Action.Purpose.PROBE) {
       tally.retries.incrementAndGet();
     }
-    List<Occurrence> events = queue.range(send.from(), send.below());
     Map<Occurrence, String> refusals = new LinkedHashMap<>();
     Answer answer;
     try {
@@ -133,9 +145,13 @@ final class WebhookSender {
     } catch (IOException e) {
       answer = new Answer.NoAnswer(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      LOG.error("The webhook {} dropped an event because of an internal error", settings.name(), e);
-      tally.failed.addAndGet(removeBelow(queue.first() + 1).size());
-      return;
+      LOG.error("The webhook {} has failed because of an internal error", settings.name(), e);
+      String reason = "An internal error occurred; see the log";
+      if (!events.getFirst().isStored()) {
+        drop(send.from(), reason, tally.failed);
+        return;
+      }
+      answer = new Answer.NoAnswer(reason);
     }
     delivery.onSent(send);
     Verdict verdict = delivery.onAnswer(send, answer);
@@ -160,7 +176,7 @@ final class WebhookSender {
     return refusals.isEmpty() ? Answer.TAKEN : Answer.TAKEN_IN_PART;
   }
 
-  private void onFailure(Action.Purpose purpose) {
+  private void onFailure(Action.Purpose purpose) throws InterruptedException {
     String problem = delivery.problem();
     // After a refused retry, later events are sent to test whether the service works at all. Both
     // requests count as one attempt, so count the attempt only when both have failed.
@@ -173,25 +189,40 @@ final class WebhookSender {
     boolean isRefused = delivery.state() == DeliveryMachine.State.REFUSED;
     if (++attempts == settings.attempts()) {
       String reason = "%s, after %d attempts".formatted(problem, attempts);
-      removeBelow(attemptedBelow)
-          .forEach(event -> onDropped(event, reason, isRefused ? tally.refused : tally.failed));
+      boolean hasDropped = true;
+      while (hasDropped && queue.first() < attemptedBelow) {
+        hasDropped = drop(queue.first(), reason, isRefused ? tally.refused : tally.failed);
+      }
       attempts = 0;
       delivery.resume();
     }
-    // Drop the oldest events while the service refuses them and the queue is nearly full.
+    // Drop the oldest events in memory while the service refuses them and the queue is nearly full.
     // Otherwise, a new event that the service would accept could never be queued.
-    while (isRefused && !queue.isEmpty() && queue.isNearlyFull(settings.queueEvents())) {
-      onDropped(removeBelow(queue.first() + 1).getFirst(), problem, tally.refused);
+    while (isRefused
+        && queue.firstInMemory() < queue.end()
+        && queue.isNearlyFull(settings.queueEvents())) {
+      drop(queue.firstInMemory(), problem, tally.refused);
     }
   }
 
-  private List<Occurrence> removeBelow(long number) {
-    List<Occurrence> removed = queue.remove(0, number);
-    delivery.onRemoved(number);
+  /// @return false if the event stays, because it is a stored message that is not available
+  private boolean drop(long number, String reason, AtomicLong counter) throws InterruptedException {
+    List<Occurrence> found = queue.range(number, number + 1, settings.scope());
+    for (Occurrence event : found) {
+      remove(number, number + 1);
+      if (event.isInScope()) {
+        onDropped(event, reason, counter);
+      }
+    }
+    return !found.isEmpty();
+  }
+
+  private void remove(long from, long below) {
+    queue.remove(from, below);
+    delivery.onRemoved(from, below);
     if (queue.isEmpty()) {
       attempts = 0;
     }
-    return removed;
   }
 
   private void onDropped(Occurrence event, String reason, AtomicLong counter) {
@@ -207,6 +238,11 @@ final class WebhookSender {
     tally.failures.takeSkip();
     tally.failures.onSkipped(event.message.topic(), event.message.payload(), reason);
     tally.failed.incrementAndGet();
+  }
+
+  /// Stops waiting for batches to fill.
+  void onStopping() {
+    isStopping = true;
   }
 
   @Nullable String problem() {

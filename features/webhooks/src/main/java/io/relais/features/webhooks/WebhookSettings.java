@@ -1,6 +1,6 @@
 package io.relais.features.webhooks;
 
-import io.relais.server.config.WebhookEvent;
+import io.relais.node.config.WebhookEvent;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.relais.features.webhooks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.node.config.WebhookEvent;
 import io.relais.runtime.ManualClock;
 import io.relais.runtime.Worker;
-import io.relais.server.config.WebhookEvent;
 import io.relais.spi.Sink;
 import io.relais.spi.toolkit.Bisector;
 import io.relais.storage.Message;
@@ -25,7 +25,8 @@ class WebhookSenderTest {
   private static final int QUEUE_EVENTS = 1_000;
 
   private final ManualClock clock = new ManualClock();
-  private final EventQueue queue = new EventQueue();
+  private final FakeBacklog backlog = new FakeBacklog();
+  private EventQueue queue = new EventQueue(backlog);
   private final WebhookSender.Tally tally = new WebhookSender.Tally(clock);
   private final List<List<Integer>> requests = new ArrayList<>();
   private final List<Integer> accepted = new ArrayList<>();
@@ -87,6 +88,15 @@ class WebhookSenderTest {
               0);
       assertThat(queue.offer(event, QUEUE_EVENTS)).isTrue();
     }
+  }
+
+  private void store(int from, int below) {
+    IntStream.range(from, below).forEach(n -> backlog.add("" + n));
+  }
+
+  private void restart() {
+    queue = new EventQueue(backlog);
+    sender = sender(0);
   }
 
   private void runTwoMinutes() throws InterruptedException {
@@ -303,5 +313,105 @@ class WebhookSenderTest {
     runTwoMinutes();
     assertThat(accepted).isEqualTo(numbers(2));
     assertThat(tally.failed).hasValue(1);
+  }
+
+  @Test
+  void stored_messages_outlast_an_outage_and_a_restart_beyond_the_size_of_the_queue()
+      throws Exception {
+    status = events -> events.contains(300) ? 503 : 204;
+    store(0, 5 * QUEUE_EVENTS);
+    runTwoMinutes();
+    assertThat(backlog.finishedBelow).isEqualTo(300);
+
+    status = _ -> 204;
+    restart();
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(5 * QUEUE_EVENTS));
+    assertThat(backlog.finishedBelow).isEqualTo(5 * QUEUE_EVENTS);
+  }
+
+  @Test
+  void stored_messages_and_events_in_memory_keep_their_order() throws Exception {
+    for (int n = 0; n < 300; n += 10) {
+      offer(n, n + 3);
+      store(n + 3, n + 10);
+    }
+
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(300));
+  }
+
+  @Test
+  void stored_messages_wait_while_everything_is_refused_and_the_queue_is_full() throws Exception {
+    status = _ -> 400;
+    store(0, 2 * QUEUE_EVENTS);
+    offer(-QUEUE_EVENTS, 0);
+    runTwoMinutes();
+    assertThat(backlog.finishedBelow).isZero();
+
+    status = _ -> 204;
+    runTwoMinutes();
+
+    assertThat(accepted).containsSequence(numbers(2 * QUEUE_EVENTS));
+  }
+
+  @Test
+  void a_good_message_is_found_behind_more_refused_ones_than_the_queue_holds() throws Exception {
+    store(-2 * QUEUE_EVENTS, 5);
+
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(5));
+    assertThat(tally.refused).hasValue(2 * QUEUE_EVENTS);
+    assertThat(backlog.finishedBelow).isEqualTo(2 * QUEUE_EVENTS + 5);
+  }
+
+  @Test
+  void the_accepted_parts_of_a_stored_batch_are_not_resent() throws Exception {
+    status = events -> events.size() > 10 ? 413 : requests.size() == 4 ? 429 : 204;
+    store(0, 40);
+
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(40));
+  }
+
+  @Test
+  void a_node_that_becomes_the_leader_again_skips_what_another_node_has_sent() throws Exception {
+    status = _ -> 503;
+    store(0, 10);
+    runTwoMinutes();
+    backlog.isOnDuty = false;
+    status = _ -> 204;
+    runTwoMinutes();
+    assertThat(accepted).isEmpty();
+    assertThat(sender.problem()).isNull();
+
+    backlog.finishedBelow = 8;
+    backlog.isOnDuty = true;
+    runTwoMinutes();
+
+    assertThat(accepted).containsExactly(8, 9);
+  }
+
+  @Test
+  void neither_a_failed_read_nor_an_internal_error_costs_a_stored_message() throws Exception {
+    store(0, 3);
+    backlog.isReadable = false;
+    runTwoMinutes();
+    backlog.isReadable = true;
+    status =
+        _ -> {
+          if (requests.size() == 1) {
+            throw new IllegalStateException("planted");
+          }
+          return 204;
+        };
+
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(3));
   }
 }

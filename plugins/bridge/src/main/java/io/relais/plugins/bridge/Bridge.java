@@ -1,5 +1,6 @@
 package io.relais.plugins.bridge;
 
+import io.relais.broker.administration.BacklogNames;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorThread;
 import io.relais.connectors.Connectors;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A bridge to another MQTT broker. It is a client with a persistent session on both brokers, and
@@ -69,6 +71,16 @@ public record Bridge(
   @Override
   public String address() {
     return remote.url().toString();
+  }
+
+  @Override
+  public String fingerprint() {
+    return BacklogNames.fingerprint(
+        address() + " " + Objects.requireNonNullElse(remote.username(), ""),
+        Stream.concat(
+                out.stream().map(map -> "out " + map.filter()),
+                in.stream().map(map -> "in " + map.filter()))
+            .toList());
   }
 
   @Override

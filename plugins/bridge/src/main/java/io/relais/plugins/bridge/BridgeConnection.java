@@ -3,9 +3,10 @@ package io.relais.plugins.bridge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.relais.broker.Administration;
 import io.relais.broker.Broker;
-import io.relais.broker.BrokerSettings;
+import io.relais.broker.administration.Administration;
+import io.relais.broker.administration.BacklogNames;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.connectors.BridgeRecord;
 import io.relais.connectors.ConnectorThread;
 import io.relais.protocol.Packet;
@@ -54,7 +55,7 @@ final class BridgeConnection {
   private final Clock clock;
   private final ConnectorThread thread;
   private final Administration administration;
-  private final BridgeRecord stored;
+  private BridgeRecord stored;
   private List<MqttLink> links = List.of();
   private final BrokerQuirks quirks;
   private @Nullable Running running;
@@ -66,28 +67,78 @@ final class BridgeConnection {
     this.thread = thread;
     this.quirks = quirks;
     administration = thread.broker().administration();
-    stored = BridgeRecord.of(thread.name(), administration);
+    stored = BridgeRecord.of(thread.backlogName(), administration);
   }
 
   /// Creates the subscriptions of the local session, so that messages are queued even if the remote
   /// broker has never been reachable.
   void prepare() throws IOException, InterruptedException {
-    KeptSession session = BridgeRecord.session(thread.name(), administration);
+    KeptSession session = BridgeRecord.session(thread.backlogName(), administration);
     Map<String, Integer> before = new HashMap<>();
     if (session != null) {
       session
           .subscriptions()
           .forEach(subscription -> before.put(subscription.filter().text(), subscription.qos()));
     }
-    if (before.equals(
-        bridge.out().stream().collect(Collectors.toMap(TopicMap::filter, TopicMap::qos)))) {
+    boolean isSubscribed =
+        before.equals(
+            bridge.out().stream().collect(Collectors.toMap(TopicMap::filter, TopicMap::qos)));
+    saveRoutes(session, isSubscribed);
+    if (isSubscribed) {
       return;
     }
+    // These subscriptions stay, so that the next attempt finds them too.
+    List<String> unmapped =
+        session == null || session.queuedMessages() == 0 ? List.of() : unmapped(before.keySet());
+    unmapped.forEach(before::remove);
     try (MqttLink local = connectLocal(1)) {
       links = List.of(local);
       local.listen(unused -> {});
       subscribeLocally(local, unused -> Filters.NEVER).unsubscribeOthers(before.keySet());
       local.disconnect();
+    }
+    if (!unmapped.isEmpty()) {
+      throw new IOException(
+          ("Messages may be waiting for the removed filter '%s', and version 1 did not store its"
+                  + " entry. Add the entry to the topics until the bridge has started, or discard"
+                  + " all waiting messages by deleting the session %s")
+              .formatted(unmapped.getFirst(), Broker.BRIDGE_PREFIX + thread.backlogName()));
+    }
+  }
+
+  /// Returns the local filters that no current or removed entry of `topics` covers.
+  private List<String> unmapped(Set<String> filters) {
+    return filters.stream()
+        .filter(
+            filter ->
+                stored.out().stream()
+                    .noneMatch(route -> Topics.covers(route.from() + route.pattern(), filter)))
+        .sorted()
+        .toList();
+  }
+
+  /// Stores the entries of `topics` before they collect messages, and keeps the removed entries for
+  /// which messages may be waiting.
+  private void saveRoutes(@Nullable KeptSession session, boolean isSubscribed)
+      throws IOException, InterruptedException {
+    var out = new Routes(bridge.out(), stored.out(), clock);
+    var in = new Routes(bridge.in(), stored.in(), clock);
+    if (session == null || (isSubscribed && session.queuedMessages() == 0)) {
+      out.forgetRemoved();
+    }
+    String fingerprint = bridge.fingerprint();
+    if (session == null && !BacklogNames.isSameDestination(stored.fingerprint(), fingerprint)) {
+      in.forgetRemoved(); // they belong to a removed bridge
+    }
+    save(
+        new BridgeRecord(
+            stored.clientId(), stored.filters(), fingerprint, out.toStore(), in.toStore()));
+  }
+
+  private void save(BridgeRecord record) throws IOException, InterruptedException {
+    if (!record.equals(stored)) {
+      record.save(thread.backlogName(), administration);
+      stored = record;
     }
   }
 
@@ -138,6 +189,7 @@ final class BridgeConnection {
     private final Outflow out;
     private final Inflow in;
     private final Filters filters;
+    private final Routes incoming = new Routes(bridge.in(), stored.in(), clock);
     private final Crossed arrived = new Crossed(clock);
     private final long openedNanos = clock.nanos();
     // the request that the remote broker has not responded to yet
@@ -156,7 +208,7 @@ final class BridgeConnection {
       var outward =
           new Relay(
               local,
-              bridge.out(),
+              new Routes(bridge.out(), stored.out(), clock),
               message -> remoteProblem(remote, message),
               unused -> true,
               out,
@@ -164,7 +216,7 @@ final class BridgeConnection {
       var inward =
           new Relay(
               remote,
-              bridge.in(),
+              incoming,
               BridgeConnection.this::localProblem,
               message -> arrived.add(message.topic(), message),
               in,
@@ -173,9 +225,13 @@ final class BridgeConnection {
       remote.listen(inward.receiver(out));
       try {
         catchUp();
+        incoming.restart();
         while (true) {
-          watchUntil(() -> false, REFUSED_FILTERS_MILLIS);
-          filters.retryRefused();
+          if (watchUntil(() -> incoming.canForgetRemoved(in.isIdle()), REFUSED_FILTERS_MILLIS)) {
+            forgetRemovedEntries();
+          } else {
+            filters.retryRefused();
+          }
         }
       } catch (OrderlyCloseException unused) {
         quirks.usesLargeWindow ^= out.needsOtherWindow();
@@ -192,6 +248,15 @@ final class BridgeConnection {
           local.disconnect();
           throw e;
         }
+      }
+    }
+
+    /// Ends the remote broker's permission to publish on the topics of removed entries.
+    private void forgetRemovedEntries() throws IOException, InterruptedException {
+      ping(); // on a slow line, a message can be on its way
+      if (incoming.canForgetRemoved(in.isIdle())) {
+        incoming.forgetRemoved();
+        save(stored.withIn(incoming.toStore()));
       }
     }
 
@@ -223,7 +288,7 @@ final class BridgeConnection {
     /// ones.
     private void catchUp() throws IOException, InterruptedException {
       List<String> known = line.hadSession() ? stored.filters() : List.of();
-      KeptSession session = BridgeRecord.session(thread.name(), administration);
+      KeptSession session = BridgeRecord.session(thread.backlogName(), administration);
       long backlog = session == null ? 0 : session.queuedMessages();
       boolean v5 = remote.version.isV5();
 
@@ -262,11 +327,7 @@ final class BridgeConnection {
       // Unsubscribe from filters that are no longer configured. Check all stored filters, because
       // with MQTT 3.1, which never reports an existing session, `known` is empty.
       filters.unsubscribeOthers(stored.filters());
-      var now =
-          new BridgeRecord(stored.clientId(), bridge.in().stream().map(TopicMap::filter).toList());
-      if (!now.equals(stored)) {
-        now.save(thread.name(), administration);
-      }
+      save(stored.withFilters(bridge.in().stream().map(TopicMap::filter).toList()));
       Set<Long> ours = out.crossed.retainedTopics();
       out.crossed.end();
       onConnected();
@@ -382,8 +443,13 @@ final class BridgeConnection {
 
     void tick() throws OrderlyCloseException {
       long timeout = bridge.keepAliveSeconds() * 1_000L + bridge.remote().timeoutMillis();
+      String outDelay = out.tick(timeout);
+      String inDelay = in.tick(timeout);
+      if (inDelay != null) {
+        incoming.restart();
+      }
       thread.onDelay(
-          Stream.of(out.tick(timeout), in.tick(timeout), filters.problem())
+          Stream.of(outDelay, inDelay, filters.problem())
               .filter(Objects::nonNull)
               .findFirst()
               .orElse(null));
@@ -468,7 +534,7 @@ final class BridgeConnection {
             false,
             60,
             session(FOREVER_SECONDS, window),
-            Broker.BRIDGE_PREFIX + thread.name(),
+            Broker.BRIDGE_PREFIX + thread.backlogName(),
             null,
             null,
             null);

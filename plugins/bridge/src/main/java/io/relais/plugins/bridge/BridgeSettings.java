@@ -2,15 +2,12 @@ package io.relais.plugins.bridge;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.released.Conversion;
 import io.relais.connectors.Connector;
 import io.relais.connectors.Remote;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.Topics;
 import io.relais.runtime.Clock;
-import io.relais.server.config.BridgeTopicConfiguration;
-import io.relais.server.config.NewKey;
-import io.relais.server.config.RemoteKeys;
+import io.relais.runtime.settings.NewKey;
 import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
@@ -197,10 +194,5 @@ public record BridgeSettings(
   @Override
   public String toString() {
     return "BridgeSettings[%s]".formatted(url);
-  }
-
-  @Override
-  public RemoteKeys access() {
-    return Conversion.to(RemoteKeys.class, connection);
   }
 }

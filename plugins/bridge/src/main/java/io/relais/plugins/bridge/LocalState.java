@@ -1,6 +1,6 @@
 package io.relais.plugins.bridge;
 
-import io.relais.broker.Administration;
+import io.relais.broker.administration.Administration;
 import io.relais.connectors.ConnectorThread;
 import io.relais.storage.Message;
 import java.util.Arrays;

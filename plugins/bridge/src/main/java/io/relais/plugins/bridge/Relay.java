@@ -4,7 +4,6 @@ import io.relais.connectors.ConnectorThread;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
-import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ final class Relay {
   }
 
   private final MqttLink from;
-  private final List<TopicMap> maps;
+  private final Routes routes;
   private final Check check;
   private final Predicate<Packet.Publish> isNew;
   private final Flow flow;
@@ -33,13 +32,13 @@ final class Relay {
   ///   false only for QoS 0 messages
   Relay(
       MqttLink from,
-      List<TopicMap> maps,
+      Routes routes,
       Check check,
       Predicate<Packet.Publish> isNew,
       Flow flow,
       ConnectorThread thread) {
     this.from = from;
-    this.maps = maps;
+    this.routes = routes;
     this.check = check;
     this.isNew = isNew;
     this.flow = flow;
@@ -98,10 +97,10 @@ final class Relay {
   }
 
   private Packet.@Nullable Publish mapped(Packet.Publish original) {
-    for (TopicMap map : maps) {
-      String topic = map.apply(original.topic());
-      if (topic != null) {
-        return new Packet.Publish(
+    String topic = routes.map(original.topic(), original.qos());
+    return topic == null
+        ? null
+        : new Packet.Publish(
             original.dup(),
             original.qos(),
             original.retain(),
@@ -109,9 +108,6 @@ final class Relay {
             original.packetId(),
             forwardable(original.properties()),
             original.payload());
-      }
-    }
-    return null;
   }
 
   private static Properties forwardable(Properties all) {

@@ -1,6 +1,6 @@
 package io.relais.plugins.bridge;
 
-import static io.relais.server.config.Configured.load;
+import static io.relais.node.loader.Configured.load;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.params.ParameterizedTest;

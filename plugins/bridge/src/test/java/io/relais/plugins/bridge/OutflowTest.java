@@ -5,14 +5,14 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.node.loader.Configured;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import io.relais.rules.Failures;
 import io.relais.runtime.ManualClock;
-import io.relais.server.config.Configured;
-import io.relais.telemetry.Failures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.duckdb.Failures;
 import io.relais.plugins.history.file.Compaction;
 import io.relais.plugins.history.file.HistoryFile;
+import io.relais.plugins.history.file.MemoryUse;
+import io.relais.plugins.history.file.SizeLog;
 import io.relais.plugins.history.query.DuckQueries;
 import io.relais.plugins.history.retention.RetentionClock;
 import io.relais.plugins.history.retention.RetentionPolicy;
@@ -14,21 +16,23 @@ import io.relais.plugins.history.write.Deleter;
 import io.relais.plugins.history.write.Maintenance;
 import io.relais.plugins.history.write.MeasurementWriter;
 import io.relais.plugins.history.write.Overwrite;
+import io.relais.rules.history.Corrections;
+import io.relais.rules.history.Coverage;
+import io.relais.rules.history.Damage;
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.Growth;
+import io.relais.rules.history.History;
+import io.relais.rules.history.PendingDeletion;
+import io.relais.rules.history.Series;
+import io.relais.rules.history.Snapshot;
+import io.relais.rules.history.WriteCheck;
+import io.relais.rules.rule.Rule;
 import io.relais.spi.Batch;
 import io.relais.storage.Backup;
-import io.relais.telemetry.history.Corrections;
-import io.relais.telemetry.history.Coverage;
-import io.relais.telemetry.history.Damage;
-import io.relais.telemetry.history.Deletion;
-import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.PendingDeletion;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.history.Snapshot;
-import io.relais.telemetry.history.WriteCheck;
-import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +64,8 @@ public final class DuckHistory implements History, Corrections {
   private final RetentionClock clock;
   private final Maintenance maintenance;
   private final Compaction compaction = new Compaction();
+  private final MemoryUse memory;
+  private final SizeLog sizes = new SizeLog();
   private volatile Current settings;
   private volatile Set<String> smallRules = Set.of();
 
@@ -87,6 +93,7 @@ public final class DuckHistory implements History, Corrections {
             folder == null ? null : folder.toAbsolutePath().normalize(),
             limits.memoryBytes(),
             clock);
+    this.memory = new MemoryUse(file);
     this.spareBytes = spareBytes;
     this.clock = clock;
     this.maintenance = new Maintenance(clock, () -> folder == null ? 0 : sortBytesMax());
@@ -206,6 +213,27 @@ public final class DuckHistory implements History, Corrections {
   }
 
   @Override
+  public @Nullable Growth growth() {
+    if (!file.isOnDisk() || !isUsed()) {
+      return null;
+    }
+    long longestMillis =
+        settings.retentions.values().stream()
+            .mapToLong(RetentionPolicy::summaryMillis)
+            .max()
+            .orElse(0);
+    return sizes.growth(
+        file.bytes(),
+        Math.max(0, spareBytes.getAsLong() - SPARE_BYTES_MIN),
+        Duration.ofMillis(longestMillis));
+  }
+
+  @Override
+  public double memoryShare() {
+    return memory.share();
+  }
+
+  @Override
   public long offset(String measurement, long stream) throws IOException {
     return file.write(
         catalog -> {
@@ -247,7 +275,7 @@ public final class DuckHistory implements History, Corrections {
           }
           catalog.store(admitted);
           file.onWritten();
-          maintenance.onWritten();
+          onWritten(catalog);
           return true;
         });
   }
@@ -262,7 +290,15 @@ public final class DuckHistory implements History, Corrections {
     write(emptyBatch, (count, reason) -> {});
   }
 
+  private void onWritten(Catalog catalog) throws SQLException {
+    maintenance.onWritten();
+    if (!file.isOnDisk()) {
+      memory.measure(catalog.database);
+    }
+  }
+
   private void requireSpace() throws IOException {
+    memory.requireRoom();
     if (spareBytes.getAsLong() < SPARE_BYTES_MIN) {
       throw new IOException(
           "The disk is nearly full; the history resumes when "
@@ -341,7 +377,7 @@ public final class DuckHistory implements History, Corrections {
                 "Too many stored points with matching timestamps would have to be replaced; delete that"
                     + " range, and import again");
           }
-          maintenance.onWritten();
+          onWritten(catalog);
           return true;
         });
   }
@@ -449,9 +485,13 @@ public final class DuckHistory implements History, Corrections {
 
   private boolean maintain(Catalog catalog) throws IOException, SQLException {
     clock.storeIfDue(catalog.database);
+    if (file.isOnDisk()) {
+      sizes.update(catalog.database, clock.millis(), file::bytes);
+    }
     boolean isIdle;
     try {
-      isIdle = maintenance.turn(catalog, settings.retentions);
+      Current current = settings;
+      isIdle = maintenance.turn(catalog, current.retentions, current.limits.retention().toMillis());
     } catch (SQLException e) {
       if (Failures.isUnreadableBlock(Database.problem(e))) {
         maintenance.onDamage();
@@ -459,7 +499,9 @@ public final class DuckHistory implements History, Corrections {
       throw e;
     }
     long now = clock.steadyMillis();
-    if (isIdle
+    if (isIdle && !file.isOnDisk()) {
+      memory.maintain(catalog.database, now);
+    } else if (isIdle
         && compaction.isDue(catalog.database, spareBytes.getAsLong(), now)
         && !file.compact(catalog)) {
       compaction.tryAgainLater(now);

@@ -1,13 +1,13 @@
 package io.relais.plugins.history;
 
 import io.relais.plugins.history.file.HistoryCheck;
-import io.relais.server.config.Applies;
-import io.relais.server.config.Effect;
+import io.relais.rules.history.Damage;
+import io.relais.rules.history.History;
+import io.relais.runtime.settings.Applies;
+import io.relais.runtime.settings.Effect;
 import io.relais.spi.Key;
 import io.relais.spi.Units;
 import io.relais.spi.Violations;
-import io.relais.telemetry.history.Damage;
-import io.relais.telemetry.history.History;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record HistorySettings(
     @Key(
             value =
-                "How long points are kept, unless their rule has its own retention. `never` keeps them forever.",
-            defaultValue = "30d")
+                "How long points are kept, unless their rule has its own retention. `never` keeps them forever. With `store: memory`, the default is `30d`.",
+            defaultValue = "never")
         Duration retention,
     @Key(value = "Maximum number of series across all measurements.", defaultValue = "100000")
         int series,

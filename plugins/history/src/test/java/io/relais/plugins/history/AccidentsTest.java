@@ -12,10 +12,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.file.HistoryCheck;
-import io.relais.telemetry.history.Curves;
-import io.relais.telemetry.history.Damage;
-import io.relais.telemetry.history.PendingDeletion;
-import io.relais.telemetry.history.QueryException;
+import io.relais.rules.history.Curves;
+import io.relais.rules.history.Damage;
+import io.relais.rules.history.PendingDeletion;
+import io.relais.rules.history.QueryException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -4,8 +4,8 @@ import static io.relais.plugins.history.MeterHistory.DAY;
 import static io.relais.plugins.history.MeterHistory.HOUR;
 import static io.relais.plugins.history.MeterHistory.MINUTE;
 
-import io.relais.telemetry.history.Deletion;
-import io.relais.telemetry.history.Query;
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.Query;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;

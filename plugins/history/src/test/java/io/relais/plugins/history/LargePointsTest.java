@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.plugins.history.retention.RetentionClock;
 import io.relais.plugins.history.table.Tables;
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.TagFilter;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.sink.StreamBatch;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Deletion;
-import io.relais.telemetry.history.TagFilter;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

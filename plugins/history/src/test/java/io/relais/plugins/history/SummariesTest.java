@@ -10,10 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.plugins.history.write.MeasurementWriter;
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.Query;
+import io.relais.rules.history.TagFilter;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Deletion;
-import io.relais.telemetry.history.Query;
-import io.relais.telemetry.history.TagFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.relais.plugins.http;
 
 import io.relais.connectors.permissions.PermissionSource;
 import io.relais.connectors.permissions.TopicQuestion;
+import io.relais.node.config.WebAddress;
 import io.relais.runtime.WebService;
-import io.relais.server.config.WebAddress;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import io.relais.spi.toolkit.ConnectionKeys;

@@ -1,6 +1,6 @@
 package io.relais.plugins.http;
 
-import io.relais.server.config.NewKey;
+import io.relais.runtime.settings.NewKey;
 import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;

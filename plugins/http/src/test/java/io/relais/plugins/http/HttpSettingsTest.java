@@ -1,6 +1,6 @@
 package io.relais.plugins.http;
 
-import static io.relais.server.config.Configured.sink;
+import static io.relais.node.loader.Configured.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -2,7 +2,7 @@ package io.relais.plugins.kafka;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.server.config.NewKey;
+import io.relais.runtime.settings.NewKey;
 import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;

@@ -1,6 +1,7 @@
 package io.relais.plugins.kafka;
 
 import io.relais.connectors.message.SourceRecords;
+import io.relais.formats.PayloadText;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.spi.Source;
@@ -149,13 +150,13 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
   private static SourceRecord arrival(ConsumerRecord<byte[], byte[]> record) {
     Map<String, String> headers = new LinkedHashMap<>();
     for (Header header : record.headers()) {
-      String value = SourceRecords.text(header.value());
+      String value = PayloadText.utf8(header.value());
       if (value != null) {
         headers.put(header.key(), value);
       }
     }
     return new SourceRecord(
-        SourceRecords.text(record.key()),
+        PayloadText.utf8(record.key()),
         headers,
         record.value() == null ? new byte[0] : record.value());
   }

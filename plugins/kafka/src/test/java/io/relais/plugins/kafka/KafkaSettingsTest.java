@@ -1,7 +1,7 @@
 package io.relais.plugins.kafka;
 
-import static io.relais.server.config.Configured.sink;
-import static io.relais.server.config.Configured.source;
+import static io.relais.node.loader.Configured.sink;
+import static io.relais.node.loader.Configured.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,12 +1,12 @@
 package io.relais.plugins.ldap;
 
-import static io.relais.server.config.Configured.load;
+import static io.relais.node.loader.Configured.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.node.extension.Plugins;
-import io.relais.server.config.ConfigurationSchema;
-import io.relais.server.config.KnownKey;
+import io.relais.node.loader.ConfigurationSchema;
+import io.relais.node.loader.KnownKey;
 import io.relais.spi.SetBy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,10 +2,10 @@ package io.relais.plugins.payloads;
 
 import com.dashjoin.jsonata.JException;
 import com.dashjoin.jsonata.Jsonata;
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
-import io.relais.telemetry.rule.Unreadable.Reason;
+import io.relais.rules.rule.Libraries;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
+import io.relais.rules.rule.Unreadable.Reason;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;

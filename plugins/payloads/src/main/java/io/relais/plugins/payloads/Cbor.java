@@ -1,9 +1,9 @@
 package io.relais.plugins.payloads;
 
 import io.relais.formats.protobuf.ProtoReader;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
-import io.relais.telemetry.rule.Unreadable.Reason;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
+import io.relais.rules.rule.Unreadable.Reason;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;

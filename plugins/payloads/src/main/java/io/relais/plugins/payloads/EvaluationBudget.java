@@ -1,7 +1,7 @@
 package io.relais.plugins.payloads;
 
-import io.relais.telemetry.rule.Unreadable;
-import io.relais.telemetry.rule.Unreadable.Reason;
+import io.relais.rules.rule.Unreadable;
+import io.relais.rules.rule.Unreadable.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

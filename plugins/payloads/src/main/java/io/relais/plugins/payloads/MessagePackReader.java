@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.formats.protobuf.ProtoReader;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
-import io.relais.telemetry.rule.Unreadable.Reason;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
+import io.relais.rules.rule.Unreadable.Reason;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.relais.plugins.payloads;
 
+import io.relais.rules.rule.Libraries;
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.Unreadable;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

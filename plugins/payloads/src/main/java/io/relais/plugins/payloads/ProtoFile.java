@@ -12,7 +12,7 @@ import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
 import com.squareup.wire.schema.internal.parser.TypeElement;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.Trees;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.relais.plugins.payloads;
 
 import io.relais.protocol.FuzzTarget;
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.Decoder;
-import io.relais.telemetry.rule.Format;
-import io.relais.telemetry.rule.Layout;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.Decoder;
+import io.relais.rules.rule.Format;
+import io.relais.rules.rule.Layout;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;

@@ -3,10 +3,10 @@ package io.relais.plugins.payloads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.telemetry.rule.JsonPayload;
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.JsonPayload;
+import io.relais.rules.rule.Libraries;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

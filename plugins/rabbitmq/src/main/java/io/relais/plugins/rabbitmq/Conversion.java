@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.LongString;
 import io.relais.connectors.message.Envelope;
-import io.relais.connectors.message.SourceRecords;
+import io.relais.formats.PayloadText;
 import io.relais.spi.Message;
 import io.relais.spi.Violations;
 import io.relais.spi.toolkit.SinkRecord;
@@ -76,7 +76,7 @@ record Conversion(@Nullable String dot) {
       headers.put(REPLY_TOPIC, replyTo);
     }
     byte[] correlation = message.correlationData();
-    String correlationId = ifShort(SourceRecords.text(correlation));
+    String correlationId = ifShort(PayloadText.utf8(correlation));
     if (correlation != null && correlationId == null && correlation.length <= room) {
       headers.put(CORRELATION, correlation);
     }

@@ -3,7 +3,7 @@ package io.relais.plugins.rabbitmq;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.relais.connectors.Remote;
-import io.relais.server.config.NewKey;
+import io.relais.runtime.settings.NewKey;
 import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;

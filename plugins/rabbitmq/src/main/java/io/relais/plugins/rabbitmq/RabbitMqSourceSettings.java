@@ -2,7 +2,7 @@ package io.relais.plugins.rabbitmq;
 
 import io.relais.connectors.Remote;
 import io.relais.runtime.Clock;
-import io.relais.server.config.NewKey;
+import io.relais.runtime.settings.NewKey;
 import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Source;

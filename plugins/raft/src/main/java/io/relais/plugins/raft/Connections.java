@@ -2,7 +2,6 @@ package io.relais.plugins.raft;
 
 import io.relais.cluster.log.Consensus;
 import io.relais.cluster.peer.LogLinks.Line;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -26,7 +25,6 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.util.ProtoUtils;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +47,6 @@ final class Connections implements RaftServerRpc {
   /// handshake, it could take longer than the election.
   private final Map<String, Line> idle = new ConcurrentHashMap<>();
 
-  private @Nullable Closeable grpc; // guarded by the lock
   private volatile boolean closed;
 
   Connections(RaftServer server, Consensus.Settings settings, Candidacy candidacy) {
@@ -73,20 +70,8 @@ final class Connections implements RaftServerRpc {
             });
   }
 
-  /// Starts the gRPC server if a cluster node on an older release needs it. The server then runs
-  /// until the Raft log closes.
-  ///
-  /// @throws LogException if the gRPC port is in use
-  synchronized void serveOlderMembers() {
-    if (grpc == null && !closed && !settings.links().older().isEmpty()) {
-      grpc = GrpcServer.start(server, handler, settings);
-    }
-  }
-
   Line open(String member) throws IOException {
-    return settings.links().older().contains(member)
-        ? GrpcLine.open(member, settings)
-        : settings.links().open(member);
+    return settings.links().open(member);
   }
 
   /// Closes the idle connection to a member that has restarted or moved.
@@ -164,7 +149,7 @@ final class Connections implements RaftServerRpc {
 
   @Override
   public InetSocketAddress getInetSocketAddress() {
-    return settings.bind(); // Ratis only prints this address, so it does not have to be resolved
+    return InetSocketAddress.createUnresolved(settings.node(), 0); // Ratis only prints this address
   }
 
   @Override
@@ -182,13 +167,10 @@ final class Connections implements RaftServerRpc {
   }
 
   @Override
-  public synchronized void close() throws IOException {
+  public void close() {
     closed = true;
     settings.links().setServer(null);
     accepted.forEach(Line::close);
     idle.keySet().forEach(this::forget);
-    if (grpc != null) {
-      grpc.close();
-    }
   }
 }

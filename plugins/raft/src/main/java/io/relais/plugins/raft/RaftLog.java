@@ -57,6 +57,10 @@ public final class RaftLog implements Consensus.Log {
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long IN_DOUBT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /// Raft's member entries have an address, to which no node connects. All releases store the
+  /// member's cluster port plus this number there, so that their entries are equal.
+  private static final int STORED_PORT_OFFSET = 100;
+
   private final Settings settings;
   private final RatisInternals ratis = new RatisInternals();
   private final RaftGroupId group;
@@ -109,12 +113,6 @@ public final class RaftLog implements Consensus.Log {
       close(); // releases the lock on the folder, because the node may repair itself
       throw failureToOpen(e);
     }
-    try {
-      connections.serveOlderMembers();
-    } catch (LogException e) {
-      close();
-      throw e;
-    }
     watcher.start();
   }
 
@@ -142,19 +140,10 @@ public final class RaftLog implements Consensus.Log {
   }
 
   private void watch() {
-    boolean hasWarned = false;
     while (!closed) {
       try {
         candidacy.poll(division);
         disk.poll(division);
-        connections.serveOlderMembers();
-      } catch (LogException e) {
-        // The gRPC port for members with an older version is in use. Keep running, because members
-        // with a newer version may need this node.
-        if (!hasWarned) {
-          LOG.error("{}. The node keeps trying", e.getMessage());
-        }
-        hasWarned = true;
       } catch (RuntimeException e) { // must not end the thread
         LOG.atLevel(hasClosed() ? Level.DEBUG : Level.ERROR)
             .setCause(e)
@@ -188,9 +177,11 @@ public final class RaftLog implements Consensus.Log {
     if (address == null) {
       throw new IllegalArgumentException("There is no address for the node '" + node + "'");
     }
+    int port = Math.min(address.getPort() + STORED_PORT_OFFSET, 65_535);
     return RaftPeer.newBuilder()
         .setId(node)
-        .setAddress(Roster.written(address))
+        .setAddress(
+            Roster.written(InetSocketAddress.createUnresolved(address.getHostString(), port)))
         .setStartupRole(settings.votes().test(node) ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER)
         .build();
   }
@@ -405,9 +396,6 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public void onBack(String node) {
     connections.forget(node);
-    // The node may have restarted with an older version that needs the gRPC server. Wake the thread
-    // that starts this server.
-    LockSupport.unpark(watcher);
   }
 
   @Override

@@ -85,7 +85,7 @@ final class RaftRequestHandler {
     }
   }
 
-  CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+  private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     RaftServer.Division division = division(request.getServerRequest());
     try {
@@ -133,14 +133,15 @@ final class RaftRequestHandler {
     return reply;
   }
 
-  RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+  private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
     RaftServer.Division division = division(request.getServerRequest());
     RequestVoteReplyProto reply = votes.respond(request);
     voteFile.sync(division);
     return reply;
   }
 
-  InstallSnapshotReplyProto checkpoint(InstallSnapshotRequestProto request) throws IOException {
+  private InstallSnapshotReplyProto checkpoint(InstallSnapshotRequestProto request)
+      throws IOException {
     RaftServer.Division division = division(request.getServerRequest());
     InstallSnapshotReplyProto reply = server.installSnapshot(request);
     voteFile.sync(division);

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executors;
@@ -50,9 +51,8 @@ class CheckpointTransferTest {
           "raft",
           2,
           -1,
-          Peers.REQUESTS,
           null,
-          Health.UNKNOWN);
+          new Health(1, false, false, false, 0, List.of(), 0, -1, Long.MAX_VALUE));
     }
 
     @Override
@@ -87,7 +87,7 @@ class CheckpointTransferTest {
     receiver = new CheckpointTransfer(received, n2.transfers(), new StoreHealth(), Clock.SYSTEM);
     new Random(1).nextBytes(contents);
     addCheckpoint(5);
-    await().atMost(Duration.ofSeconds(60)).until(() -> n2.transfers().isKnownBy("n1"));
+    await().atMost(Duration.ofSeconds(60)).until(() -> n2.transfers().isReachable("n1"));
   }
 
   private static InetSocketAddress free() throws IOException {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// - `d` (damaged log) the node needs another node's data, and must not vote.
 /// - `u` (unusable) the node refuses to start.
 /// - `e` a read error. Once the file is readable again, the node always opens with all data.
-/// - `X` a known limit that docs/guarantees.md lists: the node opens without its newest data.
+/// - `X` a known limit that docs/durability.md lists: the node opens without its newest data.
 /// - `-` the fault does not apply.
 @Tag("modules")
 class DataInspectionTest {
@@ -104,7 +104,7 @@ class DataInspectionTest {
 
   /// The expected outcome of each file fault, one letter per fault, for a cluster node whose log is
   /// on an external server. Such a node always resumes from its last checkpoint. The startup check
-  /// does not notice if a checkpoint's files are replaced by older ones, which docs/guarantees.md
+  /// does not notice if a checkpoint's files are replaced by older ones, which docs/durability.md
   /// lists as a known limit. The letter `a` means that the node counts as a single node, because
   /// its `log` folder is gone. Operators can create a cluster in a new log from such a node.
   private static final String MEMBER_WITH_EXTERNAL_LOG =

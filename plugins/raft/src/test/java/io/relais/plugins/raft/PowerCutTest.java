@@ -11,9 +11,7 @@ import io.relais.cluster.log.ReplicatedLog.Replica;
 import io.relais.cluster.peer.Receipt;
 import io.relais.storage.DataDirectory;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,13 +19,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,18 +35,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,19 +106,8 @@ class PowerCutTest {
 
   @TempDir static Path shared;
   @TempDir Path folder;
-  private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
   private final List<Character> applied = new CopyOnWriteArrayList<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-
-  @BeforeEach
-  void findPorts() throws IOException {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (var first = new ServerSocket(0, 1, loopback);
-        var second = new ServerSocket(0, 1, loopback)) {
-      addresses.put("n1", new InetSocketAddress(loopback, first.getLocalPort()));
-      addresses.put("n2", new InetSocketAddress(loopback, second.getLocalPort()));
-    }
-  }
 
   @AfterEach
   void assertNoFailures() {
@@ -305,16 +281,15 @@ class PowerCutTest {
   void a_vote_is_on_the_disk_before_the_candidate_gets_it() throws Exception {
     var request = RequestVoteRequestProto.newBuilder().setServerRequest(fromN2());
     request.setCandidateTerm(7).getCandidateLastEntryBuilder().setTerm(6).setIndex(9);
-    ManagedChannel channel = channelToN1();
     try (RaftLog _ = open("n1", "n2")) {
       assertVoteFileIsSyncedBefore(
           () -> {
-            var stub = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
-            assertThat(stub.requestVote(request.build()).getServerReply().getSuccess()).isTrue();
+            byte[] response =
+                links.deliver(Frame.VOTE.with(request.build())).get(60, TimeUnit.SECONDS);
+            RequestVoteReplyProto reply = Frame.read(response, RequestVoteReplyProto.parser());
+            assertThat(reply.getServerReply().getSuccess()).isTrue();
             return markNotification();
           });
-    } finally {
-      channel.shutdownNow();
     }
   }
 
@@ -322,19 +297,14 @@ class PowerCutTest {
   void a_term_is_on_the_disk_before_its_leader_gets_a_response() throws Exception {
     var heartbeat =
         AppendEntriesRequestProto.newBuilder().setServerRequest(fromN2()).setLeaderTerm(7).build();
-    ManagedChannel channel = channelToN1();
     try (RaftLog _ = open("n1", "n2")) {
       assertVoteFileIsSyncedBefore(
           () -> {
-            // Keep the stream open, as a leader does. Ratis does not respond on a closed stream.
-            var stream = RaftServerProtocolServiceGrpc.newBlockingV2Stub(channel).appendEntries();
-            stream.write(heartbeat);
-            AppendEntriesReplyProto reply = stream.read(60, TimeUnit.SECONDS);
+            byte[] response = links.deliver(Frame.APPEND.with(heartbeat)).get(60, TimeUnit.SECONDS);
+            AppendEntriesReplyProto reply = Frame.read(response, AppendEntriesReplyProto.parser());
             assertThat(reply.getServerReply().getSuccess()).isTrue();
             return markNotification();
           });
-    } finally {
-      channel.shutdownNow();
     }
   }
 
@@ -343,34 +313,26 @@ class PowerCutTest {
       throws Exception {
     var isRecording = new AtomicBoolean();
     var voteRequested = new CompletableFuture<PeerNotified>();
-    var voter =
-        new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
-          @Override
-          public void requestVote(
-              RequestVoteRequestProto request,
-              StreamObserver<RequestVoteReplyProto> responseObserver) {
-            if (!request.getPreVote()) {
-              voteRequested.complete(markNotification());
-            }
-            var reply = RequestVoteReplyProto.newBuilder();
-            reply
-                .getServerReplyBuilder()
-                .setReplyId(request.getServerRequest().getReplyId())
-                .setSuccess(request.getPreVote() && isRecording.get());
-            responseObserver.onNext(reply.build());
-            responseObserver.onCompleted();
+    links.peers.put(
+        "n2",
+        frame -> {
+          RequestVoteRequestProto request = Frame.read(frame, RequestVoteRequestProto.parser());
+          if (!request.getPreVote()) {
+            voteRequested.complete(markNotification());
           }
-        };
-    Server n2 = NettyServerBuilder.forAddress(addresses.get("n2")).addService(voter).build();
-    n2.start();
+          var reply = RequestVoteReplyProto.newBuilder();
+          reply
+              .getServerReplyBuilder()
+              .setReplyId(request.getServerRequest().getReplyId())
+              .setSuccess(request.getPreVote() && isRecording.get());
+          return Frame.VOTE.with(reply.build());
+        });
     try (RaftLog _ = open("n1", "n2")) {
       assertVoteFileIsSyncedBefore(
           () -> {
             isRecording.set(true);
             return voteRequested.get(60, TimeUnit.SECONDS);
           });
-    } finally {
-      n2.shutdownNow();
     }
   }
 
@@ -416,28 +378,20 @@ class PowerCutTest {
     return head.build();
   }
 
-  private ManagedChannel channelToN1() {
-    return NettyChannelBuilder.forAddress(addresses.get("n1")).usePlaintext().build();
-  }
-
   // ---- the node
 
-  @AutoClose
-  private final TestLinks links =
-      new TestLinks("n1", Map.of("n1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+  private final ScriptedLinks links = new ScriptedLinks();
 
   private RaftLog open(String... founders) {
     applied.clear();
-    links.older = founders.length > 1 ? Set.of("n2") : Set.of(); // the test acts as n2, over gRPC
+    var unbound = InetSocketAddress.createUnresolved("127.0.0.1", 0);
     return new RaftLog(
         new Consensus.Settings(
             CLUSTER,
             "n1",
             folder.resolve("log"),
-            Objects.requireNonNull(addresses.get("n1")),
-            () -> addresses,
+            () -> Map.of("n1", unbound, "n2", unbound),
             _ -> true,
-            null,
             List.of(founders),
             Duration.ofMillis(100),
             (_, _) -> Receipt.REFUSED,

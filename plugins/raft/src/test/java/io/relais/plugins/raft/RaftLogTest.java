@@ -12,7 +12,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,8 +63,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.ResourceLockTarget;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests three Raft logs in one process, each with a state machine that only records the applied
 /// entries.
@@ -140,9 +137,7 @@ class RaftLogTest {
   @BeforeEach
   void start() {
     List.of("n1", "n2", "n3", "n4").forEach(node -> addresses.put(node, TestPorts.free()));
-    Map<String, InetSocketAddress> members = new TreeMap<>();
-    addresses.keySet().forEach(node -> members.put(node, TestPorts.free()));
-    members.keySet().forEach(node -> links.put(node, new TestLinks(node, members)));
+    addresses.keySet().forEach(node -> links.put(node, new TestLinks(node, addresses)));
     ALL.forEach(node -> open(node, ALL));
   }
 
@@ -151,10 +146,8 @@ class RaftLogTest {
         CLUSTER,
         node,
         in,
-        Objects.requireNonNull(addresses.get(node)),
         () -> addresses,
         _ -> true,
-        null,
         founders,
         election,
         (leader, entry) -> log(leader).append(entry) ? Receipt.TAKEN : Receipt.REFUSED,
@@ -202,9 +195,8 @@ class RaftLogTest {
   }
 
   private String describeNodes() {
-    return "Transport: %s, failures: %s%n%s"
+    return "Failures: %s%n%s"
         .formatted(
-            links("n1").older.isEmpty() ? "links" : "gRPC",
             failures,
             logs.entrySet().stream()
                 .map(log -> log.getKey() + ": " + describe(log.getValue()))
@@ -304,10 +296,6 @@ class RaftLogTest {
                 .allMatch(node -> division(log(node)).getRaftLog().getFlushIndex() >= 0));
   }
 
-  private void useGrpc(boolean isUsed) {
-    links.values().forEach(nodeLinks -> nodeLinks.older = isUsed ? Set.copyOf(ALL) : Set.of());
-  }
-
   /// Ratis calls `changeToFollowerAndPersistMetadata` when an election ends after the log was
   /// closed. A test cannot arrange that timing from outside, so it calls the method directly.
   @Test
@@ -378,10 +366,8 @@ class RaftLogTest {
     add("a");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void entries_survive_a_leader_change_and_reach_a_node_that_was_offline(boolean isOlder) {
-    useGrpc(isOlder);
+  @Test
+  void entries_survive_a_leader_change_and_reach_a_node_that_was_offline() {
     add("a");
     String first = leader();
     log(first).close();
@@ -531,10 +517,8 @@ class RaftLogTest {
     return Long.parseLong(row.group(1));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_node_that_lost_its_log_joins_again_from_a_checkpoint(boolean isOlder) {
-    useGrpc(isOlder);
+  @Test
+  void a_node_that_lost_its_log_joins_again_from_a_checkpoint() {
     add("a");
     add("b");
     String lost = leader().equals("n3") ? "n2" : "n3";
@@ -750,17 +734,5 @@ class RaftLogTest {
         node,
         new RaftLog(
             settings(node, folder.resolve(node + "-new"), List.of()), replica, failures::add));
-  }
-
-  @Test
-  void the_error_for_a_port_in_use_names_the_port() throws IOException {
-    try (var taken = new ServerSocket()) {
-      links("n4").older = Set.of("n1");
-      taken.bind(addresses.get("n4"));
-
-      assertThatThrownBy(() -> open("n4", List.of()))
-          .isInstanceOf(LogException.class)
-          .hasMessageContaining(":" + taken.getLocalPort() + " for the cluster log");
-    }
   }
 }

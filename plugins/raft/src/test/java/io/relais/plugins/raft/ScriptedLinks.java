@@ -10,7 +10,6 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,10 +112,5 @@ final class ScriptedLinks implements LogLinks {
     if (server != null) {
       this.server = server;
     }
-  }
-
-  @Override
-  public Set<String> older() {
-    return Set.of();
   }
 }

@@ -12,16 +12,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The connections over which a node replicates its Raft log in tests. They can pretend that some
-/// nodes run an older version, and they can drop responses.
+/// The connections over which a node replicates its Raft log in tests. They can drop responses.
 final class TestLinks implements LogLinks, Peers.Duties, AutoCloseable {
-  volatile Set<String> older = Set.of();
-
   /// Tests each response that this node receives. If the result is false, the response is lost and
   /// its connection fails.
   volatile Predicate<byte[]> passes = _ -> true;
@@ -69,11 +66,6 @@ final class TestLinks implements LogLinks, Peers.Duties, AutoCloseable {
   }
 
   @Override
-  public Set<String> older() {
-    return older;
-  }
-
-  @Override
   public Presence presence() {
     return new Presence(
         node,
@@ -88,9 +80,8 @@ final class TestLinks implements LogLinks, Peers.Duties, AutoCloseable {
         "raft",
         2,
         -1,
-        Peers.REQUESTS,
         null,
-        Health.UNKNOWN);
+        new Health(1, false, false, false, 0, List.of(), 0, -1, Long.MAX_VALUE));
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.relais.plugins.redis;
 
 import io.relais.connectors.Remote;
 import io.relais.connectors.directory.Directory;
-import io.relais.server.config.HashConfiguration;
+import io.relais.connectors.directory.HashConfiguration;
 import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;

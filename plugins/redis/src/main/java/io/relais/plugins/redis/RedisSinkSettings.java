@@ -1,7 +1,7 @@
 package io.relais.plugins.redis;
 
 import io.relais.connectors.Remote;
-import io.relais.server.config.NewKey;
+import io.relais.runtime.settings.NewKey;
 import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;

@@ -2,18 +2,17 @@ package io.relais.plugins.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.broker.BrokerSettings;
+import io.relais.broker.settings.BrokerSettings;
 import io.relais.connectors.Remote;
 import io.relais.connectors.message.SourceRecords;
+import io.relais.formats.PayloadText;
 import io.relais.spi.Source;
 import io.relais.spi.SourceRecord;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -161,10 +160,7 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
       if (name.equals(RedisSink.PAYLOAD)) {
         payload = value;
       } else {
-        textFields.put(
-            name,
-            Objects.requireNonNullElseGet(
-                SourceRecords.text(value), () -> Base64.getEncoder().encodeToString(value)));
+        textFields.put(name, PayloadText.of(value).value());
       }
     }
     byte[] whole = payload == null ? JsonMapper.shared().writeValueAsBytes(textFields) : payload;

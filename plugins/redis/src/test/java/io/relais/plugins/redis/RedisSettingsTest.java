@@ -1,14 +1,14 @@
 package io.relais.plugins.redis;
 
-import static io.relais.server.config.Configured.load;
-import static io.relais.server.config.Configured.sink;
-import static io.relais.server.config.Configured.source;
+import static io.relais.node.loader.Configured.load;
+import static io.relais.node.loader.Configured.sink;
+import static io.relais.node.loader.Configured.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.node.extension.Plugins;
-import io.relais.server.config.ConfigurationSchema;
-import io.relais.server.config.KnownKey;
+import io.relais.node.loader.ConfigurationSchema;
+import io.relais.node.loader.KnownKey;
 import io.relais.spi.SetBy;
 import io.relais.spi.Sink;
 import org.junit.jupiter.params.ParameterizedTest;

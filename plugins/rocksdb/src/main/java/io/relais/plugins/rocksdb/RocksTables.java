@@ -46,9 +46,7 @@ import org.rocksdb.WriteOptions;
 /// durable.
 ///
 /// Owner: the applier. [#reclaim] works on its own thread, and any thread may call [#checkpoint].
-/// Limits: native memory for the block cache and two memtables. A compaction temporarily needs disk
-/// space of up to [#COMPACTION_MEMTABLES] times the memtable size. [#usableBytes] does not count
-/// this space as usable.
+/// Limits: native memory for the block cache and two memtables, and [WorkingSpace] on the disk.
 public final class RocksTables implements Tables {
   private static final long WRITE_BUFFER_MAX = 64L << 20;
   private static final long WRITE_BUFFER_MIN = 2L << 20;
@@ -64,12 +62,13 @@ public final class RocksTables implements Tables {
   // filter from disk.
   private static final int CACHE_SHARD_BITS = 0;
 
-  // The size of RocksDB's base level (the first level after level 0), and the maximum size of a
-  // compaction, both as multiples of the memtable size. A compaction merges four level-0 files with
-  // the base level, which is as large as those four files. Meanwhile, one more file may be written
-  // to each of the two levels. Compactions of other levels have the same size limit.
+  // The size of RocksDB's base level (the first level after level 0), as a multiple of the memtable
+  // size.
   private static final int LEVEL_BASE_MEMTABLES = 4;
-  private static final int COMPACTION_MEMTABLES = 12;
+
+  // A disk holds at least this many memtables, so that a flush is small compared to the room beside
+  // a full queue.
+  private static final int DISK_MEMTABLES = 64;
 
   // With more level-0 files than this and no space to compact them, `reclaim` does nothing. Its
   // flush would add another level-0 file, and RocksDB stops writes if there are too many.
@@ -81,6 +80,7 @@ public final class RocksTables implements Tables {
   private final Path folder;
   private final long writeBufferBytes;
   private final SstFileManager files;
+  private final WorkingSpace workingSpace;
   private final LRUCache cache;
   private final BloomFilter bloom;
   private final Options options;
@@ -105,6 +105,12 @@ public final class RocksTables implements Tables {
     this.folder = folder;
     this.writeBufferBytes = writeBufferBytes;
     this.files = files;
+    this.workingSpace =
+        new WorkingSpace(
+            folder.toFile(),
+            writeBufferBytes,
+            folder.toFile()::getUsableSpace,
+            files::getTotalSize);
     this.cache = cache;
     this.bloom = bloom;
     this.options = options;
@@ -133,9 +139,9 @@ public final class RocksTables implements Tables {
     Options options =
         options(cache, bloom, writeBufferBytes)
             .setSstFileManager(files)
-            // Allow fallocate only if there is enough free space, because the WAL then preallocates
-            // as much disk space as a memtable takes.
-            .setAllowFAllocate(folder.toFile().getUsableSpace() > 4 * writeBufferBytes)
+            // Allow fallocate only if there is plenty of free space. Each new file then takes as
+            // much space as a memtable, which its size does not show.
+            .setAllowFAllocate(folder.toFile().getUsableSpace() > DISK_MEMTABLES * writeBufferBytes)
             .setCreateIfMissing(!readOnly);
     try {
       RocksDB db =
@@ -162,7 +168,8 @@ public final class RocksTables implements Tables {
           folder.toFile().getTotalSpace(); // works in a chroot too, where mounts are hidden
       // Rounded, because the JVM reports a little less than -Xmx.
       long heap = Long.highestOneBit(Runtime.getRuntime().maxMemory() / 8 * 9);
-      return Math.clamp(Math.min(total / 32, heap / 16), WRITE_BUFFER_MIN, WRITE_BUFFER_MAX);
+      return Math.clamp(
+          Math.min(total / DISK_MEMTABLES, heap / 16), WRITE_BUFFER_MIN, WRITE_BUFFER_MAX);
     } catch (IOException e) {
       throw new StoreException("Cannot use the folder " + folder + ": " + e.getMessage(), e);
     }
@@ -210,7 +217,7 @@ public final class RocksTables implements Tables {
         .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_BLOOM)
         .setTargetFileSizeBase(writeBufferBytes)
         .setMaxBytesForLevelBase(LEVEL_BASE_MEMTABLES * writeBufferBytes)
-        .setMaxCompactionBytes(COMPACTION_MEMTABLES * writeBufferBytes)
+        .setMaxCompactionBytes(WorkingSpace.COMPACTION_MEMTABLES * writeBufferBytes)
         .setCompressionPerLevel(List.of(none, none, lz4, lz4, lz4, lz4, lz4))
         .setLevelCompactionDynamicLevelBytes(true)
         .setMaxBackgroundJobs(2)
@@ -287,11 +294,26 @@ public final class RocksTables implements Tables {
     // The limit must stay above the current size of the files, because otherwise the next flush and
     // all later writes would fail.
     files.setMaxAllowedSpaceUsage(stored + Math.max(free / 2 + 1, free - 2 * writeBufferBytes));
-    return free - toFlush - compactionBytes(stored);
+    long live = number("rocksdb.live-sst-files-size") + number("rocksdb.live-blob-file-size");
+    return workingSpace.usableBytes(live, toFlush);
   }
 
-  private long compactionBytes(long stored) {
-    return Math.min(stored, COMPACTION_MEMTABLES * writeBufferBytes);
+  @Override
+  public void limitLog(long bytesMax) {
+    long bytes = number("rocksdb.cur-size-active-mem-table");
+    boolean isDue =
+        bytesMax < writeBufferBytes
+            && bytes > Math.max(bytesMax, writeBufferBytes / 8)
+            && bytes < folder.toFile().getUsableSpace() / 2
+            && number("rocksdb.num-immutable-mem-table") == 0
+            && number("rocksdb.num-files-at-level0") <= LEVEL0_FILES_MAX;
+    if (isDue) {
+      try (var flush = new FlushOptions()) {
+        db.flush(flush.setWaitForFlush(false).setAllowWriteStall(true));
+      } catch (RocksDBException e) {
+        throw failure("write", e);
+      }
+    }
   }
 
   private long number(String property) {
@@ -315,7 +337,8 @@ public final class RocksTables implements Tables {
   public void reclaim() {
     boolean isStuck =
         number("rocksdb.num-files-at-level0") > LEVEL0_FILES_MAX
-            && folder.toFile().getUsableSpace() < compactionBytes(files.getTotalSize());
+            && folder.toFile().getUsableSpace()
+                < workingSpace.compactionBytes(files.getTotalSize());
     boolean canFlush =
         number("rocksdb.cur-size-all-mem-tables") < folder.toFile().getUsableSpace() / 2;
     if (isStuck || !canFlush || !reclaiming.compareAndSet(false, true)) {

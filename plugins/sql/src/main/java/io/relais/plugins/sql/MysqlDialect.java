@@ -32,7 +32,7 @@ final class MysqlDialect implements SqlSink.Dialect {
     properties.setProperty("connectTimeout", millis);
     properties.setProperty("socketTimeout", millis);
     return MysqlDriver.connect(
-        destination.host() + ":" + destination.port(),
+        destination.hostAndPort(MysqlSinkSettings.PORT),
         properties,
         destination.verified(),
         destination.ca());

@@ -1,14 +1,10 @@
 package io.relais.plugins.sql;
 
-import io.relais.broker.access.Loopback;
-import io.relais.server.config.NewKey;
+import io.relais.runtime.settings.NewKey;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
-import io.relais.spi.Sink;
 import io.relais.spi.Violations;
 import io.relais.spi.toolkit.ConnectionKeys;
-import io.relais.spi.toolkit.Secret;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +27,13 @@ public record MysqlSinkSettings(
                     + " can then read the data.",
             defaultValue = "false")
         boolean insecure)
-    implements Sink.Settings {
-  private static final int PORT = 3306;
+    implements SqlSinkSettings {
+  static final int PORT = 3306;
 
   public MysqlSinkSettings {
     var violations = new Violations();
     violations.parses(
-        "url", () -> SinkUrls.check(url, "mysql|mariadb", "mysql://example.com:3306"));
+        "url", () -> SqlSinkSettings.checkUrl(url, "mysql|mariadb", "mysql://example.com:3306"));
     violations.text("database", database);
     violations.text("password", password);
     new ConnectionKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
@@ -45,42 +41,14 @@ public record MysqlSinkSettings(
     violations.throwIfAny();
   }
 
-  String host() {
-    return SinkUrls.host(url);
-  }
-
-  int port() {
-    return SinkUrls.port(url, PORT);
-  }
-
-  Secret secret() {
-    return new Secret(password, passwordFile);
-  }
-
-  /// Whether the server must use TLS and have a certificate for the host.
-  boolean verified() {
-    return ca != null || !(insecure || Loopback.isHost(host()));
-  }
-
   @Override
   public String address() {
-    return "mysql://" + host() + ":" + port() + "/" + database;
+    return "mysql://" + hostAndPort(PORT) + "/" + database;
   }
 
   @Override
-  public Sink open() {
-    return newSink();
-  }
-
-  @Override
-  public String test() throws IOException, InterruptedException {
-    try (var sink = newSink()) {
-      return sink.check();
-    }
-  }
-
-  private SqlSink newSink() {
-    return new SqlSink("MySQL", address(), timeout(), new MysqlDialect(this));
+  public SqlSink open() {
+    return new SqlSink("MySQL", address(), timeout, new MysqlDialect(this));
   }
 
   @Override

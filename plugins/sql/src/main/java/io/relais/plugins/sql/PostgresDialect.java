@@ -1,9 +1,6 @@
 package io.relais.plugins.sql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -14,11 +11,8 @@ import java.util.Properties;
 /// Writes time series points to PostgreSQL. Each part of a batch is one transaction.
 final class PostgresDialect implements SqlSink.Dialect {
   private final PostgresSinkSettings destination;
-  private final boolean isVerified;
 
-  /// @param isVerified whether the server must use TLS and have a certificate for the host
-  PostgresDialect(PostgresSinkSettings destination, boolean isVerified) {
-    this.isVerified = isVerified;
+  PostgresDialect(PostgresSinkSettings destination) {
     this.destination = destination;
   }
 
@@ -63,31 +57,15 @@ final class PostgresDialect implements SqlSink.Dialect {
   public Connection connect() throws SQLException, IOException {
     var properties = new Properties();
     properties.setProperty("user", destination.username());
-    // These are set even if empty, so the driver takes no credentials from the home directory.
+    // This is set even if empty, so the driver takes no password from the home directory.
     properties.setProperty("password", destination.secret().read());
-    properties.setProperty("sslcert", "");
-    properties.setProperty("sslkey", "");
-    properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("sslmode", isVerified ? "verify-full" : "prefer");
-    if (destination.ca() != null) {
-      properties.setProperty("sslrootcert", destination.ca().toString());
-    } else if (isVerified) {
-      properties.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
-    }
-    properties.setProperty("ApplicationName", "Relais");
     properties.setProperty("socketTimeout", String.valueOf(destination.timeout().toSeconds() + 5));
     properties.setProperty("maxResultBuffer", "1M");
-    // Disable server-side prepared statements, because the table's columns change and connection
-    // poolers do not support such statements.
-    properties.setProperty("prepareThreshold", "0");
-    // the error detail would contain whole rows
-    properties.setProperty("logServerErrorDetail", "false");
-    String url =
-        "jdbc:postgresql://%s:%s/%s"
-            .formatted(
-                destination.host(),
-                destination.port(),
-                URLEncoder.encode(destination.database(), UTF_8));
-    return PostgresDriver.connect(url, properties);
+    return PostgresDriver.connect(
+        destination.hostAndPort(PostgresSinkSettings.PORT),
+        destination.database(),
+        properties,
+        destination.verified(),
+        destination.ca());
   }
 }

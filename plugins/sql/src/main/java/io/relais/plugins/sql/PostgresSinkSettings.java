@@ -1,13 +1,9 @@
 package io.relais.plugins.sql;
 
-import io.relais.broker.access.Loopback;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
-import io.relais.spi.Sink;
 import io.relais.spi.Violations;
 import io.relais.spi.toolkit.ConnectionKeys;
-import io.relais.spi.toolkit.Secret;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +28,14 @@ public record PostgresSinkSettings(
                     + " can then read the data.",
             defaultValue = "false")
         boolean insecure)
-    implements Sink.Settings {
-  private static final int PORT = 5432;
+    implements SqlSinkSettings {
+  static final int PORT = 5432;
 
   public PostgresSinkSettings {
     var violations = new Violations();
     violations.parses(
-        "url", () -> SinkUrls.check(url, "postgres(ql)?", "postgresql://example.com:5432"));
+        "url",
+        () -> SqlSinkSettings.checkUrl(url, "postgres(ql)?", "postgresql://example.com:5432"));
     violations.text("database", database);
     violations.text("schema", schema);
     violations.text("password", password);
@@ -47,38 +44,14 @@ public record PostgresSinkSettings(
     violations.throwIfAny();
   }
 
-  String host() {
-    return SinkUrls.host(url);
-  }
-
-  int port() {
-    return SinkUrls.port(url, PORT);
-  }
-
-  Secret secret() {
-    return new Secret(password, passwordFile);
-  }
-
-  /// Whether the server must use TLS and have a certificate for the host.
-  public boolean verified() {
-    return ca != null || !(insecure || Loopback.isHost(host()));
-  }
-
   @Override
   public String address() {
-    return "postgresql://" + host() + ":" + port() + "/" + database;
+    return "postgresql://" + hostAndPort(PORT) + "/" + database;
   }
 
   @Override
-  public Sink open() {
-    return new PostgresSink(this, verified());
-  }
-
-  @Override
-  public String test() throws IOException, InterruptedException {
-    try (var sink = new PostgresSink(this, verified())) {
-      return sink.check();
-    }
+  public SqlSink open() {
+    return new SqlSink("PostgreSQL", address(), timeout, new PostgresDialect(this));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.relais.plugins.sql;
 
 import io.relais.connectors.directory.Directory;
-import io.relais.server.config.HashConfiguration;
+import io.relais.connectors.directory.HashConfiguration;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import io.relais.spi.toolkit.ConnectionKeys;

@@ -2,9 +2,9 @@ package io.relais.plugins.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.formats.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /// Turns the names of measurements, tags and fields into SQL identifiers.
@@ -25,20 +25,12 @@ final class SqlNames {
 
   static String hashed(String identifier, String name) {
     byte[] bytes = identifier.getBytes(UTF_8);
-    String suffix = "_" + HexFormat.of().toHexDigits((int) hash(sha256(), name));
+    String suffix = "_" + HexFormat.of().toHexDigits((int) hash(Sha256.newDigest(), name));
     int end = Math.min(bytes.length, NAME_BYTES_MAX - suffix.length());
     while (end < bytes.length && (bytes[end] & 0xC0) == 0x80) { // inside a multi-byte character
       end--;
     }
     return new String(bytes, 0, end, UTF_8) + suffix;
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JDK has SHA-256", e);
-    }
   }
 
   static long hash(MessageDigest digest, String text) {

@@ -1,14 +1,11 @@
 package io.relais.plugins.sql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.connectors.Remote;
 import io.relais.connectors.ServerUrl;
 import io.relais.spi.toolkit.ConnectionKeys;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -49,28 +46,11 @@ record SqlServer(Remote remote, boolean isVerified) {
 
   private Connection postgresql(ServerUrl.Address address, Properties properties)
       throws SQLException {
-    // These are set to empty values so that the driver takes no credentials from the home
-    // directory.
-    properties.setProperty("sslcert", "");
-    properties.setProperty("sslkey", "");
-    properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("sslmode", isVerified ? "verify-full" : "prefer");
-    Path ca = remote.tls().ca();
-    if (ca != null) {
-      properties.setProperty("sslrootcert", ca.toString());
-    } else if (isVerified) {
-      properties.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
-    }
-    properties.setProperty("ApplicationName", "Relais");
     properties.setProperty("connectTimeout", String.valueOf(timeoutSeconds()));
     properties.setProperty("socketTimeout", String.valueOf(timeoutSeconds() + 1));
     properties.setProperty("maxResultBuffer", RESPONSE_BYTES_MAX);
-    // Disable server-side prepared statements, for the sake of connection poolers. Parameters are
-    // still sent separately from the SQL text.
-    properties.setProperty("prepareThreshold", "0");
-    properties.setProperty("logServerErrorDetail", "false"); // the error detail could contain a row
-    String database = URLEncoder.encode(remote.url().path(), UTF_8);
-    return PostgresDriver.connect("jdbc:postgresql://" + address + "/" + database, properties);
+    return PostgresDriver.connect(
+        address.toString(), remote.url().path(), properties, isVerified, remote.tls().ca());
   }
 
   private Connection mysql(ServerUrl.Address address, Properties properties) throws SQLException {

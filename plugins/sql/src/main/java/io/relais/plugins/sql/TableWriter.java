@@ -6,6 +6,7 @@ import static io.relais.plugins.sql.SqlTable.RENAMABLE_COMMENT;
 import static io.relais.plugins.sql.SqlTable.TIME;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.formats.Sha256;
 import io.relais.plugins.sql.SqlTable.Addition;
 import io.relais.plugins.sql.SqlTable.Integers;
 import io.relais.plugins.sql.SqlTable.Kind;
@@ -45,7 +46,7 @@ final class TableWriter {
   // the fields that have numeric values in the points being inserted
   private final Set<String> numbers = new HashSet<>();
   private final Set<String> renamable = new HashSet<>();
-  private final MessageDigest digest = SqlNames.sha256();
+  private final MessageDigest digest = Sha256.newDigest();
   private int width; // the number of columns, excluding system columns
   private String unplaced = ""; // the last column refused because the table is full
 

@@ -1,6 +1,6 @@
 package io.relais.lab.simulation;
 
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;

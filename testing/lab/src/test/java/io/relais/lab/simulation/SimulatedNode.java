@@ -2,11 +2,11 @@ package io.relais.lab.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.cluster.Lane;
 import io.relais.cluster.SimulatedDisk;
 import io.relais.cluster.SteppedStore;
 import io.relais.cluster.Store;
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.ordering.Lane;
 import io.relais.cluster.peer.PeerChecks;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Roster;

@@ -113,7 +113,6 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
         reported.logType(),
         reported.newestFormat(),
         reported.applied(),
-        reported.requests(),
         reported.limits(),
         reported.health());
   }

@@ -2,7 +2,7 @@ package io.relais.lab.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.cluster.peer.Roster;
 import io.relais.lab.Event.Kind;
 import io.relais.lab.Topics;

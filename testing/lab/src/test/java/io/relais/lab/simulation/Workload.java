@@ -1,6 +1,6 @@
 package io.relais.lab.simulation;
 
-import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Lane;
 import io.relais.lab.Event.Kind;
 import io.relais.lab.Topics;
 import io.relais.protocol.SubscriptionFilter;

@@ -64,7 +64,7 @@ class ApplyPreviewTest {
           api.post(CONFIGURATION + "/revisions/0/revert?dryRun=true", "")
         }) {
       assertThat(preview.is(200).get("warnings").toString())
-          .contains("the stream acme", "deletes", "the tenant acme", "mount-point: acme/");
+          .contains("the stream acme", "pauses", "the tenant acme", "mount-point: acme/");
     }
   }
 
@@ -91,7 +91,7 @@ class ApplyPreviewTest {
 
     assertThat(preview.is(200).get("warnings").toString())
         .contains(
-            "the data rule old deletes its backlog",
+            "the data rule old pauses its backlog",
             "the data rule short deletes its points older than 1h",
             "the destination history from the data rule mute",
             "the bridge up",

@@ -50,6 +50,7 @@ class EntrancesTest {
 
   private final Api api = Api.ready(relais);
   private Api.@Nullable Answer answer; // to the last request that published a message
+  private Packet.@Nullable Connack connack; // to the last client with a will
 
   enum Entrance {
     PUBLISH,
@@ -104,8 +105,12 @@ class EntrancesTest {
 
     send(entrance, "second", "x", true);
 
-    if (entrance == Entrance.REST || entrance == Entrance.DEVICE_COMMAND) {
+    if (List.of(Entrance.REST, Entrance.DELAYED_REST, Entrance.DEVICE_COMMAND).contains(entrance)) {
       assertThat(requireNonNull(answer).is(503).body()).contains("retained messages");
+    } else if (List.of(Entrance.WILL, Entrance.DELAYED_WILL).contains(entrance)) {
+      assertThat(requireNonNull(connack).properties().string(Property.REASON_STRING))
+          .contains("limits.retained-messages");
+      assertThat(connack.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
     } else {
       await()
           .pollInterval(Duration.ofMillis(20))
@@ -127,7 +132,8 @@ class EntrancesTest {
       case DELAYED_WILL -> leaveWill(delayed, payload, retain);
       case REWRITTEN_WILL -> leaveWill(old, payload, retain);
       case REST -> answer = post(Map.of("topic", topic, "payload", payload, "retain", retain));
-      case DELAYED_REST -> post(Map.of("topic", delayed, "payload", payload, "retain", retain));
+      case DELAYED_REST ->
+          answer = post(Map.of("topic", delayed, "payload", payload, "retain", retain));
       case DATA_RULE -> republish(topic, payload, retain);
       case DEVICE_COMMAND -> press(topic, payload, retain);
     }
@@ -141,7 +147,8 @@ class EntrancesTest {
 
   private void leaveWill(String topic, String payload, boolean retain) {
     MqttSocket client = relais.clients().open(MQTT_5);
-    client.sendConnect("", options -> options.will(topic, payload, 1, retain)).expectPacket();
+    client.sendConnect("", options -> options.will(topic, payload, 1, retain));
+    connack = client.expect(Packet.Connack.class);
     client.cut();
   }
 

@@ -9,9 +9,9 @@ import io.relais.broker.access.GeneratedPassword;
 import io.relais.broker.access.Grant;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Reply;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.protocol.Packet;
-import io.relais.server.Relais;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.ServerNode;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Link;
 import io.relais.testkit.MqttSocket;
@@ -36,7 +36,7 @@ final class HostingNode implements AutoCloseable {
 
   private final Path folder;
   private final List<String> options = new ArrayList<>();
-  private Relais relais;
+  private ServerNode relais;
   private Api api;
   private boolean isRunning;
 
@@ -59,9 +59,9 @@ final class HostingNode implements AutoCloseable {
         new ConfigurationLoader.Sources(
             folder.resolve("relais.yaml"), environment, List.of(), options);
     relais =
-        Relais.start(
+        ServerNode.start(
             ConfigurationLoader.load(sources),
-            new Relais.Extensions(List.of(new Tokens()), Policy.OPEN),
+            new ServerNode.Extensions(List.of(new Tokens()), Policy.OPEN),
             "test",
             failure -> {
               throw new AssertionError(failure);

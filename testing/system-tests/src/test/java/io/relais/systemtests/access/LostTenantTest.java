@@ -6,8 +6,8 @@ import static io.relais.systemtests.access.HostingNode.LISTENER;
 import static io.relais.systemtests.access.HostingNode.user;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.node.loader.InvalidConfiguration;
 import io.relais.protocol.ReasonCode;
-import io.relais.server.config.InvalidConfiguration;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Link;

@@ -5,7 +5,7 @@ import static io.relais.systemtests.access.HostingNode.LISTENER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.server.config.InvalidConfiguration;
+import io.relais.node.loader.InvalidConfiguration;
 import io.relais.systemtests.api.Api;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -189,6 +189,52 @@ class OwnedSessionsTest {
     device.expectRefused(SESSION_TAKEN_OVER);
   }
 
+  @EachVersion
+  void a_persistent_login_does_not_displace_a_nameless_client(ProtocolVersion version) {
+    List<UnaryOperator<Connecting>> devices =
+        List.of(
+            CLEAN,
+            OwnedSessionsTest::resume,
+            c -> c.username("token"),
+            c -> resume(c).username("token"));
+    for (UnaryOperator<Connecting> options : devices) {
+      String clientId = clients.id();
+      MqttSocket device = connect(clientId, options);
+
+      MqttSocket other =
+          clients.open(version).sendConnect(clientId, as("bob", OwnedSessionsTest::resume));
+
+      assertThat(other.expectRefused(NOT_AUTHORIZED)).isEqualTo(NOT_AUTHORIZED);
+      device.publish(topic, "alive", 1);
+      connect(clientId, options);
+      device.expectRefused(SESSION_TAKEN_OVER);
+    }
+  }
+
+  @Test
+  void a_client_id_that_is_bound_to_a_user_displaces_an_anonymous_client() throws Exception {
+    MqttSocket first = connect("hal:1", OwnedSessionsTest::resume);
+    MqttSocket second = connect("ivy-1", OwnedSessionsTest::resume);
+    String prefix = token("{\"sub\":\"ivy\",\"exp\":4000000000,\"ids\":\"%u*\"}");
+    String rules = "/api/v1/authorization/rules";
+
+    connect("ivy-1", c -> resume(c).username("x").password(prefix));
+    second.expectRefused(SESSION_TAKEN_OVER);
+    try {
+      api.put(
+              rules,
+              json(
+                  "[{'effect':'allow','action':'connect','clientId':'%u*'},{'effect':'allow','action':'connect'}]"))
+          .is(204);
+
+      connect("hal:1", as("hal", OwnedSessionsTest::resume));
+
+      first.expectRefused(SESSION_TAKEN_OVER);
+    } finally {
+      api.put(rules, "[]").is(204);
+    }
+  }
+
   @Test
   void a_client_that_has_just_left_does_not_hold_its_client_id() {
     for (int round = 0; round < 30; round++) {

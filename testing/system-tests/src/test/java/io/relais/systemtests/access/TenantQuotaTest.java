@@ -27,7 +27,8 @@ class TenantQuotaTest {
 
   @AutoClose
   private final EmbeddedRelais relais =
-      EmbeddedRelais.startInTenant("tenants.acme.stored-bytes=" + QUOTA_BYTES);
+      EmbeddedRelais.startInTenant(
+          "tenants.acme.stored-bytes=" + QUOTA_BYTES, "limits.tenant-eviction=true");
 
   enum Entrance {
     RETAINED,

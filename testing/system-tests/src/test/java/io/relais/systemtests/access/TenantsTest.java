@@ -141,6 +141,7 @@ class TenantsTest {
 
   @Test
   void a_forgotten_session_loses_its_oldest_messages_and_does_not_stop_its_tenant() {
+    Api api = change("'limits.tenant-eviction': true");
     accepted(connect(MQTT_5, "alice", "forgotten", Connecting::persistent))
         .subscribe("#", 1)
         .disconnect();
@@ -159,22 +160,22 @@ class TenantsTest {
       assertThat(MqttSocket.text(back.receive())).isEqualTo(Long.toString(i));
     }
     assertThat(device.subscribe("kept", 1).receive().retain()).isTrue();
-    try (Api api = Api.ready(relais)) {
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(api.get("/api/v1/alarms").body())
-                      .contains("tenants.acme.stored-bytes", "offline sessions")
-                      .doesNotContain("limits.store-bytes"));
-    }
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(api.get("/api/v1/alarms").body())
+                    .contains("tenants.acme.stored-bytes", "offline sessions")
+                    .doesNotContain("limits.store-bytes"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"'limits.queue-full': 'reject'", "'limits.tenant-eviction': false"})
-  void without_eviction_a_full_tenant_keeps_its_messages_and_refuses_new_ones(String change) {
-    try (Api api = Api.ready(relais)) {
-      api.send("PATCH", "/api/v1/configuration", Api.json("{'changes': {" + change + "}}")).is(200);
-    }
+  @ValueSource(
+      strings = {
+        "'limits.queue-full': 'reject', 'limits.tenant-eviction': true",
+        "'limits.queue-full': 'drop-oldest'"
+      })
+  void without_eviction_a_full_tenant_keeps_its_messages_and_refuses_new_ones(String changes) {
+    change(changes).close();
     accepted(connect(MQTT_5, "alice", "forgotten", Connecting::persistent))
         .subscribe("#", 1)
         .disconnect();
@@ -186,6 +187,12 @@ class TenantsTest {
         .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
     assertThat(tenant().count(Tenant.Count.EVICTED_MESSAGES)).isZero();
     assertThat(relais.count(Counter.DROPPED_STORE_FULL)).isZero();
+  }
+
+  private Api change(String changes) {
+    Api api = Api.ready(relais);
+    api.send("PATCH", "/api/v1/configuration", Api.json("{'changes': {" + changes + "}}")).is(200);
+    return api;
   }
 
   private Tenant tenant() {

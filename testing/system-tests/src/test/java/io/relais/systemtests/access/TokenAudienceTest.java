@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.control.Revisions;
 import io.relais.node.FileCheck;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.storage.Command;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
@@ -64,6 +64,7 @@ class TokenAudienceTest {
         new ConfigurationLoader.Sources(
             folder.resolve("relais.yaml"), Map.of(), List.of(), List.of());
 
+    assertThat(ConfigurationLoader.load(file).warnings()).as("logged before the start").isEmpty();
     assertThatThrownBy(() -> FileCheck.of(ConfigurationLoader.load(file)))
         .hasMessageContainingAll("relais.yaml:2", MISSING);
     assertRefused(node.api().post(CONFIGURATION + "/reload", ""));

@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.node.builtin.Isolation;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader.Sources;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
 import io.relais.runtime.FakeHttpServer;
 import io.relais.runtime.FakeHttpServer.Response;
-import io.relais.server.Relais;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.ConfigurationLoader.Sources;
+import io.relais.server.ServerNode;
 import io.relais.testkit.BrokerUnderTest;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
@@ -43,7 +43,7 @@ class ConfigurationApiTest {
   @TempDir private Path folder;
 
   private final List<AutoCloseable> open = new ArrayList<>();
-  private @Nullable Relais node;
+  private @Nullable ServerNode node;
 
   @AfterEach
   void close() throws Exception {
@@ -65,18 +65,18 @@ class ConfigurationApiTest {
   }
 
   /// Starts a node with `store: disk`, using `yaml` as its configuration file.
-  private Relais start(String yaml) throws IOException {
+  private ServerNode start(String yaml) throws IOException {
     return start(yaml, false);
   }
 
   /// Starts an embedded node with an empty configuration file, because the API can replace the
   /// listeners only if the file does not set them. An embedded node listens on a free port by
   /// default, not on 1883, which another broker on this machine may be using.
-  private Relais startWithDefaultListeners() throws IOException {
+  private ServerNode startWithDefaultListeners() throws IOException {
     return start("", true);
   }
 
-  private Relais start(String yaml, boolean isEmbedded) throws IOException {
+  private ServerNode start(String yaml, boolean isEmbedded) throws IOException {
     Files.writeString(file(), yaml);
     var sources =
         new Sources(
@@ -87,10 +87,10 @@ class ConfigurationApiTest {
             false,
             null,
             isEmbedded);
-    Relais started =
-        Relais.start(
+    ServerNode started =
+        ServerNode.start(
             ConfigurationLoader.load(sources),
-            Relais.Extensions.NONE,
+            ServerNode.Extensions.NONE,
             "test",
             cause -> {
               throw new AssertionError(cause);
@@ -99,7 +99,7 @@ class ConfigurationApiTest {
     return started;
   }
 
-  private Api api(Relais relais) {
+  private Api api(ServerNode relais) {
     Api anonymous = new Api(relais.api());
     String token =
         anonymous.post("/api/v1/session", Api.signIn("admin", Api.PASSWORD)).is(200).text("token");
@@ -125,7 +125,7 @@ class ConfigurationApiTest {
     return clients;
   }
 
-  private static int port(Relais relais, int listener) {
+  private static int port(ServerNode relais, int listener) {
     return ((InetSocketAddress) relais.serving().get(listener).address()).getPort();
   }
 
@@ -211,7 +211,7 @@ class ConfigurationApiTest {
 
   @Test
   void limits_change_at_runtime_and_connected_clients_keep_their_old_limits() throws IOException {
-    Relais relais = start(ONE_LISTENER);
+    ServerNode relais = start(ONE_LISTENER);
     Api api = api(relais);
     Clients clients = clients(port(relais, 0));
     MqttSocket before = clients.open(MQTT_5);
@@ -252,7 +252,7 @@ class ConfigurationApiTest {
 
   @Test
   void adding_changing_or_removing_a_listener_does_not_affect_other_listeners() throws IOException {
-    Relais relais = startWithDefaultListeners();
+    ServerNode relais = startWithDefaultListeners();
     Api api = api(relais);
     int stablePort = freePort();
     int changes = freePort();
@@ -284,7 +284,7 @@ class ConfigurationApiTest {
 
   @Test
   void a_listener_that_cannot_open_changes_nothing() throws IOException {
-    Relais relais = startWithDefaultListeners();
+    ServerNode relais = startWithDefaultListeners();
     Api api = api(relais);
     int port = freePort();
     patch(api, "{'listeners': [{'bind': '127.0.0.1:%d'}]}".formatted(port)).is(200);
@@ -323,7 +323,7 @@ class ConfigurationApiTest {
     patch(api, "{'limits.queue-messages': 8}").is(200);
     stop();
 
-    Relais again = start(ONE_LISTENER + "limits: {queue-messages: 9}\n");
+    ServerNode again = start(ONE_LISTENER + "limits: {queue-messages: 9}\n");
     Api restartedApi = api(again);
 
     assertThat(value(restartedApi, "limits.queue-messages")).isEqualTo("9");
@@ -368,7 +368,7 @@ class ConfigurationApiTest {
 
   @Test
   void a_reload_applies_authentication_sources_and_access_rules() throws IOException {
-    Relais relais = start(ONE_LISTENER);
+    ServerNode relais = start(ONE_LISTENER);
     Api api = api(relais);
     Clients clients = clients(port(relais, 0));
     MqttSocket client = clients.open(MQTT_5);
@@ -435,7 +435,7 @@ class ConfigurationApiTest {
         authorization:
           rules: [{effect: deny, filter: secret, listener: devices}, {effect: allow, filter: '#'}]
         """;
-    Relais copy = start(yaml.formatted("devices"));
+    ServerNode copy = start(yaml.formatted("devices"));
     Files.writeString(file(), yaml.formatted("renamed"));
 
     api(copy).post(PATH + "/reload", "").is(200);
@@ -518,7 +518,7 @@ class ConfigurationApiTest {
               rules: {a: {filter: a, to: [db]}}
             """
                 .formatted(service.port());
-    Relais relais = start(yaml);
+    ServerNode relais = start(yaml);
     MqttSocket client = clients(port(relais, 0)).connected(MQTT_5);
     client.publish("a", "1", 1);
     Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> tokens.contains("Bearer first"));

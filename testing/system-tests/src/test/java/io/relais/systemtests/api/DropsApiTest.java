@@ -23,7 +23,8 @@ import tools.jackson.databind.JsonNode;
 /// Tests how the API shows dropped messages.
 class DropsApiTest {
   @RegisterExtension
-  private final EmbeddedRelais relais = EmbeddedRelais.start("limits.queue-messages=2");
+  private final EmbeddedRelais relais =
+      EmbeddedRelais.start("limits.queue-messages=2", "limits.queue-full=drop-oldest");
 
   private final Clients clients = relais.clients();
   private final Api api = Api.ready(relais);

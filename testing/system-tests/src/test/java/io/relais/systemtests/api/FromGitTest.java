@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.Passwords;
 import io.relais.node.declared.Declarable;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
-import io.relais.server.Relais;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.ServerNode;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.cluster.LoopbackCluster;
 import io.relais.testkit.Commands;
@@ -162,8 +162,8 @@ class FromGitTest {
             List.of("127.0.0.1:0"),
             List.of("store=memory", "admin.password=" + Api.PASSWORD, "admin.bind=127.0.0.1:0"));
     try (var node =
-            Relais.start(
-                ConfigurationLoader.load(sources), Relais.Extensions.NONE, "test", _ -> {});
+            ServerNode.start(
+                ConfigurationLoader.load(sources), ServerNode.Extensions.NONE, "test", _ -> {});
         Api api = Api.ready(node.api())) {
       Files.writeString(file, "authorization: { rules: [{ effect: perhaps, filter: a }] }");
       node.reload();

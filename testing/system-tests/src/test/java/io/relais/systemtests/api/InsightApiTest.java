@@ -139,7 +139,10 @@ class InsightApiTest {
 
   @Test
   void messages_dropped_from_a_full_queue_do_not_count_as_queued() {
-    restart("metrics.slow-subscribers.threshold=30ms", "limits.queue-messages=20");
+    restart(
+        "metrics.slow-subscribers.threshold=30ms",
+        "limits.queue-messages=20",
+        "limits.queue-full=drop-oldest");
     MqttSocket slow = clients.open(MQTT_5);
     slow.connect("slow", options -> options.persistent().property(Property.RECEIVE_MAXIMUM, 5));
     slow.subscribe("plant/#", 1);

@@ -35,7 +35,7 @@ class MetricsPageTest {
       # Metrics
 
       This page lists all metrics that `GET /metrics` returns. See [monitoring.md](monitoring.md#prometheus) for how to scrape them, \
-      and [guarantees.md](guarantees.md#when-a-message-is-dropped) for the reasons why messages are dropped.
+      and [dropped-messages.md](dropped-messages.md) for the reasons why messages are dropped.
 
       Each node reports its own metrics. Most counters reset to 0 when the node restarts, but data rule and sink counters keep their values. The `relais_cluster_*` metrics exist only in a cluster. \
       Each bridge, data rule, sink, source, webhook, plugin, tenant and queue has its own series.

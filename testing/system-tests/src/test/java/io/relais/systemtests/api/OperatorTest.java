@@ -95,6 +95,7 @@ class OperatorTest {
     try (EmbeddedRelais relais =
             EmbeddedRelais.start(
                 "limits.queue-messages=1",
+                "limits.queue-full=drop-oldest",
                 "alarms.dropped-messages=1",
                 "alarms.refused-connects=1",
                 "mqtt.sys-interval=1s",

@@ -359,6 +359,13 @@ class RelaisCtlTest {
         .containsPattern("\\d:\\d\\d[\\d.]*Z");
     assertThat(ctl(key, "sources").assertSuccess().out())
         .contains("jobs", "redis://127.0.0.1:2", "received", "last error at", "refused");
+
+    api.post("/api/v1/publish", Api.json("{'topic': 'a/b', 'payload': 'x', 'qos': 1}")).is(200);
+    api.send("PATCH", "/api/v1/configuration", Api.json("{'changes': {'bridges.garage': null}}"))
+        .is(200);
+    assertThat(ctl(key, "backlogs").assertSuccess().out()).containsPattern("bridge +garage");
+    assertThat(ctl(key, "backlogs", "delete", "bridge", "garage").assertSuccess().out())
+        .contains("discarded 1 messages");
   }
 
   @Test

@@ -120,6 +120,7 @@ class RightsTest {
       POST bans | operator | bans:write
       DELETE bans/{id} | operator | bans:write
       GET queues | viewer | queues:read
+      GET queues/longest | viewer | queues:read
       GET tenants | viewer | tenants:read
       GET tenants/former-members | operator | tenants:read
       POST tenants/{name}/release | administrator | no scopes
@@ -129,6 +130,8 @@ class RightsTest {
       DELETE authorization/cache | operator | authorization:write
       DELETE queues/{name} | operator | queues:write
       GET streams | viewer | streams:read
+      GET backlogs | viewer | backlogs:read
+      DELETE backlogs/{kind}/{name} | administrator | backlogs:write
       GET drops | viewer | drops:read
       GET drops/reasons | viewer | drops:read
       GET rewrite | operator | rewrite:read

@@ -21,7 +21,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -124,25 +123,15 @@ class SecretsTest {
         Duration.ofMinutes(2));
   }
 
-  /// Returns what the manager reads from the JSON of `store restore`. The manager must read the
-  /// same from the sentences, because they are all that older versions have.
+  /// Returns what the manager reads from the JSON of `store restore`.
   private StagedBackup staged(WarmProgram program, Path backup, String... more) throws IOException {
-    List<StagedBackup> both = new ArrayList<>();
-    for (Stream<String> format : List.of(Stream.<String>of(), Stream.of("--json"))) {
-      WarmProgram.Ended ended =
-          restore(
-              program,
-              backup,
-              "staged-" + UUID.randomUUID(),
-              Stream.concat(format, Stream.of(more)).toArray(String[]::new));
-      both.add(
-          StagedBackup.parse((ended.code() == 0 ? "succeeded\n" : "failed\n") + ended.output()));
-    }
-    assertThat(both.getFirst())
-        .usingRecursiveComparison()
-        .ignoringFields("failure")
-        .isEqualTo(both.getLast());
-    return both.getLast();
+    WarmProgram.Ended ended =
+        restore(
+            program,
+            backup,
+            "staged-" + UUID.randomUUID(),
+            Stream.concat(Stream.of("--json"), Stream.of(more)).toArray(String[]::new));
+    return StagedBackup.parse((ended.code() == 0 ? "succeeded\n" : "failed\n") + ended.output());
   }
 
   @Test

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.broker.Tap;
+import io.relais.broker.routing.Tap;
 import io.relais.features.webhooks.Webhook;
 import io.relais.features.webhooks.WebhookScope;
 import io.relais.features.webhooks.WebhookSettings;
 import io.relais.formats.tls.ClientTls;
+import io.relais.node.config.WebhookEvent;
 import io.relais.runtime.Clock;
 import io.relais.runtime.FakeHttpServer;
 import io.relais.runtime.FakeHttpServer.Response;
-import io.relais.server.config.WebhookEvent;
 import io.relais.storage.Message;
 import io.relais.systemtests.clients.Certificates;
 import java.io.IOException;

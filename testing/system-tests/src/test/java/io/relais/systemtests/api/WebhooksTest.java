@@ -166,6 +166,7 @@ class WebhooksTest {
     }
     await().until(() -> count("droppedQueueFull") == 900);
     assertThat(count("queuedEvents")).isEqualTo(100);
+    await().until(() -> api.get("/api/v1/alarms").body().contains("dropped 900 of its events"));
     assertThat(api.get("/metrics").body())
         .contains(
             "relais_webhook_events_dropped_total{reason=\"queue-full\",webhook=\"test\"} 900.0");

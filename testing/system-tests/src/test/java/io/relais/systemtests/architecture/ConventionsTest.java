@@ -13,8 +13,8 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.relais.broker.MessageCopier;
 import io.relais.broker.rewrite.Regexes;
+import io.relais.broker.tenant.MessageCopier;
 import io.relais.node.FeatureFactory;
 import io.relais.rest.Call;
 import io.relais.spi.Plugin;
@@ -39,6 +39,7 @@ class ConventionsTest {
   /// The classes that scripts start, or that libraries load as services.
   private static final List<String> ENTRY_POINTS =
       List.of(
+          "io.relais.server.Relais",
           "io.relais.cli.Main",
           "io.relais.cli.ShellFiles",
           "io.relais.cli.Training",
@@ -199,11 +200,13 @@ class ConventionsTest {
   }
 
   @Test
-  void only_the_cli_exits_the_process() {
+  void only_the_cli_and_the_servers_facade_exit_the_process() {
     var rule =
         noClasses()
             .that()
             .resideOutsideOfPackage("io.relais.cli..")
+            .and()
+            .doNotHaveFullyQualifiedName("io.relais.server.Relais")
             .should()
             .callMethod(System.class, "exit", int.class)
             .orShould()

@@ -60,15 +60,10 @@ class LayersTest {
       List.of(
           new Stack(
               "io.relais.cluster",
-              "peer log membership state time health checkpoint ordering startup",
-              // Types whose names must stay the same for compatibility, see docs/frozen-types.md.
-              "ClusterView",
-              "Lane",
-              "Replication",
-              "SyncTimes"),
+              "peer log membership state time health checkpoint ordering startup"),
           new Stack(
               "io.relais.node",
-              "extension tenant declared feature secrets settings listener authentication store"
+              "config extension loader tenant declared feature secrets settings listener authentication store"
                   + " configuration context builtin",
               // This type cannot move, because its full name is also the name of a
               // `META-INF/services` file that users may list in their fat jar builds.

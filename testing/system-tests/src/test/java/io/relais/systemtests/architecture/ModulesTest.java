@@ -8,14 +8,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.properties.HasName;
 import io.relais.formats.tls.ServerDefaults;
 import io.relais.node.Node;
-import io.relais.server.config.BridgeConfiguration;
-import io.relais.server.config.HistoryConfiguration;
 import io.relais.storage.State;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,8 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Checks the allowed dependencies between modules, which follow the table in ARCHITECTURE.md.
 @Tag("repository")
 class ModulesTest {
-  /// The packages that make up the broker without any plugins. `server.config` is in the `node`
-  /// module, and keeps its name because programs written for earlier releases use it.
+  /// The packages that make up the broker without any plugins.
   private static final String[] KERNEL = {
     "protocol",
     "formats",
@@ -47,18 +42,11 @@ class ModulesTest {
     "storage",
     "cluster",
     "broker",
-    "telemetry",
+    "rules",
     "rest",
     "connectors",
-    "node",
-    "server.config"
+    "node"
   };
-
-  /// Types that are exempt from the dependency rules. They are in the package `server.config`,
-  /// because programs written for earlier releases use these names, but they are built in the same
-  /// modules as their subtypes.
-  private static final DescribedPredicate<HasName> RELEASED_SUPERTYPES =
-      name(BridgeConfiguration.class.getName()).or(name(HistoryConfiguration.class.getName()));
 
   private static final Map<String, List<String>> MAY_USE =
       Map.ofEntries(
@@ -67,10 +55,10 @@ class ModulesTest {
           mayUse("spi"),
           mayUse("runtime", "formats", "api"),
           mayUse("api"),
-          mayUse("storage", "protocol", "spi"),
+          mayUse("storage", "formats", "protocol", "spi"),
           mayUse("cluster", "runtime", "protocol", "storage"),
-          mayUse("broker", "runtime", "api", "formats", "protocol", "storage", "cluster"),
-          mayUse("telemetry", "runtime", "spi", "formats", "protocol", "storage", "cluster"),
+          mayUse("broker", "spi", "runtime", "api", "formats", "protocol", "storage", "cluster"),
+          mayUse("rules", "runtime", "spi", "formats", "protocol", "storage", "cluster"),
           mayUse(
               "connectors",
               "runtime",
@@ -80,7 +68,7 @@ class ModulesTest {
               "storage",
               "cluster",
               "broker",
-              "telemetry"),
+              "rules"),
           mayUse(
               "rest",
               "api",
@@ -91,7 +79,7 @@ class ModulesTest {
               "storage",
               "cluster",
               "broker",
-              "telemetry"),
+              "rules"),
           mayUse("node", KERNEL),
           mayUse("plugins", KERNEL),
           mayUse("features", KERNEL),
@@ -100,8 +88,18 @@ class ModulesTest {
               "server",
               Stream.concat(Stream.of(KERNEL), Stream.of("plugins", "admin"))
                   .toArray(String[]::new)),
-          mayUse("manager", "api"),
-          mayUse("cli", "spi", "formats", "protocol", "node", "server", "manager", "api"));
+          mayUse("manager", "formats", "api"),
+          mayUse(
+              "cli",
+              "spi",
+              "formats",
+              "protocol",
+              "runtime.settings",
+              "broker.settings",
+              "node",
+              "server",
+              "manager",
+              "api"));
 
   private static Map.Entry<String, List<String>> mayUse(String module, String... others) {
     return Map.entry(module, List.of(others));
@@ -136,9 +134,7 @@ class ModulesTest {
             .resideInAPackage("io.relais." + module + "..")
             .should()
             .dependOnClassesThat(
-                resideInAPackage("io.relais..")
-                    .and(not(resideInAnyPackage(packages)))
-                    .and(not(RELEASED_SUPERTYPES)));
+                resideInAPackage("io.relais..").and(not(resideInAnyPackage(packages))));
 
     rule.check(Product.CLASSES);
   }
@@ -278,8 +274,6 @@ class ModulesTest {
             .matching("io.relais.(**)")
             .should()
             .beFreeOfCycles()
-            .ignoreDependency(DescribedPredicate.alwaysTrue(), RELEASED_SUPERTYPES)
-            .ignoreDependency(BrokerLayersTest.IN_A_LAYER, BrokerLayersTest.SHARED)
             .ignoreDependency(LayersTest.IN_A_LAYER, LayersTest.SHARED);
 
     rule.check(Product.CLASSES);

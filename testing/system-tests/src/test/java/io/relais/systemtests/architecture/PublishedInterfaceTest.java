@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.plugins.http.HttpSinkSettings;
 import io.relais.plugins.http.InfluxSinkSettings;
 import io.relais.plugins.kafka.KafkaSinkSettings;
-import io.relais.server.config.NewKey;
+import io.relais.runtime.settings.NewKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.broker.Messages;
-import io.relais.broker.Tap;
+import io.relais.broker.administration.Messages;
+import io.relais.broker.routing.Tap;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Message;

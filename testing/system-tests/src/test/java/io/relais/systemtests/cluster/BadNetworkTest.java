@@ -5,7 +5,7 @@ import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.server.config.HostPort;
+import io.relais.broker.settings.HostPort;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
@@ -39,9 +39,7 @@ class BadNetworkTest {
       cables.put(name, new Cable(port, bind));
       cluster.launch(
           name,
-          Map.of(
-              "_JAVA_OPTIONS",
-              "-Xlog:class+load:file=" + cluster.home().resolve(name + ".classes")),
+          Map.of(),
           List.of(
               cluster.members(ALL),
               "cluster.bind=127.0.0.1:" + bind,
@@ -78,7 +76,7 @@ class BadNetworkTest {
   }
 
   @Test
-  void a_large_message_crosses_a_slow_network_once_without_grpc() {
+  void a_large_message_crosses_a_slow_network_once() {
     cables.values().forEach(cable -> cable.bytesPerSecond = 20_000_000 / 8);
 
     MqttSocket publisher = cluster.connect("n2", "publisher", options -> options);
@@ -93,11 +91,5 @@ class BadNetworkTest {
     long carried =
         cables.values().stream().mapToLong(cable -> cable.carried.get()).sum() / MEBIBYTE;
     assertThat(carried).as("MiB to the leader, and to each follower").isBetween(30L, 46L);
-    for (String name : ALL) {
-      assertThat(cluster.home().resolve(name + ".classes"))
-          .content()
-          .contains("ratis.server")
-          .doesNotContain(".grpc.");
-    }
   }
 }

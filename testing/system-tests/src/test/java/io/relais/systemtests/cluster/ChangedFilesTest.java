@@ -50,9 +50,11 @@ class ChangedFilesTest {
 
   @Test
   void a_new_limit_applies_once_all_nodes_have_it_and_raises_an_alarm_until_then() {
-    try (var cluster = new LoopbackCluster(home, "limits.queue-messages=20")) {
+    try (var cluster =
+        new LoopbackCluster(home, "limits.queue-messages=20", "limits.queue-full=drop-oldest")) {
       cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
-      cluster.configure(_ -> List.of("limits.queue-messages=5000"));
+      cluster.configure(
+          _ -> List.of("limits.queue-messages=5000", "limits.queue-full=drop-oldest"));
       cluster.stop("n1");
       cluster.start("n1");
 

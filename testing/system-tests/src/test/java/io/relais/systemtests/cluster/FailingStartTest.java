@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.relais.broker.access.Policy;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
-import io.relais.server.Relais;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.ConfigurationLoader.Sources;
-import io.relais.server.config.Loaded;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader.Sources;
+import io.relais.node.loader.Loaded;
+import io.relais.server.ServerNode;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -58,11 +58,11 @@ class FailingStartTest {
             new Sources(null, Map.of(), List.of("tcp://127.0.0.1:0"), settings));
     var log = new MemoryLog(1, false);
     var extensions =
-        new Relais.Extensions(
+        new ServerNode.Extensions(
             List.of(), Policy.OPEN, replica -> log.open("n1", new Corrupting(replica)));
     var failure = new CompletableFuture<Throwable>();
 
-    assertThatThrownBy(() -> Relais.start(loaded, extensions, "test", failure::complete))
+    assertThatThrownBy(() -> ServerNode.start(loaded, extensions, "test", failure::complete))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("The node has failed during its start: ")
         .hasMessageContaining("has the format 99");

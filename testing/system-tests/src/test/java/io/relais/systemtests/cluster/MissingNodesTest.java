@@ -4,7 +4,7 @@ import static io.relais.systemtests.api.Api.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.cluster.ClusterView;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.RelaisProcess;

@@ -9,8 +9,8 @@ import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
+import io.relais.node.config.ClusterTlsConfiguration;
 import io.relais.node.store.ClusterCertificates;
-import io.relais.server.config.ClusterTlsConfiguration;
 import io.relais.systemtests.WarmProgram;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
@@ -197,9 +197,8 @@ class NodeTlsTest {
           "raft",
           2,
           -1,
-          Peers.REQUESTS,
           null,
-          Health.UNKNOWN);
+          new Health(1, false, false, false, 0, List.of(), 0, -1, Long.MAX_VALUE));
     }
 
     @Override

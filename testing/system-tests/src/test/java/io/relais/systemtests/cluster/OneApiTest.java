@@ -44,7 +44,10 @@ class OneApiTest {
   static void start(@TempDir Path data) {
     cluster =
         new LoopbackCluster(
-            data, "limits.queue-messages=5", "metrics.slow-subscribers.threshold=1ms");
+            data,
+            "limits.queue-messages=5",
+            "limits.queue-full=drop-oldest",
+            "metrics.slow-subscribers.threshold=1ms");
     api = Api.ready(cluster.node("n1"));
   }
 

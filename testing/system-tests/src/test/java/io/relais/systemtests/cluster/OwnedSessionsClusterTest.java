@@ -85,6 +85,26 @@ class OwnedSessionsClusterTest {
   }
 
   @Test
+  void a_persistent_login_does_not_displace_an_anonymous_client_on_another_node() {
+    UnaryOperator<Connecting> anonymous = c -> c.persistent().resuming();
+    cluster.log.lag("n2");
+    MqttSocket device = open(0);
+    device.connect("device", anonymous);
+
+    MqttSocket other = open(1).sendConnect("device", as("bob", true));
+    await().until(() -> cluster.node(1).administration().clients().connectedCount() == 1);
+    cluster.log.heal("n2");
+
+    assertRefused(other);
+    assertRefused(open(2).sendConnect("device", as("bob", true)));
+    device.publish("t", "alive", 1);
+    MqttSocket again = open(1);
+    assertThat(again.connect("device", anonymous).sessionPresent()).isTrue();
+    again.disconnect();
+    assertThat(open(2).connect("device", as("ann", true)).sessionPresent()).isTrue();
+  }
+
+  @Test
   void a_release_applies_to_the_next_login_on_any_node() {
     for (int round = 0; round < 20; round++) {
       String id = "device" + round;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.DataDirectory;
 import io.relais.systemtests.api.Api;
@@ -154,6 +155,32 @@ class SickNodeTest {
   }
 
   @Test
+  void a_queue_is_full_by_the_room_on_the_node_with_the_least_space() throws IOException {
+    startWithFaultyDiskOnN3((512 + 24) << 20); // the reserve is 512 MiB
+    cluster.connect("n2", "abandoned", options -> options.persistent()).subscribe("a", 1).cut();
+    MqttSocket small =
+        cluster.connect("n2", "small", options -> options.persistent()).subscribe("b", 1);
+    MqttSocket publisher = cluster.connect("n1", "publisher", options -> options);
+    var large = new Packet.Publish(false, 1, false, "a", 1, Properties.NONE, new byte[500_000]);
+
+    Packet.Puback refusal =
+        await()
+            .pollInSameThread()
+            .atMost(TIMEOUT)
+            .until(
+                () -> publisher.send(large).expect(Packet.Puback.class),
+                ack -> ack.reason().isError());
+
+    assertThat(refusal.properties().string(Property.REASON_STRING))
+        .isEqualTo("A matching queue is full");
+    assertThat(cluster.api("n1").get("/api/v1/clients/publisher/timeline").is(200).body())
+        .as("only operators learn the name of the queue")
+        .contains("'abandoned'", "room");
+    publisher.publish("b", "flows", 1);
+    assertThat(text(small.receive())).isEqualTo("flows");
+  }
+
+  @Test
   void an_alarm_names_the_follower_that_delays_subscriptions() throws IOException {
     FaultyDisk disk = startWithFaultyDiskOnN3();
     MqttSocket publisher = cluster.connect("n3", "publisher", options -> options);
@@ -179,7 +206,13 @@ class SickNodeTest {
 
   /// Starts the cluster with a faulty disk on n3, and makes n1 the leader.
   private FaultyDisk startWithFaultyDiskOnN3() throws IOException {
+    return startWithFaultyDiskOnN3(0);
+  }
+
+  /// @param freeBytes the free space that n3 sees, or 0 for the real value
+  private FaultyDisk startWithFaultyDiskOnN3(long freeBytes) throws IOException {
     var disk = new FaultyDisk(Files.createDirectory(cluster.home().resolve("disk")));
+    disk.free(freeBytes);
     cluster.launch("n1", ALL);
     cluster.launch("n2", ALL);
     cluster.launch(

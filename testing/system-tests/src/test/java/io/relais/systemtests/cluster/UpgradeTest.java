@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.node.extension.Plugins;
+import io.relais.node.loader.ConfigurationSchema;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
-import io.relais.server.config.ConfigurationSchema;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests a rolling upgrade from each earlier cluster format, which is the version number of the
 /// data that nodes exchange. By default, the current build stands in for the earlier version, by
 /// running on data that is marked with the older format. The script `testing/system-tests/upgrade`
-/// uses a real earlier build instead, but only for the most recent of the earlier formats.
+/// uses the previous release instead, both in its own format and in [#NEVER_FINALIZED].
 @Tag("cluster")
 class UpgradeTest {
   private static final ConfigurationSchema SCHEMA = new ConfigurationSchema(Plugins.onClassPath());
@@ -44,14 +44,19 @@ class UpgradeTest {
   private static final @Nullable Path PREVIOUS =
       Optional.ofNullable(System.getProperty("relais.previous")).map(Path::of).orElse(null);
 
+  private static final int PREVIOUS_FORMAT = 8;
+
+  /// The format of a cluster that has not been finalized since 1.0.0.
+  private static final int NEVER_FINALIZED = 3;
+
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
   private int published;
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, PREVIOUS_FORMAT})
   void nothing_is_lost_and_rollback_is_possible_until_the_upgrade_is_finalized(int format)
       throws IOException {
-    Path previous = format == 6 ? PREVIOUS : null;
+    Path previous = format == PREVIOUS_FORMAT || format == NEVER_FINALIZED ? PREVIOUS : null;
     if (previous == null) {
       cluster.embed();
     }
@@ -79,7 +84,9 @@ class UpgradeTest {
           case 3 -> "'mqtt.subscription-identifiers': 'separate'";
           default -> REPUBLISH;
         };
-    assertThat(change(cluster.api(first), newKey).body()).contains("relais ctl cluster finalize");
+    if (format != PREVIOUS_FORMAT) { // no setting needs the newest format
+      assertThat(change(cluster.api(first), newKey).body()).contains("relais ctl cluster finalize");
+    }
     cluster
         .api(first)
         .send("POST", "/query?q=CREATE+DATABASE+home", null)
@@ -167,9 +174,9 @@ class UpgradeTest {
     String sink = "'telemetry.sinks.h': {'type': 'http', 'url': 'http://127.0.0.1:1'";
     List<String> settings = new ArrayList<>();
     settings.add(sink + ", 'max-length': 0}");
-    for (String key : List.of("limits.queues", "limits.stream-bytes")) {
-      settings.add("'%s': '%s'".formatted(key, SCHEMA.key(key).orElseThrow().standard()));
-    }
+    settings.add(
+        "'limits.queues': '%s'".formatted(SCHEMA.key("limits.queues").orElseThrow().standard()));
+    settings.add("'limits.stream-bytes': '10GiB'");
 
     assertThat(settings)
         .allSatisfy(
@@ -185,7 +192,7 @@ class UpgradeTest {
   private void create(int format, @Nullable Path build) throws IOException {
     cluster.useBuild(build);
     cluster.create(ALL);
-    if (build != null) {
+    if (build != null && format == PREVIOUS_FORMAT) {
       return;
     }
     Stream.of(ALL).forEach(cluster::stop);
@@ -194,7 +201,7 @@ class UpgradeTest {
       Files.writeString(
           membership,
           Files.readString(membership)
-              .replace("\n0 9\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
+              .replaceFirst("\n0 \\d+\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
       // Older versions do not write this second copy of the membership file.
       Files.delete(cluster.home().resolve(name + "/membership"));
       Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");

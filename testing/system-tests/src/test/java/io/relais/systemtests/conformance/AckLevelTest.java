@@ -6,7 +6,6 @@ import static io.relais.testkit.MqttSocket.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.broker.count.Counter;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
@@ -59,6 +58,8 @@ class AckLevelTest {
   @TempDir static Path folder;
   private static EmbeddedRelais inMemory;
   private static EmbeddedRelais onDisk;
+  // a node of its own, because a full queue makes the acknowledgements of all levels wait
+  private static EmbeddedRelais limited;
   private Clients clients;
   private Clients diskClients;
 
@@ -66,6 +67,7 @@ class AckLevelTest {
   static void start() {
     inMemory = start("store=memory");
     onDisk = start("store=disk", "data=" + folder);
+    limited = start("limits.queue-messages=2", "limits.queue-full=reject");
   }
 
   /// Starts a node with the given store settings. On listeners 0 and 1, `mqtt.acknowledge` sets the
@@ -85,9 +87,7 @@ class AckLevelTest {
             "listeners.2.acknowledge=received",
             "listeners.3.bind=127.0.0.1:0",
             "listeners.3.acknowledge=replicated",
-            "limits.receive-maximum=4",
-            "limits.queue-messages=2",
-            "limits.queue-full=reject"));
+            "limits.receive-maximum=4"));
     return EmbeddedRelais.start(settings.toArray(String[]::new));
   }
 
@@ -95,6 +95,7 @@ class AckLevelTest {
   static void stop() {
     inMemory.close();
     onDisk.close();
+    limited.close();
   }
 
   @BeforeEach
@@ -244,8 +245,9 @@ class AckLevelTest {
 
   @Test
   void a_refusal_reports_no_level() {
+    useLimitedNode();
     String topic = clients.topic();
-    fill(topic);
+    String offline = fill(topic);
     MqttSocket publisher = clients.connected(MQTT_5);
 
     publisher.send(requestingLevel(topic, 1, false, "?"));
@@ -253,6 +255,7 @@ class AckLevelTest {
     Packet.Puback refusal = publisher.expect(Packet.Puback.class);
     assertThat(refusal.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
     assertThat(refusal.properties().userProperties()).isEmpty();
+    endSession(offline);
   }
 
   // When the ack is sent
@@ -277,7 +280,8 @@ class AckLevelTest {
       assertAckIsImmediate(publisher, publish("loose/" + topic, qos, true, Properties.NONE));
       assertAckIsImmediate(publisher, publish("loose/never/" + topic, qos, true, Properties.NONE));
       assertAckWaits(publisher, publish("loose/strict/" + topic, qos, true, Properties.NONE));
-      assertAckIsImmediate(
+      // The store can refuse a delayed message, so its ack always waits.
+      assertAckWaits(
           publisher, publish("$delayed/3600/loose/" + topic, qos, false, Properties.NONE));
       assertAckWaits(publisher, publish("$delayed/3600/" + topic, qos, false, Properties.NONE));
     }
@@ -454,27 +458,58 @@ class AckLevelTest {
   }
 
   @EachVersion
-  void a_message_that_the_store_refuses_after_the_ack_is_counted_as_dropped(
+  void an_acknowledged_message_exceeds_a_full_queue_and_the_next_one_is_refused(
       ProtocolVersion version) {
+    useLimitedNode();
     String topic = "loose/" + clients.topic();
-    fill(topic);
-    MqttSocket publisher = clients.connected(version, options -> options.persistent());
-    long dropped = inMemory.count(Counter.DROPPED_QUEUE_FULL);
+    String offline = fill(topic);
+    MqttSocket publisher = clients.connected(version);
 
-    publisher.publish(topic, "too many", 1).publish(topic, "too many", 2);
-    // waits until the store has handled the earlier messages
-    publisher.publishRetained(clients.topic(), "", 1);
+    publisher.publish(topic, "3", 1);
+    // waits until the store has handled the earlier message
+    publisher.publishRetained(clients.topic(), "", 1).sendPublish(topic, "4", 1, 9);
 
-    assertThat(inMemory.count(Counter.DROPPED_QUEUE_FULL) - dropped).isEqualTo(2);
-    publisher.expectSilence();
+    if (version.isV5()) {
+      assertThat(publisher.expect(Packet.Puback.class).reason())
+          .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+    } else {
+      publisher.expectClosed();
+    }
+    MqttSocket subscriber = clients.open(MQTT_3_1_1);
+    subscriber.connect(offline, options -> options.persistent());
+    assertThat(List.of(subscriber.receive(), subscriber.receive(), subscriber.receive()))
+        .map(MqttSocket::text)
+        .containsExactly("1", "2", "3");
+    subscriber.expectSilence();
+    subscriber.disconnect();
+    endSession(offline);
+  }
+
+  private void useLimitedNode() {
+    clients.close();
+    clients = new Clients(limited);
   }
 
   /// Creates an offline session whose queue is full.
-  private void fill(String topic) {
-    MqttSocket offline =
-        clients.connected(MQTT_3_1_1, options -> options.persistent()).subscribe(topic, 1);
-    offline.disconnect();
-    clients.connected(MQTT_3_1_1).publish(topic, "1", 1).publish(topic, "2", 1);
+  ///
+  /// @return the client ID
+  private String fill(String topic) {
+    String id = clients.id();
+    MqttSocket offline = clients.open(MQTT_3_1_1);
+    offline.connect(id, options -> options.persistent());
+    offline.subscribe(topic, 1).disconnect();
+    // The last message waits for the store.
+    clients
+        .connected(MQTT_3_1_1)
+        .publish(topic, "1", 1)
+        .publish(topic, "2", 1)
+        .publishRetained(clients.topic(), "", 1);
+    return id;
+  }
+
+  /// Removes a full queue, which makes the acknowledgements of all levels wait for the store.
+  private void endSession(String clientId) {
+    clients.open(MQTT_3_1_1).connect(clientId);
   }
 
   private MqttSocket connectToListener(int listener, ProtocolVersion version) throws IOException {

@@ -265,7 +265,7 @@ class BridgeTest {
   }
 
   @Test
-  void messages_are_queued_for_a_broker_that_was_never_reached_until_the_bridge_is_removed() {
+  void messages_are_queued_for_a_broker_that_was_never_reached_until_they_are_discarded() {
     startRelais("limits.session-expiry=1s");
     change(api, "bridges.b", "{'url': 'mqtt://127.0.0.1:1', 'topics': [{'filter': 'a/#'}]}");
     connectLocal().publish("a/1", "x", 1);
@@ -275,6 +275,7 @@ class BridgeTest {
             api.get("/api/v1/clients/%24bridge%2Fb").is(200).get("sessionExpirySeconds").isNull())
         .isTrue();
     change(api, "bridges.b", "null");
+    assertThat(api.delete("/api/v1/backlogs/bridge/b").is(200).get("messages").asInt()).isOne();
     api.get("/api/v1/clients/%24bridge%2Fb").is(404);
   }
 

@@ -51,8 +51,7 @@ class ClientsPageTest {
       for (int i = 0; i < 5; i++) {
         connect("twin");
       }
-      visitor.switchTo("/devices?only=duplicate");
-      assertThat(visitor.page()).hasURL(visitor.base() + "/clients?only=duplicate");
+      visitor.switchTo("/clients?only=duplicate");
       main.getByText("twin").click();
       assertThat(main).containsText("Two devices are probably using this client ID");
 
@@ -106,7 +105,7 @@ class ClientsPageTest {
       main.getByText("lamp-198").scrollIntoViewIfNeeded();
       assertThat(main.locator("tbody input[type=checkbox]")).hasCount(101);
 
-      visitor.switchTo("/devices/burglar");
+      visitor.switchTo("/clients/burglar");
       assertThat(main.locator(".card:has(h2:text-is('Login refused'))")).containsText("Banned");
       visitor.page().goBack();
       assertThat(visitor.heading("Clients")).isVisible();

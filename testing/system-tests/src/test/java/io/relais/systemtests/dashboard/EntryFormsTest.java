@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
-import io.relais.server.Relais;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.ListenerConfiguration;
+import io.relais.node.config.ListenerConfiguration;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.server.ServerNode;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.telemetry.Service;
@@ -185,9 +185,12 @@ class EntryFormsTest {
             null,
             true);
     List<Throwable> failures = new CopyOnWriteArrayList<>();
-    try (Relais fresh =
-            Relais.start(
-                ConfigurationLoader.load(sources), Relais.Extensions.NONE, "test", failures::add);
+    try (ServerNode fresh =
+            ServerNode.start(
+                ConfigurationLoader.load(sources),
+                ServerNode.Extensions.NONE,
+                "test",
+                failures::add);
         Visitor visitor =
             Visitor.of(fresh.api(), "en-GB", ColorScheme.LIGHT, 1_440, 900).signedIn()) {
       SocketAddress first = fresh.serving().getFirst().address();
@@ -203,7 +206,7 @@ class EntryFormsTest {
       visitor.button("Remove tcp://" + bind).click();
       submit(visitor, "Remove");
 
-      assertThat(fresh.serving()).extracting(Relais.Serving::address).containsExactly(first);
+      assertThat(fresh.serving()).extracting(ServerNode.Serving::address).containsExactly(first);
 
       try (Api freshApi = Api.ready(fresh.api())) {
         String declaration = "{'configuration': {'listeners': [{'bind': '%s'}]}}".formatted(bind);

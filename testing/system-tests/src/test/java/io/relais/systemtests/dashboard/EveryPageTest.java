@@ -301,11 +301,6 @@ class EveryPageTest {
       assertThat(page).hasURL(manual + "concepts.html#qos");
       page.locator("main a[href$='tab=qos']").click();
       assertThat(page.locator("[role=tab][aria-selected=true]")).hasText("3. QoS 0, 1 and 2");
-
-      page.navigate(manual + "tracing.html#in-a-cluster");
-      assertThat(page).hasURL(manual + "troubleshooting.html#tracing-in-a-cluster");
-      page.navigate(manual + "devices.html");
-      assertThat(page).hasURL(manual + "troubleshooting.html#the-list-of-clients");
     }
   }
 

@@ -3,6 +3,7 @@ package io.relais.systemtests.dashboard;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Locator;
 import io.relais.systemtests.EmbeddedRelais;
@@ -11,6 +12,7 @@ import io.relais.systemtests.plugins.PluginJar;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -171,7 +173,7 @@ class NeighbourPagesTest {
           .disconnect();
       HistoryPagesTest.publish(api, "it's/1", "work");
 
-      main.getByText("it's/#").click();
+      main.getByText("it's/#", new Locator.GetByTextOptions().setExact(true)).click();
       assertThat(visitor.dialog()).containsText("Waiting1");
       assertThat(visitor.dialog()).containsText("-t '$queue/jobs/it'\\''s/#'");
       visitor.button("Delete queue").click();
@@ -184,6 +186,73 @@ class NeighbourPagesTest {
       visitor.page().keyboard().press("Escape");
       visitor.button("plant").click();
       assertThat(visitor.dialog()).containsText("Next offset1");
+
+      visitor.page().keyboard().press("Escape");
+      change("streams.plant", "null");
+      assertThat(main).containsText("Stream plant");
+      visitor.button("Delete paused backlog").click();
+      assertThat(visitor.dialog()).containsText("kept for it (1)");
+      visitor.dialog().locator("button", new Locator.LocatorOptions().setHasText("Delete")).click();
+      assertThat(main).not().containsText("Paused backlogs");
+    }
+  }
+
+  @Test
+  void a_paused_backlog_appears_on_the_page_of_its_entry() {
+    change("telemetry.sinks.down", "{'type': 'http', 'url': 'http://127.0.0.1:1/'}");
+    api.put("/api/v1/rules/plant", Api.json("{'filter': 'p', 'to': ['history', 'down']}"));
+    change(
+        "webhooks",
+        "[{'name': 'shop', 'url': 'http://127.0.0.1:1/', 'events': ['message.published'],"
+            + " 'topics': ['p']}]");
+    relais.clients().connected(MQTT_5).publish("p", "1", 1).publish("p", "2", 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.page().locator("main");
+      Locator paused = main.getByLabel("Paused backlogs");
+      visitor.switchTo("/rules/plant").button("Edit").click();
+      visitor.dialog().getByText("Destinations and retention").click();
+      visitor.dialog().getByLabel("down").uncheck();
+      assertThat(visitor.dialog()).containsText("Messages that down cannot receive now are kept");
+      visitor.button("Save").click();
+      change("webhooks", "[]");
+
+      assertThat(paused).containsText("Data rule plant (down)2");
+      visitor.button("Edit").click();
+      assertThat(visitor.dialog()).containsText("Paused messages for down: 2");
+      visitor.page().keyboard().press("Escape");
+      visitor.switchTo("/sinks");
+      assertThat(main).containsText("StatePaused");
+      visitor.switchTo("/webhooks");
+      assertThat(paused).containsText("Webhook shop2");
+      assertThat(paused).not().containsText("plant");
+    }
+  }
+
+  @Test
+  void the_longest_queues_are_listed_and_a_deletion_says_what_it_discards() {
+    try (var node = EmbeddedRelais.start();
+        Api nodeApi = Api.ready(node);
+        Visitor visitor = Visitor.of(node).signedIn()) {
+      node.clients()
+          .connected(MQTT_5, c -> c.id("pump").persistent())
+          .subscribe("t", 1)
+          .subscribe("$share/g/t", 1)
+          .disconnect();
+      await().until(() -> node.administration().clients().connectedCount() == 0);
+      node.clients().connected(MQTT_5).publish("t", "1", 1).publish("t", "2", 1);
+      visitor.switchTo("/queues");
+
+      for (String queue : List.of("$share/g/t", "pump")) {
+        visitor.button(queue).click();
+        assertThat(visitor.dialog()).containsText("Waiting2");
+        visitor.button("Delete queue").click();
+        assertThat(visitor.page().getByText("queued messages (2)")).isVisible();
+        visitor.button("Delete").click();
+        assertThat(visitor.button(queue)).hasCount(0);
+      }
+
+      assertThat(visitor.page().locator("main")).containsText("No stored message is waiting");
+      assertThat(nodeApi.get("/api/v1/sessions").body()).doesNotContain("pump");
     }
   }
 

@@ -98,7 +98,8 @@ class OwnSensorTest {
       input(page, "Maximum").fill("3");
       visitor.button("Save").click();
 
-      input(page, "Shed · Fan").fill("2.5");
+      // The old button has the same label until the page has loaded the changed device.
+      input(page, "Shed · Fan").and(page.locator("input")).fill("2.5");
       visitor.button("Set").click();
       visitor.dialog().locator("button[type=submit]").click();
       assertThat(MqttSocket.text(fan.receive())).isEqualTo("2.5");

@@ -3,10 +3,10 @@ package io.relais.systemtests.home;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.telemetry.jinja.Template;
-import io.relais.telemetry.jinja.TemplateException;
-import io.relais.telemetry.rule.TemplateInput;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.jinja.Template;
+import io.relais.rules.jinja.TemplateException;
+import io.relais.rules.rule.TemplateInput;
+import io.relais.rules.rule.Unreadable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

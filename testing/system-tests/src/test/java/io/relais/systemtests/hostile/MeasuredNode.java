@@ -127,6 +127,12 @@ final class MeasuredNode implements AutoCloseable {
     return client;
   }
 
+  void closeNewest(int count) {
+    for (int i = 0; i < count; i++) {
+      sockets.removeLast().close();
+    }
+  }
+
   void closeAll() {
     sockets.forEach(MqttSocket::close);
     sockets.clear();

@@ -234,8 +234,7 @@ final class Run implements AutoCloseable {
     }
   }
 
-  /// Reads packets until the run ends. Only a stalled subscriber (one that reads nothing until the
-  /// others have finished) may lose its connection, and only once.
+  /// Reads packets until the run ends. A subscriber may lose its connection only once.
   private void read(Subscriber subscriber) throws IOException, InterruptedException {
     if (subscriber.isStalled()) {
       stall.await();
@@ -244,7 +243,7 @@ final class Run implements AutoCloseable {
       try {
         subscriber.readPacket();
       } catch (IOException e) {
-        if (isOver || !subscriber.isStalled() || !disconnected.add(subscriber)) {
+        if (isOver || !mayBeDisconnected(subscriber) || !disconnected.add(subscriber)) {
           throw e;
         }
         if (!continuesAfterDisconnect()) {
@@ -253,6 +252,15 @@ final class Run implements AutoCloseable {
         connect(subscriber);
       }
     }
+  }
+
+  /// A stalled subscriber reads nothing until the others have finished. Another subscriber is
+  /// disconnected only if its clean session cannot keep up with QoS 1 or 2 messages.
+  private boolean mayBeDisconnected(Subscriber subscriber) {
+    return subscriber.isStalled()
+        || (!scenario.fitsLimits()
+            && !workload.messages().isPaced()
+            && workload.messages().qos() > 0);
   }
 
   private boolean continuesAfterDisconnect() {

@@ -61,6 +61,12 @@ class SafeDefaultsTest {
     assertThat(shell.exitsWith(2, "remove"))
         .contains("name the instance", "lyon-1, lyon-2, lyon-3");
     assertThat(shell.exitsWith(2, "remove", "--yes")).contains("name the instance");
+    assertThat(shell.exitsWith(2, "remove", ""))
+        .contains("name the instance", "lyon-1, lyon-2, lyon-3")
+        .doesNotContain("This deletes");
+    assertThat(shell.exitsWith(2, "remove", "lyon-9"))
+        .contains("no instance 'lyon-9'", "lyon-1, lyon-2, lyon-3")
+        .doesNotContain("This deletes");
     assertThat(shell.exitsWith(2, "remove", "lyon-2")).contains("confirm with --yes");
     assertThat(groupFile()).content().contains("lyon-1", "lyon-2", "lyon-3");
 

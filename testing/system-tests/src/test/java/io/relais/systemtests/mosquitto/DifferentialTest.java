@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.cli.mosquitto.Imported;
 import io.relais.cli.mosquitto.MosquittoImport;
 import io.relais.node.FileCheck;
-import io.relais.server.Relais;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.ConfigurationLoader.Sources;
-import io.relais.server.config.Loaded;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader.Sources;
+import io.relais.node.loader.Loaded;
+import io.relais.server.ServerNode;
 import io.relais.systemtests.packages.CondaTool;
 import io.relais.testkit.Commands;
 import io.relais.testkit.MosquittoProcess;
@@ -187,9 +187,9 @@ class DifferentialTest {
     Loaded loaded = ConfigurationLoader.load(new Sources(yaml, Map.of(), List.of(), set));
     var _ = FileCheck.of(loaded);
     try (var _ =
-        Relais.start(
+        ServerNode.start(
             loaded,
-            Relais.Extensions.NONE,
+            ServerNode.Extensions.NONE,
             "test",
             cause -> {
               throw new AssertionError(cause);

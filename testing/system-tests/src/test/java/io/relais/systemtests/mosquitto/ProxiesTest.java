@@ -10,12 +10,12 @@ import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Reply;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
-import io.relais.server.Relais;
-import io.relais.server.Relais.Extensions;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.ServerNode;
+import io.relais.server.ServerNode.Extensions;
 import io.relais.testkit.Commands;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.Link;
@@ -77,7 +77,7 @@ class ProxiesTest {
         .replace("/etc/mqtt", folder.toString());
   }
 
-  private Relais node(int number) throws IOException {
+  private ServerNode node(int number) throws IOException {
     String yaml =
         Manual.documented("proxies", "Configure the nodes")
             .replace("10.0.0.10", "127.0.0.1")
@@ -85,7 +85,7 @@ class ProxiesTest {
     return node(withStandIns(yaml, "10\\.0\\.0\\.\\d:\\d+"), standIn("api" + number).getPort());
   }
 
-  private Relais node(String yaml, int apiPort) throws IOException {
+  private ServerNode node(String yaml, int apiPort) throws IOException {
     Path file = Files.writeString(home.resolve(apiPort + ".yaml"), yaml);
     var sources =
         new ConfigurationLoader.Sources(
@@ -103,7 +103,7 @@ class ProxiesTest {
             reply.accept(name == null ? Answer.ABSTAIN : new Answer.Accept(name));
           }
         };
-    return Relais.start(
+    return ServerNode.start(
         ConfigurationLoader.load(sources),
         new Extensions(List.of(anyUser), Policy.OPEN),
         "test",

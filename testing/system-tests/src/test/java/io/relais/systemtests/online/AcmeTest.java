@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.formats.tls.ClientTls;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.LoopbackCluster;

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.node.FileCheck;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
-import io.relais.server.config.ConfigurationLoader;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.LoopbackCluster;

@@ -22,7 +22,9 @@ class FullLineTest {
   @RegisterExtension
   final EmbeddedRelais relais =
       EmbeddedRelais.start(
+          "limits.queue-full=drop-oldest",
           "limits.queue-messages=200",
+          "limits.queue-full=drop-oldest",
           "limits.queue-bytes=1MiB",
           "limits.payload-bytes=64KiB",
           "streams.s.filter=stored/#");

@@ -103,7 +103,9 @@ class NamedQueueTest {
   @Test
   @Tag("faults")
   void a_consumer_that_does_not_read_loses_no_job_when_its_backlog_overflows() throws Exception {
-    String[] settings = {"limits.queue-messages=400", "queues.q.filter=job"};
+    String[] settings = {
+      "limits.queue-messages=400", "limits.queue-full=drop-oldest", "queues.q.filter=job"
+    };
     try (var node = EmbeddedRelais.start(settings)) {
       overflowBacklog(node);
     }

@@ -53,7 +53,8 @@ class PacketIdTest {
 
   @RegisterExtension
   private final EmbeddedRelais relais =
-      EmbeddedRelais.start(List.of(), policy, "limits.queue-messages=3");
+      EmbeddedRelais.start(
+          List.of(), policy, "limits.queue-messages=3", "limits.queue-full=drop-oldest");
 
   private final Clients clients = relais.clients();
   private final String topic = clients.topic();

@@ -19,6 +19,7 @@ import io.relais.systemtests.api.Api;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,7 +40,8 @@ class ReplayTest {
           "streams.short.filter=plant/short",
           "streams.short.retention=1s",
           "queues.expiring.filter=plant/expiring",
-          "limits.queue-messages=100");
+          "limits.queue-messages=100",
+          "limits.queue-full=drop-oldest");
 
   @ParameterizedTest
   @CsvSource({
@@ -190,7 +193,18 @@ class ReplayTest {
   }
 
   @Test
-  void streams_stay_within_their_limit_and_are_deleted_with_their_configuration() {
+  void only_streams_in_memory_have_a_size_limit_by_default(@TempDir Path data) {
+    String stream = "streams.s.filter=a";
+    try (var onDisk = EmbeddedRelais.start(stream, "store=disk", "data=" + data);
+        var inMemory = EmbeddedRelais.start(stream, "store=memory")) {
+      assertThat(List.of(onDisk, inMemory))
+          .map(node -> node.administration().store().replayStreams().bytesMax())
+          .containsExactly(Long.MAX_VALUE, 64L << 20);
+    }
+  }
+
+  @Test
+  void streams_stay_within_their_limit_and_are_deleted_on_request() {
     try (var node = EmbeddedRelais.start("limits.stream-bytes=1KiB");
         Api api = Api.ready(node)) {
       api.send(
@@ -203,6 +217,7 @@ class ReplayTest {
       assertThat(stream.get("bytes").asLong()).isBetween(512L, 1_024L);
 
       api.send("PATCH", "/api/v1/configuration", json("{'changes': {'streams.s': null}}")).is(200);
+      api.delete("/api/v1/backlogs/stream/s").is(200);
       await().until(() -> node.administration().store().replayStreams().all().isEmpty());
     }
   }

@@ -221,7 +221,7 @@ class SharedQueueTest {
 
   @Test
   void the_oldest_message_is_dropped_when_the_group_queue_is_full() {
-    relais.restart("limits.queue-messages=5");
+    relais.restart("limits.queue-messages=5", "limits.queue-full=drop-oldest");
     String id = addOfflineMember();
 
     publish(0, 8, 1);

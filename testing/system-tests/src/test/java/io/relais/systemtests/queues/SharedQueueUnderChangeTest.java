@@ -158,7 +158,7 @@ class SharedQueueUnderChangeTest {
   @Tag("faults")
   void a_large_backlog_is_drained_by_two_members() throws Exception {
     int count = 100_000;
-    try (EmbeddedRelais relais = EmbeddedRelais.start("limits.queue-messages=" + count);
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
         Clients clients = new Clients(relais)) {
       String topic = clients.topic();
       String filter = "$share/g/" + topic;

@@ -23,14 +23,8 @@ record Build(List<String> command, String classPath) {
   static Build of(Path checkout) throws IOException {
     String launcher = checkout.toAbsolutePath().resolve("relais").toString();
     Commands.run(launcher, "--version");
-    Path cli = checkout.resolve(Files.exists(checkout.resolve("tools")) ? "tools/cli" : "cli");
+    Path cli = checkout.resolve("tools/cli");
     return new Build(List.of(launcher), Files.readString(cli.resolve("target/classpath")).strip());
-  }
-
-  /// Returns the class folders of a checkout that `record-release` has built.
-  static List<Path> classFolders(Path checkout) throws IOException {
-    return JavaApi.classFolders(
-        checkout, Files.exists(checkout.resolve("tools")) ? "target/unchecked" : "target");
   }
 
   /// Runs a command that must succeed, and returns what it prints.

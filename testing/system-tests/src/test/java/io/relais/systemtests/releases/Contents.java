@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Compares data directories that are not in use by a node.
 final class Contents {
+  /// The first store format whose exports contain the backlogs of data rules and webhooks.
+  private static final int FORMAT_WITH_BACKLOGS = 11;
+
   private Contents() {}
 
   /// Asserts that the data directory is undamaged, and that exporting it gives the same result as
@@ -25,8 +29,12 @@ final class Contents {
     var export = new StringWriter();
     StoreFiles.export(data, export, "test");
 
-    assertThat(items(export.toString()))
-        .containsExactlyElementsOf(items(Files.readString(sample.export())));
+    String recorded = Files.readString(sample.export());
+    List<String> items = items(export.toString());
+    int format =
+        Json.MAPPER.readTree(recorded.lines().findFirst().orElseThrow()).get("format").asInt();
+    assertThat(format < FORMAT_WITH_BACKLOGS ? withoutBacklogs(items) : items)
+        .containsExactlyElementsOf(items(recorded));
     assertThat(StoreFiles.check(data).damages()).isEmpty();
   }
 
@@ -38,6 +46,19 @@ final class Contents {
         .skip(1)
         .map(line -> ((ObjectNode) Json.MAPPER.readTree(line)).without("expiryNumber").toString())
         .toList();
+  }
+
+  private static List<String> withoutBacklogs(List<String> items) {
+    List<String> others = new ArrayList<>();
+    boolean isInBacklog = false;
+    for (String item : items) {
+      String type = Json.MAPPER.readTree(item).get("type").asString();
+      isInBacklog = type.equals("backlog") || (isInBacklog && type.equals("recorded"));
+      if (!isInBacklog) {
+        others.add(item);
+      }
+    }
+    return others;
   }
 
   /// Returns the size and a checksum of each file that holds data.

@@ -24,6 +24,7 @@ final class DeclaredData {
       {'users': {'alice': {'password-hash': '%1$s', 'groups': ['acme']}, 'gus': {'password-hash': '%1$s'}},
        'access-rules': [
          {'effect': 'deny', 'action': 'publish', 'filter': 'secret/#', 'group': 'staff'},
+         {'effect': 'deny', 'action': 'subscribe', 'filter': 'mail/private/#'},
          {'effect': 'allow', 'action': 'all', 'filter': '#'},
          {'effect': 'allow', 'action': 'all', 'filter': '$tenant/acme/$aws/#'}],
        'api-keys': [{'name': 'prometheus', 'role': 'viewer', 'scopes': ['metrics:read'], 'key': '%2$s'}],

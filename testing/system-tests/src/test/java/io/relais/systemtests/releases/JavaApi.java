@@ -12,8 +12,6 @@ import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.reflect.AccessFlag;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -32,22 +30,15 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// The classes of a build, or a selection of them. The compatibility promise to Java programs
-/// covers two sets of types. The [#published] types are those in public API packages such as `spi`
-/// and `embedded`, and may gain methods and fields. The [#frozen] types are those that release
-/// 1.1.0 exposed, and the promise covers only the methods and fields that they had in 1.1.0.
+/// The classes of a build, or a selection of them.
 ///
 /// @param classes the class files, keyed by names like `io/relais/spi/Sink`
 record JavaApi(SortedMap<String, byte[]> classes) {
   static final String RECORDED = "java-api.jar";
 
-  /// The folder with the recorded files of release 1.1.0. Besides the public API packages, its jar
-  /// contains all types that `io.relais.server.Relais` and `ConfigurationLoader` expose, directly
-  /// or through other types.
-  static final Path FROZEN_RELEASE = InterfacesTest.RELEASES.resolve("f1594ca0");
-
   private static final Pattern PUBLISHED =
-      Pattern.compile("io/relais/(embedded|spi|junit|spring|api)/.+");
+      Pattern.compile(
+          "io/relais/((embedded|spi|junit|spring)/.+|(api/Channel|server/Relais)(\\$.+)?)");
   private static final Pattern NAME = Pattern.compile("io/relais/[\\w/$]+");
 
   static JavaApi current() throws IOException {
@@ -75,14 +66,6 @@ record JavaApi(SortedMap<String, byte[]> classes) {
     return new JavaApi(all);
   }
 
-  static JavaApi frozen() throws IOException {
-    SortedMap<String, byte[]> all = new TreeMap<>();
-    try (FileSystem jar = FileSystems.newFileSystem(FROZEN_RELEASE.resolve(RECORDED))) {
-      addClasses(jar.getPath("/"), all);
-    }
-    return new JavaApi(all);
-  }
-
   private static void addClasses(Path folder, Map<String, byte[]> classes) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
@@ -92,39 +75,25 @@ record JavaApi(SortedMap<String, byte[]> classes) {
     }
   }
 
-  static boolean isPublished(String name) {
+  private static boolean isPublished(String name) {
     return PUBLISHED.matcher(name).matches();
   }
 
-  /// Returns the public and protected types of the published packages, such as `spi` and
-  /// `embedded`. A new release records only these types. The other types that release 1.1.0 exposed
-  /// ([#frozen]) are left out, because recording them would add their new members to the
-  /// compatibility promise.
+  /// Returns the public and protected types of the public API.
   JavaApi published() {
     return select(
         classes.keySet().stream().filter(name -> isPublished(name) && !name.contains("$")).toList(),
         type -> mentionedBy(type).stream().filter(JavaApi::isPublished).toList());
   }
 
-  /// Returns the classes to compare with a release: the public API types ([#published]), and the
-  /// current version of every type that release 1.1.0 exposed (`frozen`), even if no API exposes it
-  /// any more. Their supertypes are included, because a member may move to a supertype, and a new
-  /// abstract method in a supertype breaks a program's subclass.
-  JavaApi comparable(JavaApi frozen) {
-    List<String> names = new ArrayList<>(published().classes.keySet());
-    names.addAll(frozen.classes.keySet());
-    return select(names, JavaApi::supertypesOf);
-  }
-
-  /// Finds the internal types that the public API ([#published]) exposes. A type is internal if it
-  /// is neither in a public API package nor among the types that release 1.1.0 exposed (`frozen`).
+  /// Finds the internal types that the public API exposes.
   ///
   /// @return lines like `io/relais/spi/Sink exposes io/relais/broker/loop/Outbox`
-  List<String> exposedInternalTypes(JavaApi frozen) {
+  List<String> exposedInternalTypes() {
     List<String> found = new ArrayList<>();
     for (Map.Entry<String, byte[]> type : published().classes.entrySet()) {
       mentionedBy(ClassFile.of().parse(type.getValue())).stream()
-          .filter(name -> !isPublished(name) && !frozen.classes.containsKey(name))
+          .filter(name -> !isPublished(name))
           .distinct()
           .forEach(name -> found.add(type.getKey() + " exposes " + name));
     }
@@ -192,10 +161,9 @@ record JavaApi(SortedMap<String, byte[]> classes) {
         && !flags.has(AccessFlag.SYNTHETIC);
   }
 
-  /// Saves the public API classes as a jar in the folder of a new release, so that later builds can
-  /// be compared with them.
-  void recordIn(Path release) throws IOException {
-    Files.write(release.resolve(RECORDED), published().jar());
+  /// Saves the public API classes as the baseline, with which later builds are compared.
+  void recordIn(Path baseline) throws IOException {
+    Files.write(baseline.resolve(RECORDED), published().jar());
   }
 
   byte[] jar() throws IOException {

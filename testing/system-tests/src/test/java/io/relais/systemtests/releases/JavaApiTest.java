@@ -1,12 +1,9 @@
 package io.relais.systemtests.releases;
 
+import static io.relais.systemtests.releases.InterfacesTest.BASELINE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.systemtests.plugins.PluginJar;
-import io.relais.testkit.Commands;
-import io.relais.testkit.RelaisProcess;
-import java.io.File;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
@@ -14,44 +11,32 @@ import java.lang.classfile.MethodModel;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// A Java program that was written against a release works with this build.
+/// A Java program that uses the public API of the last release works with this build.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("compatibility")
 class JavaApiTest {
-  private static final String RELEASES = "io.relais.systemtests.releases.InterfacesTest#releases";
-
   private final JavaApi current;
 
   JavaApiTest() throws IOException {
     current = JavaApi.current();
   }
 
-  @ParameterizedTest
-  @MethodSource(RELEASES)
-  void the_promised_api_of_a_release_is_unchanged_except_for_withdrawn_parts(Path release)
+  @Test
+  void the_public_api_of_the_last_release_is_unchanged_except_for_withdrawn_parts()
       throws IOException {
     List<String> withdrawn =
-        InterfacesTest.withdrawnFrom(release).stream()
-            .filter(line -> line.startsWith("java "))
-            .toList();
+        InterfacesTest.withdrawn().stream().filter(line -> line.startsWith("java ")).toList();
 
-    assertThat(JavaBreaks.between(release, current))
-        .as("Keep the old members beside the new ones; see docs/internals/releases.md")
+    assertThat(JavaBreaks.between(BASELINE, current))
+        .as("See docs/internals/releases.md")
         .containsExactlyInAnyOrderElementsOf(withdrawn);
   }
 
@@ -59,7 +44,7 @@ class JavaApiTest {
   void a_removed_method_and_a_new_abstract_one_are_breaks() throws IOException {
     var api = new JavaApi(new TreeMap<>(current.classes()));
 
-    change(api, "io/relais/broker/Messages", droppingMethod("untap"));
+    change(api, "io/relais/embedded/Relais", droppingMethod("uri"));
     change(
         api,
         "io/relais/spi/Sink",
@@ -71,90 +56,45 @@ class JavaApiTest {
                     ClassFile.ACC_PUBLIC | ClassFile.ACC_ABSTRACT,
                     _ -> {})));
 
-    assertThat(JavaBreaks.between(InterfacesTest.RELEASES.resolve("b4ad7f43"), api))
+    assertThat(JavaBreaks.between(BASELINE, api))
         .contains(
-            "java broker.Messages untap(String, Tap): METHOD_REMOVED",
+            "java embedded.Relais uri(): METHOD_REMOVED",
             "java spi.Sink must(): METHOD_ADDED_TO_INTERFACE");
   }
 
+  /// Records a copy of the current build with some additions as the baseline. The current build
+  /// lacks the additions, so exactly those in the public API are reported as removed.
   @Test
-  void a_removed_frozen_member_is_a_break_and_an_unreachable_frozen_type_is_still_compared()
-      throws IOException {
-    var api = new JavaApi(new TreeMap<>(current.classes()));
-
-    change(api, "io/relais/server/Relais", droppingMethod("broker"));
-    change(api, "io/relais/broker/Messages", droppingMethod("untap"));
-    api.classes().remove("io/relais/storage/Command$Renumber");
-
-    Set<String> breaks = JavaBreaks.between(JavaApi.FROZEN_RELEASE, api);
-    breaks.removeAll(InterfacesTest.withdrawnFrom(JavaApi.FROZEN_RELEASE));
-    assertThat(breaks)
-        .containsExactlyInAnyOrder(
-            "java server.Relais broker(): METHOD_REMOVED",
-            "java broker.Messages untap(String, Tap): METHOD_REMOVED",
-            "java storage.Command$Renumber: CLASS_REMOVED");
-  }
-
-  /// Adds classes and methods to a copy of the current build, records that copy as a release, and
-  /// compares the current build with it. The current build lacks the additions, so exactly those
-  /// that the compatibility promise covers are reported as removed.
-  @Test
-  void additions_become_promised_api_only_in_the_published_packages(@TempDir Path release)
-      throws IOException {
+  void a_baseline_records_only_the_public_api(@TempDir Path baseline) throws IOException {
     var later = new JavaApi(new TreeMap<>(current.classes()));
-    addClass(later, "io/relais/broker/Added");
-    addMethod(later, "io/relais/broker/Messages", "io/relais/broker/Added");
-    addMethod(later, "io/relais/server/Relais", "java/lang/String");
+    addClass(later, "io/relais/api/Added");
     addClass(later, "io/relais/spi/Added");
-    addMethod(later, "io/relais/embedded/Relais", "java/lang/String");
+    addMethod(later, "io/relais/broker/Broker", "java/lang/String");
+    addMethod(later, "io/relais/server/Relais", "java/lang/String");
 
-    later.recordIn(release);
+    later.recordIn(baseline);
 
-    assertThat(JavaBreaks.between(release, current))
+    assertThat(JavaBreaks.between(baseline, current))
         .containsExactlyInAnyOrder(
-            "java spi.Added: CLASS_REMOVED", "java embedded.Relais added(): METHOD_REMOVED");
+            "java spi.Added: CLASS_REMOVED", "java server.Relais added(): METHOD_REMOVED");
   }
 
   @Test
-  void published_types_expose_only_published_and_frozen_types() throws IOException {
-    assertThat(current.exposedInternalTypes(JavaApi.frozen()))
+  void no_public_signature_exposes_another_relais_type() {
+    assertThat(current.exposedInternalTypes())
         .as("Move the type to a published package; see docs/internals/releases.md")
         .isEmpty();
   }
 
   @Test
-  void a_published_member_that_exposes_an_internal_type_is_found() throws IOException {
+  void a_public_member_that_exposes_an_internal_type_is_found() {
     var api = new JavaApi(new TreeMap<>(current.classes()));
-    addClass(api, "io/relais/broker/Added");
 
-    addMethod(api, "io/relais/embedded/Relais", "io/relais/broker/Added");
-    addMethod(api, "io/relais/embedded/RelaisBuilder", "io/relais/broker/Messages");
+    addMethod(api, "io/relais/embedded/Relais", "io/relais/broker/Broker");
     addMethod(api, "io/relais/embedded/Subscription", "io/relais/spi/Message");
 
-    assertThat(api.exposedInternalTypes(JavaApi.frozen()))
-        .containsExactly("io/relais/embedded/Relais exposes io/relais/broker/Added");
-  }
-
-  @Test
-  void the_manual_lists_the_frozen_types() throws IOException {
-    Set<String> frozen = JavaApi.frozen().classes().keySet();
-    Map<String, StringJoiner> packages = new TreeMap<>();
-    for (String name : frozen) {
-      if (!JavaApi.isPublished(name)) {
-        int slash = name.lastIndexOf('/');
-        packages
-            .computeIfAbsent(name.substring(0, slash), _ -> new StringJoiner(", "))
-            .add("`" + name.substring(slash + 1).replace('$', '.') + "`");
-      }
-    }
-    List<String> rows = new ArrayList<>();
-    packages.forEach(
-        (name, types) -> rows.add("| `%s` | %s |".formatted(name.replace('/', '.'), types)));
-
-    assertThat(frozen).hasSize(732);
-    assertThat(Files.readAllLines(Commands.inRepository("docs/frozen-types.md")))
-        .filteredOn(line -> line.startsWith("| `"))
-        .containsExactlyElementsOf(rows);
+    assertThat(api.exposedInternalTypes())
+        .containsExactly("io/relais/embedded/Relais exposes io/relais/broker/Broker");
   }
 
   private static ClassTransform droppingMethod(String name) {
@@ -191,30 +131,5 @@ class JavaApiTest {
         .put(
             name,
             files.transformClass(files.parse(requireNonNull(api.classes().get(name))), transform));
-  }
-
-  @ParameterizedTest
-  @MethodSource(RELEASES)
-  void a_program_written_for_a_release_still_compiles_and_prints_the_same_output(
-      Path release, @TempDir Path folder) throws IOException {
-    String classPath =
-        String.join(
-            File.pathSeparator,
-            folder.toString(),
-            Commands.inRepository("dist/embedded/" + Commands.buildFolder() + "/classes")
-                .toString(),
-            RelaisProcess.classPath());
-    Path printed = folder.resolve("printed.txt");
-
-    PluginJar.compile(release.resolve("Program.java"), classPath, folder);
-    Commands.run(
-        System.getProperty("java.home") + "/bin/java",
-        "@../jvm.options",
-        "-cp",
-        classPath,
-        "Program",
-        printed.toString());
-
-    assertThat(printed).hasSameTextualContentAs(release.resolve("printed.txt"));
   }
 }

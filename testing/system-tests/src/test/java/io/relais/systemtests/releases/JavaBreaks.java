@@ -31,19 +31,16 @@ import javassist.Modifier;
 final class JavaBreaks {
   /// Matches the changes that japicmp reports but that cannot break a program. Programs call the
   /// `spi` interfaces listed here but do not implement them, so these may gain abstract methods.
-  /// `AuthenticationSource` and `Connector` cannot be implemented by a lambda, so their abstract
-  /// methods may become default methods.
   private static final Pattern HARMLESS =
       Pattern.compile(
           "java spi\\.(Batch|Batch\\$Entry|Client|Source\\$Context) .*: METHOD_ADDED_TO_INTERFACE"
-              + "|java spi\\.toolkit\\.(Toolkit|HttpSender|HttpSender\\$Response|ServerAddress|SinkRecord) .*: METHOD_ADDED_TO_INTERFACE"
-              + "|java (broker\\.access\\.AuthenticationSource|connectors\\.Connector) .*: METHOD_ABSTRACT_NOW_DEFAULT");
+              + "|java spi\\.toolkit\\.(Toolkit|HttpSender|HttpSender\\$Response|ServerAddress|SinkRecord) .*: METHOD_ADDED_TO_INTERFACE");
 
   private JavaBreaks() {}
 
   /// @param now all classes of a build
   /// @return lines like `java spi.Sink close(): METHOD_REMOVED`
-  static SortedSet<String> between(Path release, JavaApi now) throws IOException {
+  static SortedSet<String> between(Path baseline, JavaApi now) throws IOException {
     var options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setNoAnnotations(true);
@@ -53,8 +50,8 @@ final class JavaBreaks {
     options.setOldClassPath(libraries);
     options.setNewClassPath(libraries);
     var before =
-        new JApiCmpArchive(Files.readAllBytes(release.resolve(JavaApi.RECORDED)), "1", "before");
-    var after = new JApiCmpArchive(now.comparable(JavaApi.frozen()).jar(), "2", "after");
+        new JApiCmpArchive(Files.readAllBytes(baseline.resolve(JavaApi.RECORDED)), "1", "before");
+    var after = new JApiCmpArchive(now.published().jar(), "2", "after");
 
     SortedSet<String> breaks = new TreeSet<>();
     for (JApiClass type : new JarArchiveComparator(options).compare(before, after)) {

@@ -30,6 +30,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// ([Sample]). No test suite runs this class; only `testing/system-tests/record-release` does. All
 /// data that can expire is set to expire in a hundred years.
 class SampleWriter {
+  /// The API path that returns the session with an owner, in the samples of 2.0.0 and later.
+  static final String OWNED_SESSIONS = "/sessions?owner=ann";
+
   private static final String RELEASE = System.getProperty("relais.release", "");
   private static final Path LAUNCHER = Path.of(System.getProperty("relais.checkout", ""), "relais");
 
@@ -106,6 +109,13 @@ class SampleWriter {
         paths.addAll(Format8Data.write(cluster.api("n1"), clients));
       }
     }
+    if (routes.contains("/api/v1/sessions/release")) {
+      try (Clients clients = clients()) {
+        run("format-9-leave.transcript", clients);
+        paths.addAll(Format9Data.write(cluster.api("n1"), clients));
+      }
+      paths.add(OWNED_SESSIONS);
+    }
     if (sample.kind() == Kind.CLUSTER) {
       Stream.of(sample.names()).forEach(this::awaitCheckpoint);
     }
@@ -141,6 +151,9 @@ class SampleWriter {
     if (sample.kind() != Kind.CLUSTER) {
       Commands.run(
           LAUNCHER.toString(), "store", "export", data.toString(), "--output=" + sample.export());
+      if (paths.contains(Format9Data.BACKLOGS)) {
+        Format9Data.assertExported(sample.export());
+      }
     }
     return routes;
   }

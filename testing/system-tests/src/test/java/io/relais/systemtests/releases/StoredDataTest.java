@@ -134,17 +134,21 @@ class StoredDataTest {
   /// same fixed ports, so the tests that start them must all be in this class.
   @Test
   @Tag("cluster")
-  void a_node_with_an_empty_disk_gets_the_old_defaults_from_its_cluster() throws IOException {
-    var sample = new Sample(ChangedDefaultsTest.LAST_WITH_OLD_DEFAULT, Sample.Kind.CLUSTER);
+  void an_old_cluster_stores_its_check_of_origins_once_for_all_nodes() throws IOException {
+    var sample = new Sample(ChangedDefaultsTest.RELEASE_1_1, Sample.Kind.CLUSTER);
     sample.unpack(cluster.home());
     DataDirectory.delete(cluster.home().resolve("n3"));
     cluster.embed();
 
     sample.start(cluster);
 
-    assertThat(sample.names())
-        .extracting(node -> ChangedDefaultsTest.shownValue(cluster.api(node)))
-        .containsExactly("mqtt-5", "mqtt-5", "mqtt-5");
+    for (String node : sample.names()) {
+      Api api = cluster.api(node);
+      assertThat(ChangedDefaultsTest.shown(api, ChangedDefaultsTest.ANY_ORIGIN))
+          .isEqualTo("false api");
+      assertThat(ChangedDefaultsTest.revisions(api).findValuesAsString("by"))
+          .containsOnlyOnce("upgrade");
+    }
   }
 
   /// @param isDirectory whether the data is an unpacked data directory rather than a restore or an
@@ -177,8 +181,14 @@ class StoredDataTest {
       if (recorded.toString().contains("streams.log")) {
         Transcript.resource(getClass(), "streams-come-back.transcript").run(clients, MQTT_5);
       }
+      if (recorded.get("paths").has(SampleWriter.OWNED_SESSIONS)) {
+        Transcript.resource(getClass(), "format-9-come-back.transcript").run(clients, MQTT_5);
+      }
       if (recorded.has("declaration")) {
         format4DataStillWorks(cluster.api(last), clients, recorded);
+      }
+      if (recorded.get("paths").has(Format9Data.BACKLOGS)) {
+        Format9Data.assertStillWorks(cluster.api(last));
       }
     }
 
@@ -222,7 +232,8 @@ class StoredDataTest {
   }
 
   /// Asserts that `now` contains all of the recorded JSON. Objects may have additional fields, and
-  /// the audit log may have new entries at its front.
+  /// the audit log may have new entries at its front. The list of revisions may begin with the one
+  /// that the upgrade adds.
   private static void assertContains(JsonNode now, JsonNode recorded, String where) {
     if (recorded.isObject()) {
       for (Map.Entry<String, JsonNode> field : recorded.properties()) {
@@ -231,7 +242,13 @@ class StoredDataTest {
         }
       }
     } else if (recorded.isArray()) {
-      int gained = where.equals("/audit items") ? Math.max(0, now.size() - recorded.size()) : 0;
+      int gained =
+          switch (where) {
+            case "/audit items" -> Math.max(0, now.size() - recorded.size());
+            case "/configuration/revisions items" ->
+                now.at("/0/by").asString("").equals("upgrade") ? 1 : 0;
+            default -> 0;
+          };
       assertThat(now.size() - gained).as("size of %s: %s", where, now).isEqualTo(recorded.size());
       for (int i = 0; i < recorded.size(); i++) {
         assertContains(now.get(gained + i), recorded.get(i), where + " " + i);

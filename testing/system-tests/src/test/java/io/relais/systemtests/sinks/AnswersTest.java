@@ -241,7 +241,7 @@ class AnswersTest {
 
       assertThatThrownBy(destination::test)
           .isInstanceOf(IOException.class)
-          .hasMessageFindingMatch("did not respond within 200 ms|timed out");
+          .hasMessageFindingMatch("did not respond (within 200 ms|in time)");
     }
   }
 

@@ -4,8 +4,6 @@ import static io.relais.systemtests.sinks.Writing.point;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.plugins.sql.PostgresSink;
-import io.relais.plugins.sql.PostgresSinkSettings;
 import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
 import io.relais.spi.Sink;
@@ -217,10 +215,10 @@ class PostgresSinkTest {
         .contains("lets 'relais' create tables");
     assertThatThrownBy(destination("public", PostgresProcess.PASSWORD, "ca=" + other)::test)
         .hasMessageContaining("PKIX");
-    var withoutCa = (PostgresSinkSettings) destination("public", PostgresProcess.PASSWORD);
-    try (var elsewhere = new PostgresSink(withoutCa, true)) {
-      assertThatThrownBy(elsewhere::check).hasMessageContaining("PKIX");
-    }
+    // 127.1 is 127.0.0.1, but Relais treats this spelling as the name of another machine.
+    String elsewhere = "url=postgresql://127.1:" + postgres.port();
+    assertThatThrownBy(destination("public", PostgresProcess.PASSWORD, elsewhere)::test)
+        .hasMessageContaining("PKIX");
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.relais.systemtests.sinks;
 
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.rules.sink.StreamBatch;
 import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

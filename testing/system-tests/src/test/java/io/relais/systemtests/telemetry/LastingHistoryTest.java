@@ -81,7 +81,7 @@ class LastingHistoryTest {
       throws IOException {
     try (EmbeddedRelais relais = start();
         Api api = Api.ready(relais, Api.PASSWORD)) {
-      rule(api, "meter", "{'filter': 'meter', 'retentionSeconds': 3000000000}");
+      rule(api, "meter", "{'filter': 'meter'}");
       upload(api, "", READINGS).is(200);
       assertThat(monthlyConsumption(api)).isEqualTo("0.0 3.0 5010.0");
 
@@ -97,7 +97,7 @@ class LastingHistoryTest {
       api.delete("/api/v1/history/points?measurement=meter&from=2026-02-02").is(400);
       api.delete("/api/v1/history/points?measurement=meter&field=kWh&from=-1h&to=now").is(404);
 
-      assertThat(ctl(relais, "data-rules set meter --filter meter"))
+      assertThat(ctl(relais, "data-rules set meter --filter meter --retention 30d"))
           .contains(
               "saved", "4 points from 2026-01-31T12:00:00Z", "relais ctl history expire meter");
       soon(() -> assertThat(alarms(api)).contains("history-deletion-pending history"));
@@ -106,6 +106,28 @@ class LastingHistoryTest {
       ctl(relais, "history expire meter");
       soon(() -> assertThat(api.get("/api/v1/history/series").get("items")).isEmpty());
       soon(() -> assertThat(alarms(api)).doesNotContain("history-deletion-pending history"));
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void a_history_that_will_fill_the_disk_shows_its_growth_and_raises_an_alarm() throws IOException {
+    try (EmbeddedRelais relais = start("telemetry.rules.meter.filter=meter");
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      upload(api, "", READINGS).is(200);
+
+      soon(
+          () ->
+              assertThat(
+                      api.get("/api/v1/sinks").content().at("/items/0/growthBytesPerDay").asLong())
+                  .isPositive());
+      assertThat(alarms(api)).doesNotContain("history-fills-disk history");
+    }
+    try (EmbeddedRelais relais =
+            start("telemetry.rules.meter.filter=meter", "limits.disk-reserve-bytes=1000000GiB");
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      soon(() -> assertThat(alarms(api)).contains("history-fills-disk history"));
+      assertThat(sql(api, COUNT)).isEqualTo("[[5]]");
     }
   }
 

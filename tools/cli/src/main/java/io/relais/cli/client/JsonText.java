@@ -1,220 +1,147 @@
 package io.relais.cli.client;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import io.relais.formats.PayloadText;
+import java.io.StringWriter;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.core.util.MinimalPrettyPrinter;
 
-/// Writes JSON, either on one line or indented with tabs like mosquitto's `--pretty`.
-///
-/// Owner: the thread that prints.
+/// Writes a message as JSON, either on one line or indented with tabs like mosquitto's `--pretty`.
+/// It uses only Jackson's streaming API, because a `JsonMapper` would delay the first message.
 final class JsonText {
-  private final StringBuilder out = new StringBuilder(256);
-  private final boolean pretty;
-  private int depth;
-  private boolean first = true;
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          // The parser limits the depth of a payload, and the message adds one level.
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build())
+          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+          .build();
+  private static final ObjectWriteContext PRETTY =
+      new ObjectWriteContext.Base() {
+        @Override
+        public PrettyPrinter getPrettyPrinter() {
+          return new Tabs();
+        }
+      };
 
-  JsonText(boolean pretty) {
-    this.pretty = pretty;
-  }
+  private JsonText() {}
 
   /// Formats a message for `%j` and `%J`. JSON cannot contain invalid UTF-8, so such a payload is
   /// written to `payload-base64` instead. Returns empty if `payloadIsJson` is set and the payload
   /// is not JSON.
   static Optional<String> message(
       Message message, String timestamp, boolean payloadIsJson, boolean pretty) {
-    var json = new JsonText(pretty).open('{');
-    json.name("tst").string(timestamp);
-    json.name("topic").string(message.topic());
-    json.name("qos").raw(Integer.toString(message.qos()));
-    json.name("retain").raw(message.retain() ? "1" : "0");
-    json.name("payloadlen").raw(Integer.toString(message.payload().length));
-    if (!message.properties().isEmpty()) {
-      json.name("properties");
-      json.properties(message.properties());
-    }
-    if (message.payload().length == 0) {
-      json.name("payload").raw("null");
-    } else if (payloadIsJson) {
-      json.name("payload");
-      if (!json.copy(message.payload())) {
+    var out = new StringWriter();
+    try (var json = FACTORY.createGenerator(pretty ? PRETTY : ObjectWriteContext.empty(), out)) {
+      json.writeStartObject()
+          .writeStringProperty("tst", timestamp)
+          .writeStringProperty("topic", message.topic())
+          .writeNumberProperty("qos", message.qos())
+          .writeNumberProperty("retain", message.retain() ? 1 : 0)
+          .writeNumberProperty("payloadlen", message.payload().length);
+      if (!message.properties().isEmpty()) {
+        properties(json, message.properties());
+      }
+      if (message.payload().length == 0) {
+        json.writeNullProperty("payload");
+      } else if (!payloadIsJson) {
+        bytes(json, "payload", message.payload());
+      } else if (!copy(json.writeName("payload"), message.payload())) {
         return Optional.empty();
       }
-    } else {
-      json.bytes("payload", message.payload());
+      json.writeEndObject();
     }
-    return Optional.of(json.close('}').toString());
+    return Optional.of(out.toString());
   }
 
-  private void properties(Message.Properties properties) {
-    open('{');
+  private static void properties(JsonGenerator json, Message.Properties properties) {
+    json.writeObjectPropertyStart("properties");
     if (properties.contentType() != null) {
-      name("content-type").string(properties.contentType());
+      json.writeStringProperty("content-type", properties.contentType());
     }
     if (properties.correlation() != null) {
-      bytes("correlation-data", properties.correlation());
+      bytes(json, "correlation-data", properties.correlation());
     }
     if (properties.payloadFormat() != null) {
-      name("payload-format-indicator").raw(properties.payloadFormat().toString());
+      json.writeNumberProperty("payload-format-indicator", properties.payloadFormat());
     }
     if (properties.responseTopic() != null) {
-      name("response-topic").string(properties.responseTopic());
+      json.writeStringProperty("response-topic", properties.responseTopic());
     }
     if (!properties.user().isEmpty()) {
-      name("user-properties").open('{');
-      properties.user().forEach(p -> name(p.getKey()).string(p.getValue()));
-      close('}');
+      json.writeObjectPropertyStart("user-properties");
+      properties.user().forEach(pair -> json.writeStringProperty(pair.getKey(), pair.getValue()));
+      json.writeEndObject();
     }
     if (properties.expirySeconds() != null) {
-      name("message-expiry-interval").raw(properties.expirySeconds().toString());
+      json.writeNumberProperty("message-expiry-interval", properties.expirySeconds());
     }
-    close('}');
+    json.writeEndObject();
   }
 
-  private void bytes(String name, byte[] bytes) {
-    try {
-      var text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      name(name).string(text);
-    } catch (CharacterCodingException e) {
-      name(name + "-base64").string(Base64.getEncoder().encodeToString(bytes));
-    }
+  private static void bytes(JsonGenerator json, String name, byte[] bytes) {
+    var text = PayloadText.of(bytes);
+    json.writeStringProperty(text.isBase64() ? name + "-base64" : name, text.value());
   }
 
   /// Copies a complete JSON document, keeping numbers exactly as they are written. Returns false if
   /// the text is not a single valid JSON document.
-  private boolean copy(byte[] text) {
-    try (JsonParser parser = Parsers.FACTORY.createParser(ObjectReadContext.empty(), text)) {
-      var token = parser.nextToken();
-      if (token == null) {
-        return false;
+  private static boolean copy(JsonGenerator json, byte[] text) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+      while (parser.nextToken() != null) {
+        if (parser.currentToken().isNumeric()) {
+          json.writeNumber(parser.getString());
+        } else {
+          json.copyCurrentEvent(parser);
+        }
+        if (parser.streamReadContext().inRoot()) {
+          return parser.nextToken() == null;
+        }
       }
-      var inArray = new java.util.ArrayDeque<Boolean>();
-      do {
-        if (token != JsonToken.END_ARRAY
-            && token != JsonToken.END_OBJECT
-            && Boolean.TRUE.equals(inArray.peek())) {
-          element();
-        }
-        switch (token) {
-          case START_OBJECT -> {
-            inArray.push(false);
-            open('{');
-          }
-          case START_ARRAY -> {
-            inArray.push(true);
-            open('[');
-          }
-          case END_OBJECT -> {
-            inArray.pop();
-            close('}');
-          }
-          case END_ARRAY -> {
-            inArray.pop();
-            close(']');
-          }
-          case PROPERTY_NAME -> name(parser.currentName());
-          case VALUE_STRING -> string(parser.getString());
-          default -> raw(parser.getString());
-        }
-        token = parser.nextToken();
-        if (token != null && inArray.isEmpty()) {
-          return false; // a second value after the first
-        }
-      } while (token != null);
-      return true;
+      return false;
     } catch (JacksonException e) {
       return false;
     }
   }
 
-  private JsonText open(char bracket) {
-    out.append(bracket);
-    if (pretty && bracket == '{') {
-      out.append('\n');
+  /// The layout of mosquitto: each property on its own line, and arrays on one line.
+  @SuppressWarnings("serial") // never serialized
+  private static final class Tabs extends MinimalPrettyPrinter {
+    @Override
+    public void beforeObjectEntries(JsonGenerator json) {
+      json.writeRaw(newLine(json, 0));
     }
-    depth++;
-    first = true;
-    return this;
-  }
 
-  private JsonText close(char bracket) {
-    depth--;
-    if (pretty && bracket == '}') {
-      if (!first) {
-        out.append('\n');
-      }
-      out.append("\t".repeat(depth));
+    @Override
+    public void writeObjectNameValueSeparator(JsonGenerator json) {
+      json.writeRaw(":\t");
     }
-    out.append(bracket);
-    first = false;
-    return this;
-  }
 
-  private JsonText name(String name) {
-    if (!first) {
-      out.append(pretty ? ",\n" : ",");
+    @Override
+    public void writeObjectEntrySeparator(JsonGenerator json) {
+      json.writeRaw("," + newLine(json, 0));
     }
-    first = false;
-    if (pretty) {
-      out.append("\t".repeat(depth));
+
+    @Override
+    public void writeEndObject(JsonGenerator json, int entries) {
+      json.writeRaw(newLine(json, -1) + "}");
     }
-    string(name);
-    out.append(pretty ? ":\t" : ":");
-    return this;
-  }
 
-  private void element() {
-    if (!first) {
-      out.append(pretty ? ", " : ",");
+    @Override
+    public void writeArrayValueSeparator(JsonGenerator json) {
+      json.writeRaw(", ");
     }
-    first = false;
-  }
 
-  private void raw(String text) {
-    out.append(text);
-    first = false;
-  }
-
-  private void string(String text) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '"' -> out.append("\\\"");
-        case '\\' -> out.append("\\\\");
-        case '\b' -> out.append("\\b");
-        case '\f' -> out.append("\\f");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        default -> {
-          if (c < 0x20) {
-            out.append("\\u00")
-                .append(c < 0x10 ? "0" : "1")
-                .append("0123456789abcdef".charAt(c & 15));
-          } else {
-            out.append(c);
-          }
-        }
-      }
+    private static String newLine(JsonGenerator json, int moreTabs) {
+      return "\n" + "\t".repeat(json.streamWriteContext().getNestingDepth() + moreTabs);
     }
-    out.append('"');
-    first = false;
-  }
-
-  @Override
-  public String toString() {
-    return out.toString();
-  }
-
-  /// A holder class, so that Jackson is loaded only when a payload must be parsed as JSON.
-  private static final class Parsers {
-    static final JsonFactory FACTORY = new JsonFactory();
   }
 }

@@ -1,5 +1,6 @@
 package io.relais.cli.client;
 
+import io.relais.formats.Strftime;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;

@@ -43,6 +43,7 @@ public final class CtlCommand implements Callable<Integer> {
           DeclarationCommands.Apply.class,
           DeclarationCommands.Export.class,
           QueueCommands.Streams.class,
+          BacklogCommands.class,
           AccessCommands.Authentication.class,
           AccessCommands.Users.class,
           AccessCommands.Accounts.class,
@@ -88,7 +89,8 @@ public final class CtlCommand implements Callable<Integer> {
                   "retained",
                   "delayed",
                   "queues",
-                  "streams")),
+                  "streams",
+                  "backlogs")),
           new Group(
               "Access control",
               List.of(

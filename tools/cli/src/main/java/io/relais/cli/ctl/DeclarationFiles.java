@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.relais.api.Json;
 import io.relais.cli.text.FileArguments;
 import io.relais.formats.SavedText;
-import io.relais.server.config.YamlReader;
+import io.relais.node.loader.YamlReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

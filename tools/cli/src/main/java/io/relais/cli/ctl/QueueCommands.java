@@ -3,6 +3,7 @@ package io.relais.cli.ctl;
 import io.relais.api.ApiClient;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,21 @@ final class QueueCommands {
     }
 
     @Command(
+        name = "longest",
+        mixinStandardHelpOptions = true,
+        description =
+            "Lists the 100 largest stored queues of sessions, bridges, shared groups and named"
+                + " queues, and when they will be full.")
+    int longest(@Mixin ApiOptions apiOptions) throws IOException {
+      return apiOptions.list(
+          "/api/v1/queues/longest",
+          Map.of(),
+          Lists.ALL,
+          List.of("kind", "name", "messages", "bytes", "consumers", "oldestSeconds", "full"),
+          List.of("fullAt", "filter", "tenant"));
+    }
+
+    @Command(
         name = "delete",
         mixinStandardHelpOptions = true,
         description = "Deletes a queue with its messages, and disconnects its consumers.")
@@ -48,10 +64,17 @@ final class QueueCommands {
                 names = "--filter",
                 paramLabel = "FILTER",
                 description = "Topic filter of the queue, if several queues have this name.")
-            @Nullable String filter)
+            @Nullable String filter,
+        @Option(
+                names = "--share",
+                description =
+                    "Delete the queue and the stored subscriptions of the shared group NAME. No"
+                        + " member may be connected.")
+            boolean share)
         throws IOException {
       Map<String, @Nullable Object> query = new HashMap<>();
       query.put("filter", filter);
+      query.put("share", share ? Boolean.TRUE : null);
       return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path("/api/v1/queues/{}", query, name), null);

@@ -35,8 +35,8 @@ final class RetentionWarnings {
                 .formatted(byMeasurement.size() - PRINTED_MAX));
       }
     } catch (IOException | ApiFailure e) {
-      // Ignore 403 and 404: the API key may lack the required scope, and an older node lacks the
-      // endpoint. The `history-deletion-pending` alarm still warns the operator.
+      // Ignore 403 and 404: the API key may lack the required scope, and a node without data rules
+      // lacks the endpoint. The `history-deletion-pending` alarm still warns the operator.
       Problem problem = e instanceof ApiFailure refusal ? refusal.problem() : null;
       if (problem == null || !List.of(403, 404).contains(problem.status())) {
         options.warn(

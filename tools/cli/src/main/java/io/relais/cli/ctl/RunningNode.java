@@ -53,7 +53,7 @@ public final class RunningNode {
             api.call("GET", "/api/v1/configuration/warnings", null, ConfigurationWarnings.class)
                 .warnings()
                 .forEach(onWarning);
-          } catch (ApiFailure e) { // an older node, or an API key without the required scope
+          } catch (ApiFailure e) { // for example, an API key without the required scope
             onWarning.accept("the configuration was not checked: " + e.getMessage());
           }
         });

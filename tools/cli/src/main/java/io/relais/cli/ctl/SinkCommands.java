@@ -36,6 +36,8 @@ final class SinkCommands implements Callable<Integer> {
         "failed",
         "backlog",
         "lost",
+        "growthBytesPerDay",
+        "diskFullAt",
         "lastErrorAt",
         "lastError");
   }

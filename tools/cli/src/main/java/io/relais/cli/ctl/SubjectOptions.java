@@ -29,9 +29,6 @@ final class SubjectOptions {
     body.put("clientId", client);
     body.put("username", username);
     body.put("address", address);
-    // omit the field if it is not set, because nodes of earlier releases reject it
-    if (listener != null) {
-      body.put("listener", listener);
-    }
+    body.put("listener", listener);
   }
 }

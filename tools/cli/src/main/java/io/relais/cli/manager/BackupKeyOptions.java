@@ -3,7 +3,7 @@ package io.relais.cli.manager;
 import io.relais.cli.ctl.PassphraseOption;
 import io.relais.manager.group.Backup;
 import io.relais.manager.group.InvalidInputException;
-import io.relais.server.config.SecretsConfiguration;
+import io.relais.node.config.SecretsConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;

@@ -6,7 +6,7 @@ import io.relais.cli.text.Windows;
 import io.relais.manager.group.InvalidInputException;
 import io.relais.manager.host.Doctor;
 import io.relais.node.FileCheck;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

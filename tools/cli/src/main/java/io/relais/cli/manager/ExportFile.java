@@ -1,8 +1,7 @@
 package io.relais.cli.manager;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.relais.cli.ctl.PassphraseOption;
+import io.relais.formats.SavedText;
 import io.relais.manager.adoption.GroupExport;
 import io.relais.manager.group.InvalidInputException;
 import io.relais.manager.group.PrivateFile;
@@ -54,9 +53,7 @@ final class ExportFile {
   GroupExport read(Path file, boolean mayAsk) throws IOException {
     String[] parts;
     try (InputStream in = Files.newInputStream(file)) {
-      // Remove the byte order mark that an editor may have added.
-      parts =
-          new String(in.readNBytes(BYTES_MAX), UTF_8).replace("\uFEFF", "").strip().split("\\R", 2);
+      parts = SavedText.lenient(in.readNBytes(BYTES_MAX)).strip().split("\\R", 2);
     }
     if (!parts[0].strip().equals(FIRST_LINE)) {
       throw new IOException(

@@ -379,10 +379,16 @@ public final class ManagerCommand implements Callable<Integer> {
           boolean discardsHistory)
       throws IOException {
     List<Instance> all = options.group.files().read().instances();
-    if (instance == null && !options.dryRun && !options.mayAsk()) {
+    List<String> names = all.stream().map(Instance::name).toList();
+    if (instance == null ? !options.dryRun && !options.mayAsk() : instance.isBlank()) {
       throw new InvalidInputException(
-          "name the instance to remove; the group has "
-              + all.stream().map(Instance::name).collect(Collectors.joining(", ")));
+          "name the instance to remove; the group has " + String.join(", ", names));
+    }
+    // With --force, the command also removes a cluster member that the group no longer lists.
+    if (instance != null && !force && !names.contains(instance)) {
+      throw new InvalidInputException(
+          "the group has no instance '%s'; it has %s"
+              .formatted(instance, String.join(", ", names)));
     }
     String name = instance == null ? all.getLast().name() : instance;
     if (instance == null) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Converts the broker-wide options that do not concern access control: the store, limits and
 /// logging.
@@ -129,17 +130,7 @@ final class GeneralOptions {
     if (options.containsKey("max_inflight_messages")) {
       limits.put("max-inflight", limit("max_inflight_messages", 65_535));
     }
-    if (options.containsKey("max_queued_messages")) {
-      limits.put("queue-messages", limit("max_queued_messages", MosquittoImport.MANY));
-    }
-    Line queue = options.get("max_queued_bytes");
-    if (queue != null) {
-      long bytes = limit("max_queued_bytes", 1L << 50);
-      limits.put("queue-bytes", Math.max(bytes, Math.max(payload, 1_024)));
-      if (bytes < payload) {
-        report.note(queue, "is less than the maximum payload size, so it was raised to that size");
-      }
-    }
+    addQueueLimitsTo(limits, payload);
     List<Long> aliases = numbers(listeners, "max_topic_alias");
     aliases.stream()
         .max(Long::compare)
@@ -158,6 +149,36 @@ final class GeneralOptions {
       limits.put("session-expiry", Math.min(hours(expiry), EXPIRY_HOURS_MAX) + "h");
     }
     return limits;
+  }
+
+  /// Queues drop messages only if the file limits them. Mosquitto's default limit is not copied,
+  /// because nobody has asked for it.
+  private void addQueueLimitsTo(Map<String, Object> limits, long payloadBytes) throws IOException {
+    Line messages = options.get("max_queued_messages");
+    Line size = options.get("max_queued_bytes");
+    Line limiting = isLimit(messages) ? messages : isLimit(size) ? size : null;
+    // With `queue-full`, the default of an omitted setting would be a limit too.
+    if (messages != null || limiting != null) {
+      limits.put("queue-messages", limit("max_queued_messages", MosquittoImport.MANY));
+    }
+    if (size != null || limiting != null) {
+      long bytes = limit("max_queued_bytes", 1L << 50);
+      limits.put("queue-bytes", Math.max(bytes, Math.max(payloadBytes, 1_024)));
+      if (size != null && bytes < payloadBytes) {
+        report.note(size, "is less than the maximum payload size, so it was raised to that size");
+      }
+    }
+    if (limiting != null) {
+      limits.put("queue-full", "drop-oldest");
+      report.note(
+          limiting,
+          "makes a full queue drop its oldest message, where mosquitto drops the newest. Remove"
+              + " limits.queue-full to keep all messages");
+    }
+  }
+
+  private static boolean isLimit(@Nullable Line line) throws IOException {
+    return line != null && line.integer() > 0;
   }
 
   /// @param max the upper bound, which is also returned if the option is absent or unlimited

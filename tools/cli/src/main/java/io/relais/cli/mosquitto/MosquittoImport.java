@@ -1,6 +1,6 @@
 package io.relais.cli.mosquitto;
 
-import io.relais.server.config.Spelling;
+import io.relais.runtime.settings.Spelling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -67,6 +67,8 @@ final class Phrases {
       put the backup in place | mettre la sauvegarde en place | poner la copia en su lugar
       recover its data | récupérer ses données | recuperar sus datos
       replace the cluster's CA | remplacer l'AC du cluster | sustituir la CA del clúster
+      No rolling upgrade is possible: %s | Aucune mise à niveau progressive n'est possible : %s | No es posible una actualización gradual: %s
+      The manager will stop all instances, and then start them. Meanwhile, the broker serves no clients. | Le gestionnaire arrêtera toutes les instances, puis les démarrera. Entre-temps, le broker ne sert aucun client. | El gestor detendrá todas las instancias y luego las iniciará. Mientras tanto, el broker no atiende a ningún cliente.
       finalize the upgrade | finaliser la mise à niveau | finalizar la actualización
       All instances run the new version. Finalizing the upgrade enables its remaining features and fixes. | Toutes les instances ont la nouvelle version. Finaliser la mise à niveau active ses dernières fonctions et corrections. | Todas las instancias tienen la versión nueva. Finalizar la actualización activa sus funciones y correcciones restantes.
       Afterwards, you cannot roll back to the previous version. | Ensuite, vous ne pourrez plus revenir à la version précédente. | Después no podrá volver a la versión anterior.

@@ -99,6 +99,27 @@ class MessageFormatTest {
   }
 
   @Test
+  void pretty_json_is_indented_by_its_depth_in_objects_and_arrays() {
+    var payload = "[{\"a\":{},\"b\":1e2},\"\\u001f\"]".getBytes(StandardCharsets.UTF_8);
+
+    var line = printed("%J", true, Message.of("t", payload, 0, false));
+
+    assertThat(line)
+        .startsWith("{\n\t\"tst\":\t\"2026")
+        .endsWith(
+            ",\n\t\"payload\":\t[{\n\t\t\t\"a\":\t{\n\t\t\t},\n\t\t\t\"b\":\t1e2\n\t\t}, \"\\u001f\"]\n}");
+  }
+
+  @Test
+  void only_a_single_complete_value_is_a_json_payload() {
+    for (var payload : List.of(" ", "1 2", "{} {}", "[1", "{\"a\":", "\"a", "[]]")) {
+      assertThat(printed("%J", false, message(payload))).as(payload).isEmpty();
+      assertThat(printed("%J", true, message(payload))).as(payload).isEmpty();
+    }
+    assertThat(printed("%J", false, message("-0.10 "))).endsWith("\"payload\":-0.10}");
+  }
+
+  @Test
   void a_payload_that_is_not_json_is_reported_and_not_printed() {
     var line = printed("<%J>", false, message("not json"));
 

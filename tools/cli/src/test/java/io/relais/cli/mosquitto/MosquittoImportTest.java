@@ -5,17 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.listener.ProxyTls;
+import io.relais.broker.settings.ClientCertificate;
+import io.relais.broker.settings.LimitsConfiguration;
+import io.relais.broker.settings.QueueFull;
+import io.relais.broker.settings.Transport;
+import io.relais.node.config.Configuration;
+import io.relais.node.config.ListenerConfiguration;
+import io.relais.node.config.RuleConfiguration;
+import io.relais.node.config.StoreKind;
+import io.relais.node.config.TlsConfiguration;
+import io.relais.node.config.UsernameFrom;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader.Sources;
 import io.relais.plugins.bridge.BridgeSettings;
-import io.relais.server.config.ClientCertificate;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.ConfigurationLoader.Sources;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.RuleConfiguration;
-import io.relais.server.config.StoreKind;
-import io.relais.server.config.TlsConfiguration;
-import io.relais.server.config.Transport;
-import io.relais.server.config.UsernameFrom;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +56,29 @@ class MosquittoImportTest {
     return imported.notes().stream()
         .map(note -> note.toString().replace(folder.toString(), "DIR"))
         .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', , 100000, 268435456",
+    "max_queued_messages 0, , 100000000, 268435456",
+    "max_queued_messages -1;max_queued_bytes 0, , 100000000, 1125899906842624",
+    "max_queued_messages 500, DROP_OLDEST, 500, 1125899906842624",
+    "max_queued_bytes 5000, DROP_OLDEST, 100000000, 5000",
+    "max_queued_messages 0;max_queued_bytes 5000, DROP_OLDEST, 100000000, 5000"
+  })
+  void queues_drop_messages_only_at_the_limits_that_the_file_sets(
+      String lines, @Nullable QueueFull policy, int messages, long bytes) throws IOException {
+    Imported imported = imported("message_size_limit 1000\n" + lines.replace(';', '\n'));
+
+    LimitsConfiguration limits = checked(imported).limits();
+
+    assertThat(imported.yaml().contains("queue-full: ")).isEqualTo(policy != null);
+    assertThat(limits.queueMessages()).isEqualTo(messages);
+    assertThat(limits.queueBytes()).isEqualTo(bytes);
+    if (policy != null) {
+      assertThat(limits.queueFull()).isEqualTo(policy);
+    }
   }
 
   @Test
@@ -261,7 +287,7 @@ class MosquittoImportTest {
 
     BridgeSettings bridge = bridge(imported, "up");
     assertThat(bridge.url()).isEqualTo("mqtt://example.com:1883");
-    assertThat(bridge.access().insecure()).isTrue();
+    assertThat(bridge.connection().insecure()).isTrue();
     assertThat(bridge.protocol()).isEqualTo("3.1.1");
     assertThat(bridge.clientId()).matches(".+\\.up");
     assertThat(bridge.cleanSession()).isFalse();
@@ -307,10 +333,10 @@ class MosquittoImportTest {
 
     BridgeSettings bridge = bridge(imported, "the-cloud");
     assertThat(bridge.url()).isEqualTo("mqtts://one.example.com:1883,[fd00::1]:8883");
-    assertThat(bridge.access().insecure()).isFalse();
-    assertThat(bridge.access().ca()).hasFileName("ca.crt");
-    assertThat(bridge.access().certificate()).hasFileName("own.crt");
-    assertThat(bridge.access().certificateKey()).hasFileName("own.key");
+    assertThat(bridge.connection().insecure()).isFalse();
+    assertThat(bridge.connection().ca()).hasFileName("ca.crt");
+    assertThat(bridge.connection().certificate()).hasFileName("own.crt");
+    assertThat(bridge.connection().certificateKey()).hasFileName("own.key");
     assertThat(bridge.protocol()).isEqualTo("5.0");
     assertThat(bridge.clientId()).isEqualTo("plant-7");
     assertThat(bridge.username()).isEqualTo("site 7");
@@ -320,7 +346,7 @@ class MosquittoImportTest {
     assertThat(bridge.packetBytes()).isEqualTo(131_072);
     assertThat(bridge.stateTopic()).isEqualTo("state/7");
     Path password = folder.resolve("bridge-the-cloud.password");
-    assertThat(bridge.access().passwordFile()).isEqualTo(password).hasContent("a secret #1");
+    assertThat(bridge.connection().passwordFile()).isEqualTo(password).hasContent("a secret #1");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(password)))
         .isEqualTo("rw-------");
     assertThat(imported.yaml()).doesNotContain("secret", "start_type");

@@ -1,7 +1,7 @@
 package io.relais.manager.deployment;
 
+import io.relais.api.ApiFailure;
 import io.relais.api.BackupRequest;
-import io.relais.api.StoredSecrets;
 import io.relais.manager.group.Group;
 import io.relais.manager.group.GroupFiles;
 import io.relais.manager.group.Home;
@@ -108,8 +108,7 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
   }
 
   private void download(Installation from, Path file, boolean withHistory) throws IOException {
-    StoredSecrets stored = from.api().storedSecrets();
-    boolean needsKey = stored.any() && !stored.keyInBackups();
+    boolean needsKey = needsKey(from);
     from.api()
         .download(
             needsKey ? "POST" : "GET",
@@ -119,6 +118,19 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
     from.api()
         .takeWarnings()
         .forEach(warning -> steps.dialog.report("warning: " + from.name() + ": " + warning));
+  }
+
+  private static boolean needsKey(Installation node) throws IOException {
+    try {
+      JsonNode stored = node.api().call("GET", "/api/v1/store/secrets", null, JsonNode.class);
+      return stored.path("any").asBoolean() && !stored.path("keyInBackups").asBoolean();
+    } catch (ApiFailure e) {
+      // Version 1.0 encrypts nothing, and must be backed up before its upgrade like any other.
+      if (e.problem() != null && e.problem().status() == 404) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /// Formats the current time for use in a file name.

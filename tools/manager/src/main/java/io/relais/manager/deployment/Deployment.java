@@ -11,6 +11,7 @@ import io.relais.manager.installation.Installation;
 import io.relais.manager.installation.Probes;
 import io.relais.manager.installation.Steps;
 import io.relais.manager.release.PackageCache;
+import io.relais.manager.release.PreviousRelease;
 import io.relais.manager.release.Release;
 import io.relais.manager.secrets.DeviceCertificates.Use;
 import io.relais.manager.secrets.Secrets;
@@ -72,7 +73,8 @@ public final class Deployment {
     return requireNonNull(desiredReleases.get(node));
   }
 
-  /// Checks that the deployment can proceed, without changing anything.
+  /// Checks that the deployment can proceed, without changing anything. Asks the user to approve an
+  /// upgrade that stops the whole cluster.
   public void check() throws IOException {
     Map<String, JsonNode> members = fleet.members();
     for (Instance instance : group.instances()) {
@@ -82,6 +84,30 @@ public final class Deployment {
     }
     requireMajorityWithData();
     checkMachines();
+    List<Installation> incompatible = incompatibleNodes();
+    if (!incompatible.isEmpty()) {
+      steps.approve(
+          List.of(
+              "No rolling upgrade is possible: Relais %s -> %s"
+                  .formatted(
+                      PackageCache.version(incompatible.getFirst().lastSurvey().packageId()),
+                      program()),
+              "The manager will stop all instances, and then start them. Meanwhile, the broker serves no clients."));
+    }
+  }
+
+  /// Returns the running members that must stop before any node starts with the desired package.
+  private List<Installation> incompatibleNodes() {
+    String desired = requireNonNull(group.packageId());
+    List<Installation> replaced =
+        fleet.all.stream()
+            .filter(node -> node.lastSurvey().isRunning() && node.lastSurvey().clustered())
+            .filter(node -> !node.lastSurvey().packageId().equals(desired))
+            .toList();
+    return PreviousRelease.isNewerThan(desired)
+            || replaced.stream().anyMatch(Installation::isTooOld)
+        ? replaced
+        : List.of();
   }
 
   /// Fails if too few cluster nodes still have data to form a majority. Nodes without data do not
@@ -171,10 +197,14 @@ public final class Deployment {
     installPackages();
     writeConfigurations();
     backUp();
+    List<Installation> incompatible = incompatibleNodes();
     List<Installation> down = new ArrayList<>();
     Map<Installation, String> outdated = new HashMap<>();
     for (Installation node : fleet.all) {
-      if (!node.lastSurvey().isRunning() || becomesCluster(node) || isStuck(node)) {
+      if (!node.lastSurvey().isRunning()
+          || incompatible.contains(node)
+          || becomesCluster(node)
+          || isStuck(node)) {
         down.add(node);
       } else if (!isCurrent(node)) {
         outdated.put(node, release(node).id());
@@ -342,6 +372,7 @@ public final class Deployment {
       startNewcomers(single, down);
     }
     try {
+      steps.each(incompatibleNodes(), node -> steps.step(node, "stop", node::stop));
       steps.each(single == null ? down : List.of(single), this::start);
       if (formsCluster || down.size() == fleet.all.size() || Fleet.firstUp(fleet.all) == null) {
         steps.step(clustered ? "wait for the cluster" : "wait until ready", fleet::awaitAny);

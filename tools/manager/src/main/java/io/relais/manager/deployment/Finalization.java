@@ -16,9 +16,6 @@ public record Finalization(Fleet fleet, Steps steps) {
   ///
   /// @param mayAsk whether a person can respond to a prompt
   public void offer(boolean mayAsk) throws IOException {
-    if (!isPending()) {
-      return;
-    }
     if (mayAsk && steps.dialog.approves(PLAN)) {
       finalizeUpgrade();
     } else {
@@ -38,7 +35,7 @@ public record Finalization(Fleet fleet, Steps steps) {
     finalizeUpgrade();
   }
 
-  private boolean isPending() throws IOException {
+  public boolean isPending() throws IOException {
     return fleet.members().values().stream()
         .anyMatch(member -> member.path("upgradePending").asBoolean(false));
   }

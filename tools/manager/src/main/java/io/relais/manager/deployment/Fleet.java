@@ -307,40 +307,34 @@ public final class Fleet {
         });
   }
 
-  /// Removes a member. A node of version 1.4.0 or later refuses that if the member is reachable and
-  /// has points that no other node has.
+  /// Removes a member. The cluster refuses that if the member is reachable and has points that no
+  /// other node has.
   ///
   /// @param isHostReached whether the member's data is about to be deleted from its host
   /// @param discardsHistory whether to remove the member even if points would be lost
   public void leave(String name, boolean isHostReached, boolean discardsHistory)
       throws IOException {
-    Map<String, JsonNode> members = members();
-    List<Installation> checking =
-        all.stream().filter(node -> !Histories.state(members.get(node.name())).isEmpty()).toList();
-    if (!discardsHistory && isHostReached && !checking.isEmpty()) {
-      requireHistoryKept(name, members, checking);
-    } else if (!discardsHistory && checking.isEmpty() && all.getFirst().isRelais) {
-      steps.dialog.report(
-          "warning: nodes before version 1.4.0 cannot tell whether they have the whole history of "
-              + name);
+    if (isHostReached && !discardsHistory) {
+      requireHistoryKept(name);
     }
-    Fleet asked = checking.isEmpty() ? this : new Fleet(checking, steps, secrets, timeout);
-    String query = discardsHistory && !checking.isEmpty() ? "?discardHistory=true" : "";
+    // An old group can still lose a host, and its nodes refuse this parameter.
+    boolean sendsFlag = discardsHistory && all.stream().noneMatch(Installation::isTooOld);
+    String query = sendsFlag ? "?discardHistory=true" : "";
     steps.step(
         name + ": drain, and leave the cluster",
-        () -> asked.change("DELETE", "/api/v1/nodes/" + name + query, null));
+        () -> change("DELETE", "/api/v1/nodes/" + name + query, null));
   }
 
   /// A stopped node cannot be compared, and the cluster would only warn. But its host still has its
   /// history, which the removal would delete.
-  private static void requireHistoryKept(
-      String name, Map<String, JsonNode> members, List<Installation> others) throws IOException {
+  private void requireHistoryKept(String name) throws IOException {
+    Map<String, JsonNode> members = members();
     if (members
             .getOrDefault(name, MissingNode.getInstance())
             .path("state")
             .asString("")
             .equals("gone")
-        && others.stream().allMatch(node -> Histories.problem(members.get(node.name())) != null)) {
+        && Histories.areAllIncomplete(members.values())) {
       throw new IOException(
           "%1$s is not running, and no other instance has a complete history. Run `relais manager start %1$s`, so that they can copy its history. To remove it anyway, and lose those points, add --discard-history"
               .formatted(name));

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 
 /// Prepares the hosts of removed nodes for joining the cluster again. See
-/// [HostCheck#formerMembers].
+/// [CheckedHosts#formerMembers].
 public final class FormerMembers {
   private FormerMembers() {}
 

@@ -5,6 +5,7 @@ import io.relais.manager.installation.Installation;
 import io.relais.manager.installation.Steps;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +31,15 @@ public final class Histories {
   }
 
   /// @param member an item of `GET /api/v1/nodes`
-  /// @return empty if the node does not report its history, as a single node or a version before
-  ///   1.4.0
-  static String state(@Nullable JsonNode member) {
+  /// @return empty if the node does not report its history, because it is a single node or is down
+  private static String state(@Nullable JsonNode member) {
     return member == null ? "" : member.path("history").path("state").asString("");
+  }
+
+  /// Whether members report their history, and none of those histories is complete.
+  static boolean areAllIncomplete(Collection<JsonNode> members) {
+    return members.stream().anyMatch(member -> problem(member) != null)
+        && members.stream().noneMatch(member -> state(member).equals(HistoryStatus.COMPLETE));
   }
 
   /// Describes what is wrong with a member's history, or returns null if nothing is known to be

@@ -17,68 +17,152 @@ import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the manager's folder with what the hosts say, before a command changes them. The folder
 /// may have been lost, or replaced with an older copy, so the hosts are right if they differ.
 ///
-/// Owner: the thread that runs the command.
+/// Owner: the thread that runs the command. Any thread may call [#otherOwner].
 public final class HostCheck {
+  /// Every mode runs the whole check, with one exception each.
+  public enum Mode {
+    NORMAL,
+
+    /// An instance may have an empty host that is not the one on which it was installed.
+    INSTALL,
+
+    /// For a restore or a recovery. The hosts may have the data of different clusters.
+    REBUILD,
+
+    /// An outdated folder only causes a warning.
+    EMERGENCY
+  }
+
   private final GroupFiles files;
   private final Group group;
   private final Secrets secrets;
   private final Steps steps;
-  private final List<Installation> reached;
   private final String groupId;
   private final List<Instance> installed;
   private final List<Instance> lost;
+  private List<Installation> reached = List.of();
 
-  /// @param reached the instances whose hosts have responded to [Installation#survey]
-  public HostCheck(
-      GroupFiles files, Group group, Secrets secrets, Steps steps, List<Installation> reached)
-      throws IOException {
+  public HostCheck(GroupFiles files, Group group, Secrets secrets, Steps steps) throws IOException {
     this.files = files;
     this.group = group;
     this.secrets = secrets;
     this.steps = steps;
-    this.reached = List.copyOf(reached);
     groupId = secrets.id();
     installed = files.installed().map(Group::instances).orElse(List.of());
     lost = files.lostInstances();
   }
 
+  /// Inspects the hosts, and fails if they show that the folder is another group's, or is outdated.
+  ///
+  /// @param gone the instances or members that the user has given up, by name or address
+  public CheckedHosts run(List<Installation> nodes, Mode mode, List<String> gone)
+      throws IOException {
+    Map<Installation, String> absent = survey(nodes, mode == Mode.REBUILD ? gone : List.of());
+    reached = nodes.stream().filter(node -> !absent.containsKey(node)).toList();
+    Map<Installation, String> refused = refusals(mode);
+    List<Member> unknown = unknownMembers();
+    List<Member> givenUp =
+        unknown.stream()
+            .filter(member -> mode == Mode.EMERGENCY || !hasName(group.instances(), member.name()))
+            .filter(member -> gone.contains(member.name()) || gone.contains(member.host()))
+            .toList();
+    String problem = missingInstance(mode == Mode.EMERGENCY ? gone : List.of());
+    if (problem == null) {
+      problem = outdatedFolder(unknown.stream().filter(one -> !givenUp.contains(one)).toList());
+    }
+    if (problem == null && mode != Mode.REBUILD) {
+      problem = severalClusters();
+    }
+    if (problem != null && mode != Mode.EMERGENCY) {
+      throw new WrongCommandException(problem + "\nNothing was changed.");
+    } else if (problem != null) {
+      steps.dialog.report("warning: " + problem);
+    } else if (mode == Mode.INSTALL) {
+      warnOfRemovedMembers();
+    }
+    return new CheckedHosts(
+        reached.stream().filter(node -> !refused.containsKey(node)).toList(),
+        absent,
+        refused,
+        reached.stream().filter(this::isFormerMember).toList(),
+        givenUp.stream().map(HostCheck::asInstance).toList(),
+        problem == null,
+        steps);
+  }
+
+  /// Returns why hosts are absent: they do not respond, or they were declared lost and now belong
+  /// to other instances.
+  private Map<Installation, String> survey(List<Installation> nodes, List<String> declaredLost)
+      throws IOException {
+    Map<Installation, String> absent =
+        new ConcurrentSkipListMap<>(Comparator.comparingInt(nodes::indexOf));
+    steps.each(
+        nodes,
+        node -> {
+          try {
+            Owner other = node.survey().otherOwner();
+            if (other != null && Survivors.isNamed(node.instance, declaredLost)) {
+              absent.put(node, describe(node, other));
+            }
+          } catch (IOException e) {
+            absent.put(node, String.valueOf(e.getMessage()));
+          }
+        });
+    return new LinkedHashMap<>(absent);
+  }
+
   // ---- whom a host belongs to
 
-  /// Fails if the host of an instance in `needed` belongs to another instance. Also fails if no
-  /// host confirms the group's ID, and one has an instance of the right name under another ID.
-  /// Warns about the remaining hosts of other instances.
-  ///
-  /// @return the instances whose hosts are theirs or free
-  public List<Installation> requireOwn(List<Installation> needed) throws IOException {
-    boolean isIdConfirmed = reached.stream().anyMatch(node -> node.lastSurvey().claimed());
-    List<Installation> own = new ArrayList<>();
-    List<String> refusals = new ArrayList<>();
+  /// Returns why the manager must not change hosts. Fails if no host confirms the group's ID, and a
+  /// host has an instance of the right name under another ID.
+  private Map<Installation, String> refusals(Mode mode) throws IOException {
+    Map<Installation, String> refused = new LinkedHashMap<>();
+    boolean hasNamesake = false;
     for (Installation node : reached) {
       Owner other = node.lastSurvey().otherOwner();
-      if (other == null || isFormerMember(node)) {
-        own.add(node);
-      } else if (needed.contains(node) || (!isIdConfirmed && other.name().equals(node.name()))) {
-        refusals.add(node.name() + ": " + describe(node, other));
-      } else {
-        steps.dialog.report(
-            "warning: " + node.name() + " was left unchanged: " + describe(node, other));
+      String reason = mode == Mode.INSTALL ? null : wrongHost(node);
+      if (other != null && !isFormerMember(node)) {
+        hasNamesake |= other.name().equals(node.name());
+        reason = describe(node, other);
+      }
+      if (reason != null) {
+        refused.put(node, reason);
       }
     }
-    if (!refusals.isEmpty()) {
-      throw new WrongCommandException(String.join("\n", refusals));
+    if (hasNamesake && reached.stream().noneMatch(node -> node.lastSurvey().claimed())) {
+      throw new WrongCommandException(String.join("\n", CheckedHosts.describe(refused)));
     }
-    return own;
+    return refused;
+  }
+
+  /// Describes a node that is missing from its host, and was installed on another host. If the host
+  /// in the group's file was mistyped, the node may still be running on its real host. Cloud
+  /// machines are not checked.
+  private @Nullable String wrongHost(Installation node) {
+    for (Instance known : installed) {
+      if (known.name().equals(node.name())
+          && !node.lastSurvey().claimed()
+          && !group.provider().isCloud()
+          && !Objects.equals(known.host(), node.instance.host())) {
+        return "it was installed on %s, and is not on %s. Correct its host in %s"
+            .formatted(known.host(), node.instance.host(), files.file());
+      }
+    }
+    return null;
   }
 
   /// Says why the manager does not change a host, or returns null if the host belongs to no other
@@ -102,12 +186,6 @@ public final class HostCheck {
             ? ", but %s has no ID or another one. If that folder was lost, run `relais manager adopt`. If the instance is in another group, delete %s to forget this one"
                 .formatted(files.folder(), files.file())
             : ". Remove that instance from its group first, or take that group over with `relais manager adopt --group GROUP --hosts HOSTS`");
-  }
-
-  /// Returns the instances whose hosts have a node that the cluster has removed in the meantime, as
-  /// after `remove --force`. Such a node can only join again without its data.
-  public List<Installation> formerMembers() {
-    return reached.stream().filter(this::isFormerMember).toList();
   }
 
   private boolean isFormerMember(Installation node) {
@@ -149,38 +227,19 @@ public final class HostCheck {
 
   // ---- whether the folder is up to date
 
-  /// Fails if the hosts show that the folder is outdated.
-  ///
-  /// @param declaredLost the names or addresses of members that may be missing from the group
-  /// @return the missing members that were declared lost
-  public List<Instance> requireCurrentFolder(List<String> declaredLost) throws IOException {
-    List<Member> unknown = unknownMembers();
-    List<Member> givenUp =
-        unknown.stream()
-            .filter(member -> !hasName(group.instances(), member.name()))
-            .filter(one -> declaredLost.contains(one.name()) || declaredLost.contains(one.host()))
-            .toList();
-    String problem = problem(unknown.stream().filter(one -> !givenUp.contains(one)).toList());
-    if (problem != null) {
-      throw new WrongCommandException(problem + "\nNothing was changed.");
+  /// Describes an installed node that is missing from the group's file. The manager would not
+  /// recognize a renamed node, and would leave it running.
+  private @Nullable String missingInstance(List<String> ignored) {
+    for (Instance known : installed) {
+      if (!hasName(group.instances(), known.name()) && !ignored.contains(known.name())) {
+        return "%s is installed, but is not in %s. Put it back; `relais manager remove` deletes an instance"
+            .formatted(known.name(), files.file());
+      }
     }
-    return givenUp.stream().map(HostCheck::asInstance).toList();
+    return null;
   }
 
-  /// Like [#requireCurrentFolder], for the commands that must work in an emergency.
-  ///
-  /// @param ignored the name of a member that is known to be missing from the group, or null
-  /// @return whether the folder is up to date
-  public boolean warnIfOutdated(@Nullable String ignored) throws IOException {
-    String problem =
-        problem(unknownMembers().stream().filter(one -> !one.name().equals(ignored)).toList());
-    if (problem != null) {
-      steps.dialog.report("warning: " + problem);
-    }
-    return problem == null;
-  }
-
-  private @Nullable String problem(List<Member> unknown) throws IOException {
+  private @Nullable String outdatedFolder(List<Member> unknown) throws IOException {
     if (!unknown.isEmpty()) {
       return "%s %s to the cluster, but %s not in the group's file, so %s and %s may be an outdated copy. To update them, run `relais manager adopt --hosts %s`, with your SSH user for each host.\nIf a member is gone for good, run `relais manager remove %s --force`, or name it with --lost in a restore or a recovery"
           .formatted(
@@ -225,8 +284,8 @@ public final class HostCheck {
     return false;
   }
 
-  /// Fails if hosts have returned that a restore or a recovery has left behind.
-  public void requireOneCluster() throws IOException {
+  /// Describes hosts that have returned after a restore or a recovery has left them behind.
+  private @Nullable String severalClusters() throws IOException {
     Map<String, List<String>> names = new TreeMap<>(); // by cluster ID
     for (Installation node : witnesses()) {
       Roster roster = node.lastSurvey().cluster().roster();
@@ -234,18 +293,16 @@ public final class HostCheck {
         names.computeIfAbsent(roster.cluster(), _ -> new ArrayList<>()).add(node.name());
       }
     }
-    if (names.size() > 1 && RebuildProgress.read(files) == RebuildProgress.NONE) {
-      throw new WrongCommandException(
-          "The hosts have the data of different clusters: %s. If a restore or a recovery was interrupted, run it again. Otherwise, switch off the hosts with the old data, and run `relais manager adopt`.\nNothing was changed."
-              .formatted(
-                  names.values().stream()
-                      .map(one -> String.join(", ", one))
-                      .collect(joining("; "))));
+    if (names.size() < 2 || RebuildProgress.read(files) != RebuildProgress.NONE) {
+      return null;
     }
+    return "The hosts have the data of different clusters: %s. If a restore or a recovery was interrupted, run it again. Otherwise, switch off the hosts with the old data, and run `relais manager adopt`"
+        .formatted(
+            names.values().stream().map(one -> String.join(", ", one)).collect(joining("; ")));
   }
 
   /// Warns about installed instances that the cluster has removed, because they are added again.
-  public void warnOfRemovedMembers() {
+  private void warnOfRemovedMembers() {
     List<String> members = named(witnesses()).map(Member::name).toList();
     for (Installation node : reached) {
       if (!members.isEmpty() && hasName(installed, node.name()) && !members.contains(node.name())) {

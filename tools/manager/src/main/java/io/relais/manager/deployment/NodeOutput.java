@@ -11,8 +11,7 @@ import tools.jackson.databind.node.MissingNode;
 /// The output of a `relais` command that a function of `data.sh` has run on a host.
 ///
 /// @param text what the command has printed, including its errors
-/// @param json the result of `--json`, or a missing node if the package is older than that option,
-///   or if the command has ended early. Only `text` can be read then
+/// @param json the result of `--json`, or a missing node if the command has ended early
 record NodeOutput(boolean succeeded, String text, JsonNode json) {
   static NodeOutput parse(String output) {
     String text = output.replaceFirst("^.*\n?", "");

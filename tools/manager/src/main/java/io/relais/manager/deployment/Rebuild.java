@@ -146,7 +146,7 @@ public final class Rebuild {
             "  continue with the newest data of " + names(withData(), ", "),
             "  keep the old data in " + nodes.getFirst().data + "/before-recovery-TIME"),
         true,
-        "  start a new cluster of " + names(nodes, ", "),
+        "  start a new cluster of %s with %s".formatted(names(nodes, ", "), deployment.program()),
         survivors.lost().isEmpty()
             ? "Data that none of these instances has will be lost."
             : "Data that only %s had will be lost.".formatted(names(survivors.lost(), " or ")));

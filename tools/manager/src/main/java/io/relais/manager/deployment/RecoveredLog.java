@@ -2,7 +2,6 @@ package io.relais.manager.deployment;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,17 +31,12 @@ public record RecoveredLog(Instant logTime, long position, long historyPoints, L
   /// @return null if the node has no data of a cluster
   public static @Nullable RecoveredLog parse(String output) throws IOException {
     NodeOutput said = NodeOutput.parse(output);
-    boolean isText = said.result().isEmpty();
-    if (said.succeeded()) {
-      return isText ? ofText(said.text()) : ofJson(said);
-    }
-    if (isText ? said.text().contains("has no cluster data") : said.result().equals("no-data")) {
+    if (said.result().equals("no-data")) {
       return null;
     }
-    throw new UnrecoverableException(said.failure());
-  }
-
-  private static RecoveredLog ofJson(NodeOutput said) throws IOException {
+    if (!said.succeeded()) {
+      throw new UnrecoverableException(said.failure());
+    }
     JsonNode json = said.json();
     if (!json.path("logTimeMillis").isNumber() || !json.path("position").isNumber()) {
       throw new IOException("the result of the recovery cannot be parsed:\n" + said.text());
@@ -52,34 +46,5 @@ public record RecoveredLog(Instant logTime, long position, long historyPoints, L
         json.path("position").asLong(),
         json.path("historyPoints").asLong(0),
         json.path("notes").valueStream().map(JsonNode::asString).toList());
-  }
-
-  /// Reads the sentences of a node that has no `--json`.
-  private static RecoveredLog ofText(String output) throws IOException {
-    try {
-      String time = value("log time", output);
-      String points = value("history points", output);
-      return new RecoveredLog(
-          time.equals("never") ? Instant.EPOCH : Instant.parse(time),
-          Long.parseLong(value("position", output)),
-          points.isEmpty() ? 0 : Long.parseLong(points),
-          output
-              .lines()
-              .dropWhile(line -> !line.isEmpty())
-              .takeWhile(line -> !line.startsWith("The previous files"))
-              .filter(line -> !line.isEmpty() && !line.startsWith("The configuration does not"))
-              .toList());
-    } catch (DateTimeParseException | NumberFormatException e) {
-      throw new IOException("the result of the recovery cannot be parsed:\n" + output, e);
-    }
-  }
-
-  private static String value(String label, String output) {
-    return output
-        .lines()
-        .filter(line -> line.startsWith(label + "  "))
-        .map(line -> line.substring(label.length()).strip())
-        .findFirst()
-        .orElse("");
   }
 }

@@ -24,7 +24,6 @@ public record StagedBackup(
     NodeOutput said = NodeOutput.parse(output);
     Result result =
         switch (said.result()) {
-          case "" -> resultOfText(said);
           case "restored" -> said.succeeded() ? Result.RESTORED : Result.FAILED;
           case "wrong-passphrase" -> Result.WRONG_PASSPHRASE;
           case "key-missing" -> Result.KEY_MISSING;
@@ -36,39 +35,10 @@ public record StagedBackup(
           case KEY_MISSING -> KEY_MISSING;
           case WRONG_PASSPHRASE, FAILED -> said.failure();
         };
-    return said.result().isEmpty()
-        ? new StagedBackup(
-            result,
-            failure,
-            said.succeeded() && !said.text().contains("encryption key is missing"),
-            warningOfText(said))
-        : new StagedBackup(
-            result,
-            failure,
-            said.json().path("hasAllKeys").asBoolean(false),
-            said.json().path("historyWarning").stringValue(null));
-  }
-
-  // ---- the sentences of nodes that have no --json
-
-  private static Result resultOfText(NodeOutput said) {
-    if (said.succeeded()) {
-      return Result.RESTORED;
-    }
-    if (said.failure().contains("The passphrase is wrong")) {
-      return Result.WRONG_PASSPHRASE;
-    }
-    return said.failure().matches("(?s).*lacks (a|an encryption) key.*")
-        ? Result.KEY_MISSING
-        : Result.FAILED;
-  }
-
-  private static @Nullable String warningOfText(NodeOutput said) {
-    return said.text()
-        .lines()
-        .filter(line -> line.startsWith("WARNING: the history in this backup"))
-        .map(line -> line.replaceFirst("WARNING: ", ""))
-        .findFirst()
-        .orElse(null);
+    return new StagedBackup(
+        result,
+        failure,
+        said.json().path("hasAllKeys").asBoolean(false),
+        said.json().path("historyWarning").stringValue(null));
   }
 }

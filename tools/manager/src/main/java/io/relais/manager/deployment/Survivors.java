@@ -1,6 +1,5 @@
 package io.relais.manager.deployment;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.manager.group.Group;
@@ -11,8 +10,6 @@ import io.relais.manager.installation.Steps;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /// The nodes of a managed broker before a restore or a recovery, divided by whether their hosts
@@ -24,40 +21,6 @@ import java.util.stream.Stream;
 public record Survivors(
     List<Installation> reached, List<Installation> lost, List<String> problems) {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(20);
-
-  /// Inspects all hosts, and counts the instances whose hosts cannot be inspected as lost.
-  public static Survivors find(List<Installation> all, Steps steps) throws IOException {
-    Map<Installation, String> failures = new ConcurrentHashMap<>();
-    steps.each(
-        all,
-        node -> {
-          try {
-            node.survey();
-          } catch (IOException e) {
-            failures.put(node, node.name() + ": " + e.getMessage());
-          }
-        });
-    List<Installation> lost = all.stream().filter(failures::containsKey).toList();
-    return new Survivors(
-        all.stream().filter(node -> !lost.contains(node)).toList(),
-        lost,
-        lost.stream().map(node -> requireNonNull(failures.get(node))).toList());
-  }
-
-  /// Returns the same nodes, but counts `more` as lost too, whether or not their hosts respond.
-  public Survivors withLost(List<Installation> more) {
-    return new Survivors(
-        reached.stream().filter(node -> !more.contains(node)).toList(),
-        Stream.concat(lost.stream(), more.stream()).toList(),
-        problems);
-  }
-
-  /// Returns the nodes that were declared lost, and whose hosts now belong to other instances.
-  public List<Installation> reused(List<String> named) {
-    return reached.stream()
-        .filter(node -> node.lastSurvey().otherOwner() != null && isNamed(node.instance, named))
-        .toList();
-  }
 
   /// Whether the cluster is operational. Waits for a leader election if a majority of the nodes is
   /// running.

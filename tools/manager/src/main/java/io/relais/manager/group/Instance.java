@@ -29,26 +29,24 @@ public record Instance(
       " needs an address: a host name or an IP address, without a port";
   private static final String ADDRESS = "[\\w:][\\w.:-]*";
 
-  /// @param cluster the port for connections between nodes. This port plus 100 is reserved too,
-  ///   because a cluster uses it if any member runs version 1.0
+  /// @param cluster the port for connections between nodes
   public record Ports(int mqtt, int websocket, int dashboard, int cluster) {
     public static final Ports DEFAULTS = new Ports(1883, 8083, 18083, 7883);
-    public static final int LOG_OFFSET = 100;
     public static final int MQTT_TLS = 8883;
     public static final int WEBSOCKET_TLS = 8084;
 
     public Ports {
       Group.require(
-          IntStream.of(mqtt, websocket, dashboard, cluster, cluster + LOG_OFFSET)
+          IntStream.of(mqtt, websocket, dashboard, cluster)
                   .filter(port -> port > 0 && port < 65_536)
                   .distinct()
                   .count()
-              == 5,
+              == 4,
           "mqtt, websocket, dashboard and cluster must be different ports from 1 to 65535");
     }
 
     public List<Integer> all() {
-      return List.of(mqtt, websocket, dashboard, cluster, cluster + LOG_OFFSET);
+      return List.of(mqtt, websocket, dashboard, cluster);
     }
 
     /// Returns the default ports if they are free on this machine, and otherwise the next free
@@ -57,18 +55,18 @@ public record Instance(
     /// @param taken the ports to avoid. The chosen ports are added to it
     public static Ports free(Set<Integer> taken) {
       return new Ports(
-          next(DEFAULTS.mqtt, 0, taken),
-          next(DEFAULTS.websocket, 0, taken),
-          next(DEFAULTS.dashboard, 0, taken),
-          next(DEFAULTS.cluster, LOG_OFFSET, taken));
+          next(DEFAULTS.mqtt, taken),
+          next(DEFAULTS.websocket, taken),
+          next(DEFAULTS.dashboard, taken),
+          next(DEFAULTS.cluster, taken));
     }
 
-    private static int next(int from, int secondPortOffset, Set<Integer> taken) {
+    private static int next(int from, Set<Integer> taken) {
       int port = from;
-      while (!isFree(port, taken) || !isFree(port + secondPortOffset, taken)) {
+      while (!isFree(port, taken)) {
         port++;
       }
-      taken.addAll(List.of(port, port + secondPortOffset));
+      taken.add(port);
       return port;
     }
 

@@ -10,6 +10,7 @@ import io.relais.manager.host.LocalHost;
 import io.relais.manager.host.MissingHost;
 import io.relais.manager.host.Programs;
 import io.relais.manager.host.Script;
+import io.relais.manager.release.PreviousRelease;
 import io.relais.manager.release.Release;
 import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
@@ -135,6 +136,11 @@ public final class Installation implements AutoCloseable {
   /// Returns the last result of [#survey].
   public Survey lastSurvey() {
     return lastSurvey;
+  }
+
+  /// Whether the last [#survey] has found a version that is older than the [PreviousRelease].
+  public boolean isTooOld() {
+    return PreviousRelease.isNewerThan(lastSurvey.packageId());
   }
 
   /// Calls a read-only shell function on the host, and returns its output.

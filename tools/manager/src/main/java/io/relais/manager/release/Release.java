@@ -91,7 +91,7 @@ public record Release(
       if (!hasOwnListeners) {
         cluster.put("client-address", group.mqtt(instance));
       }
-      used.addAll(List.of(ports.cluster(), ports.cluster() + Instance.Ports.LOG_OFFSET));
+      used.add(ports.cluster());
     }
     String packageId = requireNonNull(group.packageId());
     String options = Objects.requireNonNullElse(group.jvmOptions(), "");

@@ -1,28 +1,30 @@
 package io.relais.manager.secrets;
 
+import io.relais.formats.Sha256;
+import io.relais.formats.tls.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 
 /// Inspects certificates that are given as PEM.
 public final class Certificates {
-  private static final Pattern PEM =
-      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
-
   private Certificates() {}
 
   /// Returns each certificate in the text as PEM.
   public static List<String> split(String text) {
-    return PEM.matcher(text.replace("\r", "")).results().map(one -> one.group() + "\n").toList();
+    return Pem.BLOCK
+        .matcher(text.replace("\r", ""))
+        .results()
+        .filter(block -> block.group(1).equals("CERTIFICATE"))
+        .map(block -> block.group() + "\n")
+        .toList();
   }
 
   public static X509Certificate parse(String pem) throws IOException {
@@ -39,11 +41,10 @@ public final class Certificates {
   /// Returns the SHA-256 fingerprint, as `openssl x509 -fingerprint` prints it.
   public static String fingerprint(String pem) throws IOException {
     try {
-      return HexFormat.ofDelimiter(":")
-          .withUpperCase()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(parse(pem).getEncoded()));
+      byte[] hash = Sha256.of(parse(pem).getEncoded());
+      return HexFormat.ofDelimiter(":").withUpperCase().formatHex(hash);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every JDK has SHA-256", e);
+      throw new IllegalStateException("A parsed certificate has an encoding", e);
     }
   }
 

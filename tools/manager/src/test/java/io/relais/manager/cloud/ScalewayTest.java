@@ -44,8 +44,8 @@ class ScalewayTest {
   void no_machine_is_created_without_a_package() throws IOException {
     assertRefused(ManagedGroup::apply, "specify one with --package");
 
-    user.edits(text -> text + "package: 1.0-abc\n");
-    assertRefused(ManagedGroup::apply, "the package 1.0-abc is no longer in");
+    user.edits(text -> text + "package: 8.0-abc\n");
+    assertRefused(ManagedGroup::apply, "the package 8.0-abc is no longer in");
   }
 
   @ParameterizedTest
@@ -53,7 +53,7 @@ class ScalewayTest {
   void no_machine_is_created_for_a_package_of_another_architecture(String type) throws IOException {
     user.edits(text -> text + "terraform: {variables: {type: " + type + "}}\n");
 
-    assertRefused(user.upgrade("1.0"), "is for amd64, but machine type " + type + " is arm64");
+    assertRefused(user.upgrade("8.0"), "is for amd64, but machine type " + type + " is arm64");
   }
 
   @Test
@@ -77,7 +77,7 @@ class ScalewayTest {
   void no_machine_is_created_for_an_image_of_another_architecture() throws IOException {
     Path parts = Files.createDirectory(user.folder.resolve("parts"));
     Files.writeString(
-        parts.resolve("manifest.json"), "[{\"Config\":\"c\",\"RepoTags\":[\"relais:1.0\"]}]");
+        parts.resolve("manifest.json"), "[{\"Config\":\"c\",\"RepoTags\":[\"relais:8.0\"]}]");
     Files.writeString(parts.resolve("c"), "{\"architecture\":\"arm64\"}");
     Path image = user.folder.resolve("image.tar");
     Programs.run(Programs.SHORT_TIMEOUT, "tar", "-cf", "" + image, "-C", "" + parts, ".").orFail();
@@ -87,7 +87,7 @@ class ScalewayTest {
 
   @Test
   void no_machine_is_created_whose_system_is_too_old_for_the_package() throws IOException {
-    assertRefused(user.upgrade("1.0", 38), "needs glibc 2.38, which debian_bookworm does not have");
+    assertRefused(user.upgrade("8.0", 38), "needs glibc 2.38, which debian_bookworm does not have");
   }
 
   @Test
@@ -102,7 +102,7 @@ class ScalewayTest {
   void devices_get_only_tls_and_the_plan_says_what_is_open() throws IOException {
     user.edits(text -> text + "terraform: {variables: {ssh_from: [203.0.113.0/24]}}\n");
 
-    String output = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("8.0"));
 
     // Replace the folder name, whose random digits could contain "1883".
     assertThat(output.replace(user.folder.toString(), "FOLDER"))
@@ -120,7 +120,7 @@ class ScalewayTest {
 
   @Test
   void a_new_cluster_ca_does_not_change_the_certificate_for_devices() throws IOException {
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     String serverCertificate = user.host("machine-1").file("server.crt");
 
     user.runs(group -> group.renew(true));
@@ -130,7 +130,7 @@ class ScalewayTest {
 
   @Test
   void a_missing_device_ca_is_not_replaced() throws IOException {
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     Files.delete(user.files.devicesAuthority());
 
     assertThat(user.fails(ManagedGroup::apply))
@@ -140,7 +140,7 @@ class ScalewayTest {
   @Test
   void an_older_group_keeps_its_ports_and_can_add_tls() throws IOException {
     user.edits(text -> text.replaceFirst("devices:.*\n", ""));
-    assertThat(user.runs(user.upgrade("1.0"))).contains("1883 (MQTT)", "warning: without TLS");
+    assertThat(user.runs(user.upgrade("8.0"))).contains("1883 (MQTT)", "warning: without TLS");
     assertThat(listeners()).containsExactly("0.0.0.0:1883", "0.0.0.0:8083");
 
     user.edits(text -> text + "devices: both\n");
@@ -152,7 +152,7 @@ class ScalewayTest {
 
   @Test
   void an_older_group_gets_a_provider_that_can_destroy_it() throws IOException {
-    user.runs(user.upgrade("1.0"));
+    user.runs(user.upgrade("8.0"));
     Path module = user.files.folder().resolve("terraform/scaleway/main.tf");
     Path lock = user.files.folder().resolve("terraform/.terraform.lock.hcl");
     String edited = Files.readString(module) + "# mine\n";

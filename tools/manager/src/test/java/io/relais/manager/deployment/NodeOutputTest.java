@@ -4,67 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests reading what a node prints in a restore or a recovery. The sentences are those of release
-/// 1.3.0, which has no `--json`, and must stay readable.
+/// Tests reading what a node prints in a restore or a recovery.
 class NodeOutputTest {
   @Test
-  void the_sentences_of_a_recovery_are_read() throws IOException {
-    String output =
-        """
-        succeeded
-        Kept this node's data up to entry 212 of the log:
-        format             9
-        position           207
-        log time           2027-01-04T05:22:37.125Z
-        last write         2027-01-04T05:22:38Z
-        history            none
-        OK
+  void a_command_that_ends_before_its_json_has_failed() {
+    String output = "failed\nError: Could not create the Java Virtual Machine.";
 
-        The log is damaged after entry 212, but had entries up to 214.
-        The configuration does not list lyon-1, so the new cluster has no such member. Stop each omitted node.
-        The previous files are in /var/lib/relais/before-recovery-1. Delete that folder once everything works.
-        Next: start lyon-3. It is a cluster of one, to which you can add nodes.
-        """;
-
-    assertThat(RecoveredLog.parse(output))
-        .isEqualTo(
-            new RecoveredLog(
-                Instant.parse("2027-01-04T05:22:37.125Z"),
-                207,
-                0,
-                List.of("The log is damaged after entry 212, but had entries up to 214.")));
-    assertThat(
-            RecoveredLog.parse(
-                "failed\nrelais: The node 'lyon-3' has no cluster data. Run this on a node that still has its disk"))
-        .isNull();
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "The passphrase is wrong, so nothing was restored | WRONG_PASSPHRASE",
-        "This backup has no passphrase, or lacks an encryption key. Everything else was restored | KEY_MISSING",
-        "/etc/relais/restore-secrets/keys lacks a key that this backup needs. Everything else was restored | KEY_MISSING",
-        "The backup is damaged: invalid block type | FAILED"
-      })
-  void the_sentences_of_a_failed_restore_are_read(String sentence, StagedBackup.Result result) {
-    StagedBackup staged = StagedBackup.parse("failed\nformat             9\nrelais: " + sentence);
-
-    assertThat(staged.result()).isEqualTo(result);
-    assertThat(staged.failure()).doesNotContain("relais:", "format", "Everything else");
-  }
-
-  @Test
-  void the_sentences_of_a_restore_without_the_key_are_read() {
-    assertThat(StagedBackup.parse("succeeded\nsecrets            encryption key is missing\n"))
-        .isEqualTo(new StagedBackup(StagedBackup.Result.RESTORED, null, false, null));
+    assertThatThrownBy(() -> RecoveredLog.parse(output))
+        .isInstanceOf(RecoveredLog.UnrecoverableException.class)
+        .hasMessageContaining("Could not create");
+    assertThat(StagedBackup.parse(output).failure()).contains("Could not create");
   }
 
   @Test

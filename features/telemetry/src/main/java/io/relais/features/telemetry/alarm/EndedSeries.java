@@ -2,7 +2,7 @@ package io.relais.features.telemetry.alarm;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.Rule;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -7,7 +7,7 @@ import io.relais.api.StoredField;
 import io.relais.features.alarms.ValueConditions;
 import io.relais.features.alarms.ValueConditions.Condition;
 import io.relais.node.feature.Trouble;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.Rule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,15 +2,15 @@ package io.relais.features.telemetry.alarm;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.rules.history.Aggregate;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.History;
+import io.relais.rules.history.Measurement;
+import io.relais.rules.history.Scan;
+import io.relais.rules.history.Series;
+import io.relais.rules.history.Snapshot;
+import io.relais.rules.history.ValueBudget;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Aggregate;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.Scan;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.history.Snapshot;
-import io.relais.telemetry.history.ValueBudget;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

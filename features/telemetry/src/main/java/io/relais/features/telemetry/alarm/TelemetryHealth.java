@@ -9,8 +9,11 @@ public final class TelemetryHealth {
   public static final AlarmKind SINK_FAILING = AlarmKind.outage("sink-failing");
   public static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
   public static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
+  public static final AlarmKind BACKLOG_FULL = AlarmKind.critical("backlog-full");
   public static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
   public static final AlarmKind HISTORY_INCOMPLETE = AlarmKind.warning("history-incomplete");
+  public static final AlarmKind HISTORY_FILLS_DISK = AlarmKind.warning("history-fills-disk");
+  public static final AlarmKind HISTORY_FILLS_MEMORY = AlarmKind.warning("history-fills-memory");
 
   /// Raised while the history holds expired data that it is about to delete. The alarm clears only
   /// after three good checks, because the database reports no pending deletions after it is
@@ -23,8 +26,11 @@ public final class TelemetryHealth {
           SINK_FAILING,
           POINTS_REJECTED,
           BACKLOG_HIGH,
+          BACKLOG_FULL,
           HISTORY_DAMAGED,
           HISTORY_INCOMPLETE,
+          HISTORY_FILLS_DISK,
+          HISTORY_FILLS_MEMORY,
           DELETION_PENDING,
           ValueConditions.OUT_OF_RANGE,
           ValueConditions.MISSING);

@@ -8,9 +8,9 @@ import io.relais.api.Curves;
 import io.relais.api.LatestValues;
 import io.relais.api.StoredField;
 import io.relais.rest.Times;
+import io.relais.rules.history.Query;
 import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
-import io.relais.telemetry.history.Query;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -157,8 +157,7 @@ final class BoardCurves {
   /// Whether the tile shows a measured value, and not an adjustable level such as brightness,
   /// position or speed.
   private static boolean isMeasured(BoardValues.Tile values) {
-    return values.live() == null
-        || !values.live().deviceClass().matches("brightness|position|speed");
+    return !values.live().deviceClass().matches("brightness|position|speed");
   }
 
   private OfTile query(Board.Tile tile, BoardValues.Tile values, boolean hasSparkline) {

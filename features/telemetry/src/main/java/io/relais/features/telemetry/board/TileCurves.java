@@ -6,8 +6,8 @@ import io.relais.api.Board;
 import io.relais.api.BoardValues;
 import io.relais.api.LatestValues;
 import io.relais.rest.Times;
-import io.relais.telemetry.history.Query;
-import io.relais.telemetry.history.TagFilter;
+import io.relais.rules.history.Query;
+import io.relais.rules.history.TagFilter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -37,8 +37,8 @@ final class TileCurves {
       return Optional.empty();
     }
     BoardValues.Live live = values.live();
-    String deviceClass = live == null ? "" : live.deviceClass();
-    String stateClass = live == null || live.source() == null ? null : live.source().stateClass();
+    String deviceClass = live.deviceClass();
+    String stateClass = live.source() == null ? null : live.source().stateClass();
     boolean isState = isState(tile, latest, deviceClass, stateClass);
     boolean isMeter = tile.aggregate() == null && isMeter(tile, deviceClass, stateClass);
     if (!isState && !isMeter) {

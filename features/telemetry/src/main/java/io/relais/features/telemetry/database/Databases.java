@@ -1,7 +1,7 @@
 package io.relais.features.telemetry.database;
 
 import io.relais.rest.Call;
-import io.relais.telemetry.history.Deletion;
+import io.relais.rules.history.Deletion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

@@ -3,17 +3,17 @@ package io.relais.features.telemetry.history;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.Lane;
 import io.relais.features.telemetry.imports.Import;
 import io.relais.features.telemetry.stream.Follower;
 import io.relais.features.telemetry.stream.ReadSchedule;
+import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.StreamState;
-import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -66,7 +66,7 @@ public final class HistoryFeed implements Import.Destination {
     }
     submit(entry, TIMEOUT);
     aheadBytes += entry.payload().length;
-    if (aheadBytes > Math.min(AHEAD_BYTES_MAX, store.streams().bytesMax() / 4)) {
+    if (aheadBytes > Math.min(AHEAD_BYTES_MAX, store.streams().capacityBytes() / 4)) {
       awaitHistory();
     }
   }
@@ -96,9 +96,8 @@ public final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Returns the maximum size of one queued message. The oldest messages are dropped when the size
-  /// limit for waiting messages is reached, so this is only a fraction of the data rule's share of
-  /// that limit.
+  /// Returns the maximum size of one queued message. It is only a fraction of the data rule's share
+  /// of the space, so that one message does not fill the backlog.
   public int entryBytesMax() {
     return (int) Math.min(WRITE_ENTRY_BYTES_MAX, store.streams().fairShareBytes() / 4);
   }
@@ -176,7 +175,7 @@ public final class HistoryFeed implements Import.Destination {
 
   private StreamState stream() throws IOException {
     StreamState stream = store.streams().get(rule);
-    if (stream == null || !stream.followers().containsKey(history.task.key())) {
+    if (stream == null || !stream.isActive(history.task.key())) {
       throw new IOException("the rule no longer writes to the history");
     }
     return stream;

@@ -1,7 +1,7 @@
 package io.relais.features.telemetry.history;
 
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.features.telemetry.stream.Follower;
 import io.relais.runtime.Clock;
 import io.relais.storage.StreamState;
@@ -44,7 +44,7 @@ public final class HistoryFreshness {
     }
     StreamState stream = store.streams().get(measurement);
     if (stream == null
-        || !stream.followers().containsKey(follower.task.key())
+        || !stream.isActive(follower.task.key())
         || stream.passed() == stream.next()) {
       return clock.instant();
     }
@@ -54,9 +54,7 @@ public final class HistoryFreshness {
   /// Returns the streams of the chosen measurements as they are now, for [#warning].
   public List<StreamState> streams(Predicate<String> isChosen) {
     return store.streams().all().stream()
-        .filter(
-            stream ->
-                stream.followers().containsKey(follower.task.key()) && isChosen.test(stream.name()))
+        .filter(stream -> stream.isActive(follower.task.key()) && isChosen.test(stream.name()))
         .toList();
   }
 

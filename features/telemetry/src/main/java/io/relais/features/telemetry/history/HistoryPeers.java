@@ -1,14 +1,14 @@
 package io.relais.features.telemetry.history;
 
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.cluster.peer.Transfers;
 import io.relais.features.telemetry.stream.StreamKeeper;
+import io.relais.rules.history.Coverage;
+import io.relais.rules.history.Damage;
+import io.relais.rules.history.History;
 import io.relais.runtime.Threads;
 import io.relais.storage.StreamState;
-import io.relais.telemetry.history.Coverage;
-import io.relais.telemetry.history.Damage;
-import io.relais.telemetry.history.History;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.FilterInputStream;
@@ -57,7 +57,7 @@ final class HistoryPeers {
         COVERAGE,
         (unused, unused2, out) -> {
           history.coverage().write(out);
-          out.writeBoolean(isDamaged()); // versions before 1.4.0 neither send nor read this
+          out.writeBoolean(isDamaged());
         });
     transfers.offer(FILES, (unused, unused2, out) -> send(out));
   }
@@ -90,7 +90,7 @@ final class HistoryPeers {
     return transfers.ask(
         other,
         COVERAGE,
-        (in, unused) -> new NodeHistory(other, progress, Coverage.read(in), in.read() == 1));
+        (in, unused) -> new NodeHistory(other, progress, Coverage.read(in), in.readBoolean()));
   }
 
   private Map<String, NodeHistory.Progress> progressOf(String node) {
@@ -115,7 +115,7 @@ final class HistoryPeers {
       for (String member : members) {
         if (member.equals(store.node())
             || member.equals(cluster.leader())
-            || transfers.isKnownBy(member)) {
+            || transfers.isReachable(member)) {
           pending.put(member, CompletableFuture.supplyAsync(() -> answerOf(member), threads));
         }
       }
@@ -138,7 +138,8 @@ final class HistoryPeers {
 
   /// An embedded member may run without data rules. It has no history, and never answers.
   private boolean runsRules(String member) {
-    return store.streams().all().stream().anyMatch(stream -> stream.wanted().containsKey(member));
+    return store.streams().all().stream()
+        .anyMatch(stream -> StreamKeeper.isOfRule(stream) && stream.wanted().containsKey(member));
   }
 
   private @Nullable NodeHistory answerOf(String member) {

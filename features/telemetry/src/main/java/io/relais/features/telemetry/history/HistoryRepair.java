@@ -1,16 +1,16 @@
 package io.relais.features.telemetry.history;
 
 import io.relais.api.HistoryStatus;
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.Lane;
 import io.relais.cluster.peer.Transfers;
+import io.relais.rules.history.History;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.Retry;
 import io.relais.runtime.Worker;
 import io.relais.runtime.problem.ApiException;
-import io.relais.telemetry.history.History;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.relais.features.telemetry.history;
 
-import io.relais.telemetry.history.Coverage;
+import io.relais.rules.history.Coverage;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

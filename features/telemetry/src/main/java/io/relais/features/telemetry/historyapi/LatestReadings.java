@@ -1,12 +1,12 @@
 package io.relais.features.telemetry.historyapi;
 
 import io.relais.api.LatestValues;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Measurement;
+import io.relais.rules.history.Series;
+import io.relais.rules.history.TagFilter;
+import io.relais.rules.rule.Texts;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.history.TagFilter;
-import io.relais.telemetry.rule.Texts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

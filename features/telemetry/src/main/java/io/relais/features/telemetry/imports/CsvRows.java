@@ -3,11 +3,11 @@ package io.relais.features.telemetry.imports;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.formats.CsvReader;
-import io.relais.telemetry.history.FormulaGuard;
-import io.relais.telemetry.history.QueryException;
-import io.relais.telemetry.rule.PlainValue;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.history.FormulaGuard;
+import io.relais.rules.history.QueryException;
+import io.relais.rules.rule.PlainValue;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Unreadable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

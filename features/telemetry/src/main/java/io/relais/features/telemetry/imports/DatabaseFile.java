@@ -1,16 +1,15 @@
 package io.relais.features.telemetry.imports;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.relais.api.HistoryImport;
 import io.relais.features.telemetry.lines.InvalidLineException;
 import io.relais.features.telemetry.lines.LineParser;
 import io.relais.features.telemetry.lines.LineScanner;
 import io.relais.features.telemetry.lines.SeriesKeyCache;
+import io.relais.rules.history.WriteCheck;
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.WriteCheck;
-import io.relais.telemetry.rule.Unreadable;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -97,7 +96,7 @@ final class DatabaseFile implements PointSource {
           "The lines of some points are far apart in the file, so these points count once for each field. They are stored once; check the values with 'relais ctl influxdb compare'.");
     }
     HistoryImport summary = findings.summary(UTF_8, "the timestamp, in nanoseconds", "UTC", fields);
-    Instant newest = requireNonNull(summary.reading()).to();
+    Instant newest = summary.reading().to();
     if (newest != null && newest.isBefore(Instant.EPOCH.plusNanos(PLAUSIBLE_NANOS_MIN))) {
       throw PointSource.refusal("All timestamps are in January 1970. Export them in nanoseconds.");
     }

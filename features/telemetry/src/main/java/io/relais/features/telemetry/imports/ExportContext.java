@@ -2,7 +2,7 @@ package io.relais.features.telemetry.imports;
 
 import static java.util.stream.Collectors.joining;
 
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.Unreadable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

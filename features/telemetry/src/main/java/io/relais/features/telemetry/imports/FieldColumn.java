@@ -3,12 +3,12 @@ package io.relais.features.telemetry.imports;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.telemetry.rule.PlainValue;
-import io.relais.telemetry.rule.Quantities;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Unreadable;
-import io.relais.telemetry.rule.Values;
+import io.relais.rules.rule.PlainValue;
+import io.relais.rules.rule.Quantities;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Unreadable;
+import io.relais.rules.rule.Values;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.HashSet;

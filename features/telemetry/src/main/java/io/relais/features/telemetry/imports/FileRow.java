@@ -1,6 +1,6 @@
 package io.relais.features.telemetry.imports;
 
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.Unreadable;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

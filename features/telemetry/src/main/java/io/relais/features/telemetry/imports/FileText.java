@@ -2,9 +2,9 @@ package io.relais.features.telemetry.imports;
 
 import io.relais.formats.GzipInput;
 import io.relais.formats.SavedText;
-import io.relais.telemetry.history.QueryException;
-import io.relais.telemetry.rule.Unreadable;
-import io.relais.telemetry.rule.Unreadable.Reason;
+import io.relais.rules.history.QueryException;
+import io.relais.rules.rule.Unreadable;
+import io.relais.rules.rule.Unreadable.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

@@ -3,9 +3,9 @@ package io.relais.features.telemetry.imports;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.api.HistoryImport;
+import io.relais.rules.history.Series;
+import io.relais.rules.rule.Texts;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.rule.Texts;
 import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,6 +74,9 @@ final class Findings {
             List.copyOf(tags),
             fields,
             List.copyOf(notes),
-            ShownPoints.rows(first)));
+            ShownPoints.rows(first)),
+        0,
+        0,
+        null);
   }
 }

@@ -1,7 +1,7 @@
 package io.relais.features.telemetry.imports;
 
-import io.relais.telemetry.rule.PlainValue;
-import io.relais.telemetry.rule.Quantities;
+import io.relais.rules.rule.PlainValue;
+import io.relais.rules.rule.Quantities;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;

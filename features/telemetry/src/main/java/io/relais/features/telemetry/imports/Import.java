@@ -3,16 +3,16 @@ package io.relais.features.telemetry.imports;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.api.HistoryImport;
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.History;
+import io.relais.rules.history.Measurement;
+import io.relais.rules.history.Queries;
+import io.relais.rules.history.QueryException;
+import io.relais.rules.history.TagFilter;
+import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.storage.Message;
 import io.relais.storage.table.ByteWriter;
-import io.relais.telemetry.history.Deletion;
-import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.Queries;
-import io.relais.telemetry.history.QueryException;
-import io.relais.telemetry.history.TagFilter;
-import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.ZoneId;
@@ -112,7 +112,7 @@ public final class Import {
                 losses.add(point);
               });
       losses.flush();
-      HistoryImport.Reading read = requireNonNull(checked.reading());
+      HistoryImport.Reading read = checked.reading();
       List<String> notes = new ArrayList<>(read.notes());
       if (replaces && coversSummaries(read)) {
         notes.add(

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.formats.CsvReader;
-import io.relais.telemetry.rule.PlainValue;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.PlainValue;
+import io.relais.rules.rule.Unreadable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

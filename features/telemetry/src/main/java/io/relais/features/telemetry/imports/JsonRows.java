@@ -1,9 +1,9 @@
 package io.relais.features.telemetry.imports;
 
-import io.relais.telemetry.rule.JsonPayload;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.JsonPayload;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import java.io.FilterReader;
 import java.io.IOException;
 import java.io.Reader;

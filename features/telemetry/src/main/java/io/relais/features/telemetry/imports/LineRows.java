@@ -2,9 +2,9 @@ package io.relais.features.telemetry.imports;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.telemetry.rule.LinePayload;
-import io.relais.telemetry.rule.Reading;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.LinePayload;
+import io.relais.rules.rule.Reading;
+import io.relais.rules.rule.Unreadable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.relais.features.telemetry.imports;
 
 import io.relais.api.HistoryImport;
+import io.relais.rules.history.QueryException;
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.QueryException;
-import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 
 /// The points of an uploaded file. Any problem with the file's content causes a [QueryException].

@@ -1,7 +1,7 @@
 package io.relais.features.telemetry.imports;
 
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
-import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.relais.features.telemetry.imports;
 
+import io.relais.rules.history.History;
+import io.relais.rules.history.PointSize;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.PointSize;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

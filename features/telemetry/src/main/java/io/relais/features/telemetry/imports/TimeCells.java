@@ -1,6 +1,6 @@
 package io.relais.features.telemetry.imports;
 
-import io.relais.telemetry.rule.TimeSpellings;
+import io.relais.rules.rule.TimeSpellings;
 import java.time.DateTimeException;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -3,10 +3,10 @@ package io.relais.features.telemetry.imports;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.telemetry.rule.PayloadTime;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.PayloadTime;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.ZoneId;

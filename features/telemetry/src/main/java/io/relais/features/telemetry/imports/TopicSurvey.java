@@ -1,10 +1,10 @@
 package io.relais.features.telemetry.imports;
 
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Measurement;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Trees;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,10 +3,10 @@ package io.relais.features.telemetry.lines;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.rules.history.KeyedTags;
+import io.relais.rules.history.Series;
+import io.relais.rules.rule.Rule;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.KeyedTags;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.rule.Rule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.relais.features.telemetry.lines;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
 import io.relais.storage.Message;
-import io.relais.telemetry.rule.Unreadable;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

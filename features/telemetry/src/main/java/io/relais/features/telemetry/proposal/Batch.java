@@ -1,10 +1,10 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.ReadingPath;
-import io.relais.telemetry.rule.ReadingPath.Element;
-import io.relais.telemetry.rule.ReadingPath.Step;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.ReadingPath;
+import io.relais.rules.rule.ReadingPath.Element;
+import io.relais.rules.rule.ReadingPath.Step;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.relais.features.telemetry.proposal;
 
 import io.relais.features.telemetry.proposal.Batch.KeyRole;
-import io.relais.telemetry.rule.ReadingPath;
-import io.relais.telemetry.rule.ReadingPath.Step;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.ReadingPath;
+import io.relais.rules.rule.ReadingPath.Step;
+import io.relais.rules.rule.Trees;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;

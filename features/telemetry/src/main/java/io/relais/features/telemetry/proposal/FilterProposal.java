@@ -1,9 +1,9 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Points;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Points;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Trees;
 import java.text.Normalizer;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.ReadingPath;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.ReadingPath;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Trees;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;

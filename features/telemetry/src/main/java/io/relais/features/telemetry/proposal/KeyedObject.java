@@ -1,9 +1,9 @@
 package io.relais.features.telemetry.proposal;
 
 import io.relais.features.telemetry.proposal.Batch.KeyRole;
-import io.relais.telemetry.rule.Quality;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.Quality;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Trees;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.Rule;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

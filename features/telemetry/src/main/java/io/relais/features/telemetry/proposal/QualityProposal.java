@@ -1,8 +1,8 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.Quality;
-import io.relais.telemetry.rule.Quantities;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.Quality;
+import io.relais.rules.rule.Quantities;
+import io.relais.rules.rule.Trees;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

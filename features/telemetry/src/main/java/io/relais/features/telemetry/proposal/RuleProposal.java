@@ -1,13 +1,13 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.Format;
-import io.relais.telemetry.rule.Layout;
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.ReadingPath;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Trees;
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.Format;
+import io.relais.rules.rule.Layout;
+import io.relais.rules.rule.Libraries;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.ReadingPath;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Trees;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;

@@ -2,15 +2,15 @@ package io.relais.features.telemetry.proposal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.Decoded;
+import io.relais.rules.rule.Decoder;
+import io.relais.rules.rule.Format;
+import io.relais.rules.rule.JsonPayload;
+import io.relais.rules.rule.Libraries;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import io.relais.storage.Message;
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.Decoded;
-import io.relais.telemetry.rule.Decoder;
-import io.relais.telemetry.rule.Format;
-import io.relais.telemetry.rule.JsonPayload;
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

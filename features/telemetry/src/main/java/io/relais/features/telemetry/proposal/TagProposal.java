@@ -1,6 +1,6 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.Quantities;
+import io.relais.rules.rule.Quantities;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

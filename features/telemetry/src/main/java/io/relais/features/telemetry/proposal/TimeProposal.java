@@ -1,8 +1,8 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.PayloadTime;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.PayloadTime;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Unreadable;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collections;

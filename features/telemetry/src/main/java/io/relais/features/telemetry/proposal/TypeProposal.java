@@ -1,14 +1,14 @@
 package io.relais.features.telemetry.proposal;
 
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.PlainValue;
-import io.relais.telemetry.rule.PointReader;
-import io.relais.telemetry.rule.Points;
-import io.relais.telemetry.rule.Quantities;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Texts;
-import io.relais.telemetry.rule.Trees;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.Libraries;
+import io.relais.rules.rule.PlainValue;
+import io.relais.rules.rule.PointReader;
+import io.relais.rules.rule.Points;
+import io.relais.rules.rule.Quantities;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Texts;
+import io.relais.rules.rule.Trees;
+import io.relais.rules.rule.Unreadable;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashSet;

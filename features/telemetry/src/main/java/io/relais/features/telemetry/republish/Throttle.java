@@ -1,10 +1,10 @@
 package io.relais.features.telemetry.republish;
 
+import io.relais.formats.Sha256;
+import io.relais.rules.rule.Rule;
 import io.relais.storage.StreamBlock;
-import io.relais.telemetry.rule.Rule;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class Throttle {
 
   private final Map<Long, Sent> topics = new HashMap<>();
   private final List<Change> unsettled = new ArrayList<>();
-  private final MessageDigest digest;
+  private final MessageDigest digest = Sha256.newDigest();
 
   private final long topicsMax;
   private final AtomicLong unchecked = new AtomicLong();
@@ -37,11 +37,6 @@ public final class Throttle {
 
   public Throttle(long heapBytes) {
     topicsMax = Math.max(TOPICS_MIN, heapBytes / 16 / TOPIC_BYTES);
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JDK has SHA-256", e);
-    }
   }
 
   /// Whether the `throttle` and `on-change` settings let a message be published. If so, it is

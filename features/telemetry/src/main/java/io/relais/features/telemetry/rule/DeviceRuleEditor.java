@@ -1,7 +1,7 @@
 package io.relais.features.telemetry.rule;
 
 import io.relais.rest.Call;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.Rule;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,10 +2,10 @@ package io.relais.features.telemetry.rule;
 
 import io.relais.features.telemetry.alarm.TelemetryHealth;
 import io.relais.features.telemetry.stream.TelemetrySettings;
+import io.relais.node.config.SinkSection;
+import io.relais.node.config.TelemetryConfiguration;
 import io.relais.node.feature.Trouble;
-import io.relais.server.config.SinkSection;
-import io.relais.server.config.TelemetryConfiguration;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.Rule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.relais.features.telemetry.rule;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.Json;
 import io.relais.api.RuleDefinition;
-import io.relais.broker.released.Conversion;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.RecordComponents;
+import io.relais.rules.rule.Rule;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -54,8 +54,8 @@ final class RuleDefinitions {
   private RuleDefinitions() {}
 
   static RuleDefinition of(Rule rule) {
-    Map<String, Object> values = Conversion.components(rule);
-    values.putAll(Conversion.components(rule.layout()));
+    Map<String, Object> values = RecordComponents.of(rule);
+    values.putAll(RecordComponents.of(rule.layout()));
     if (rule.isDatabase()) {
       values.put("database", true);
     }
@@ -63,15 +63,14 @@ final class RuleDefinitions {
   }
 
   private static <T> T definition(Class<T> type, Map<String, Object> values) {
-    return Conversion.construct(
+    return RecordComponents.construct(
         type,
         field -> {
           Object value =
               toApi(field.getGenericType(), values.get(field.getName().replace("Seconds", "")));
-          // Clients of earlier releases reject unknown fields, so newer fields are omitted if they
-          // are unused.
-          boolean isNewer = field.getAccessor().isAnnotationPresent(JsonInclude.class);
-          return isNewer && List.of().equals(value) ? null : value;
+          // Optional lists are omitted if they are empty.
+          boolean isOptional = field.getAccessor().isAnnotationPresent(JsonInclude.class);
+          return isOptional && List.of().equals(value) ? null : value;
         });
   }
 
@@ -85,7 +84,7 @@ final class RuleDefinitions {
       case Enum<?> choice -> choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
       case String text when targetType.equals(JsonNode.class) ->
           JsonNodeFactory.instance.stringNode(text);
-      case Record part -> definition((Class<?>) targetType, Conversion.components(part));
+      case Record part -> definition((Class<?>) targetType, RecordComponents.of(part));
       case Map<?, ?> pairs -> toApi(pairs);
       case List<?> items -> {
         Type element = ((ParameterizedType) targetType).getActualTypeArguments()[0];

@@ -1,10 +1,10 @@
 package io.relais.features.telemetry.rule;
 
 import io.relais.api.Explanation.Step;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.TopicTemplate;
 import io.relais.spi.Units;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.TopicTemplate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,17 +2,16 @@ package io.relais.features.telemetry.rule;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.server.config.HistoryConfiguration;
-import io.relais.server.config.TelemetryConfiguration;
-import io.relais.server.config.TelemetryRuleConfiguration;
+import io.relais.node.config.TelemetryConfiguration;
+import io.relais.rules.history.History;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.TelemetryRuleConfiguration;
 import io.relais.spi.Units;
-import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Warns if a change to the data rules would delete stored points, or messages that are waiting for
-/// a sink.
+/// Warns if a change to the data rules would delete stored points, or pause a backlog.
 public final class RuleWarnings {
   private RuleWarnings() {}
 
@@ -25,7 +24,7 @@ public final class RuleWarnings {
               boolean hadHistory = before.to().contains(Rule.HISTORY);
               if (after == null) {
                 warnings.add(
-                    "Removing or renaming the data rule %s deletes its backlog%s"
+                    "Removing or renaming the data rule %s pauses its backlog until it returns or you run 'relais ctl backlogs delete'%s"
                         .formatted(
                             name,
                             hadHistory ? ". Its history keeps the old name until it expires" : ""));
@@ -34,7 +33,7 @@ public final class RuleWarnings {
               for (String destination : before.to()) {
                 if (!after.to().contains(destination)) {
                   warnings.add(
-                      "Removing the destination %s from the data rule %s deletes its backlog"
+                      "Removing the destination %s from the data rule %s pauses its backlog until it returns or you run 'relais ctl backlogs delete'"
                           .formatted(destination, name));
                 }
               }
@@ -56,7 +55,7 @@ public final class RuleWarnings {
   }
 
   private static Duration retention(TelemetryRuleConfiguration rule, TelemetryConfiguration all) {
-    HistoryConfiguration history = all.history();
+    History.Settings history = all.history();
     return requireNonNullElse(
         rule.retention(), history == null ? Units.NEVER : history.retention());
   }

@@ -8,8 +8,8 @@ import io.relais.api.SinkCheck;
 import io.relais.api.TelemetryRule;
 import io.relais.api.TelemetrySink;
 import io.relais.api.UnreadMessage;
-import io.relais.cluster.ClusterView;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.features.telemetry.service.Telemetry;
 import io.relais.features.telemetry.stream.RuleStatus;
 import io.relais.features.telemetry.stream.SinkStatus;
@@ -21,11 +21,14 @@ import io.relais.rest.Call;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
+import io.relais.rules.LastError;
+import io.relais.rules.history.Growth;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
-import io.relais.telemetry.LastError;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Rule;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -128,6 +131,8 @@ public record TelemetryEndpoints(
 
   private TelemetrySink describe(SinkStatus status) {
     LastError error = status.lastError();
+    Growth growth = status.name().equals(Rule.HISTORY) ? telemetry.history().growth() : null;
+    Duration untilFull = growth == null ? null : growth.untilFull();
     return new TelemetrySink(
         status.name(),
         status.type(),
@@ -142,7 +147,10 @@ public record TelemetryEndpoints(
         status.lost(),
         error == null ? null : error.message(),
         error == null ? null : error.at(),
-        store.node());
+        store.node(),
+        growth == null ? null : growth.bytes(),
+        growth == null ? null : growth.bytesPerDay(),
+        untilFull == null ? null : clock.instant().plus(untilFull).truncatedTo(ChronoUnit.SECONDS));
   }
 
   /// Merges the sink statuses from all nodes. The result lists the history once per node, and every

@@ -11,6 +11,7 @@ import io.relais.features.telemetry.alarm.ValueAlarms;
 import io.relais.features.telemetry.database.DatabaseWrite;
 import io.relais.features.telemetry.database.WriteMemory;
 import io.relais.features.telemetry.database.WriteResult;
+import io.relais.features.telemetry.history.GrowthAlarm;
 import io.relais.features.telemetry.history.HistoryFeed;
 import io.relais.features.telemetry.history.HistoryFreshness;
 import io.relais.features.telemetry.history.HistoryLossCheck;
@@ -21,6 +22,7 @@ import io.relais.features.telemetry.lines.LineParser;
 import io.relais.features.telemetry.lines.SeriesKeyCache;
 import io.relais.features.telemetry.republish.Throttle;
 import io.relais.features.telemetry.stream.ActiveRule;
+import io.relais.features.telemetry.stream.BacklogAlarms;
 import io.relais.features.telemetry.stream.DeletionEntry;
 import io.relais.features.telemetry.stream.Follower;
 import io.relais.features.telemetry.stream.Republisher;
@@ -30,21 +32,22 @@ import io.relais.features.telemetry.stream.StreamKeeper;
 import io.relais.features.telemetry.stream.StreamTails;
 import io.relais.features.telemetry.stream.TelemetrySettings;
 import io.relais.features.telemetry.stream.TelemetrySettings.NamedSink;
+import io.relais.features.telemetry.stream.UnrecordedMessages;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Trouble;
+import io.relais.rules.Failures;
+import io.relais.rules.RuleErrors;
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.History;
+import io.relais.rules.history.Queries;
+import io.relais.rules.history.TagFilter;
+import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
 import io.relais.spi.Point;
 import io.relais.storage.Backup;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.StreamState;
-import io.relais.telemetry.Failures;
-import io.relais.telemetry.RuleErrors;
-import io.relais.telemetry.history.Deletion;
-import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.Queries;
-import io.relais.telemetry.history.TagFilter;
-import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -57,6 +60,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -91,15 +95,18 @@ public final class Telemetry implements AutoCloseable {
   private final Clock clock;
   private final Store store;
   private final StreamKeeper keeper;
+  private final BacklogAlarms backlogAlarms;
   private volatile boolean holdsSinks;
   private final History history;
   private final String historyAddress;
   private final Follower historyFollower;
   private final HistoryLossCheck lossCheck;
+  private final GrowthAlarm growthAlarm = new GrowthAlarm();
   private final @Nullable HistoryRepair repair;
   private final HistoryFreshness freshness;
   private final StreamTails tails;
   private final ValueAlarms alarms;
+  private final UnrecordedMessages unrecorded;
   private final Follower alarmFollower;
   private final Follower republisher;
   private final Throttle throttle;
@@ -113,7 +120,8 @@ public final class Telemetry implements AutoCloseable {
   private volatile List<Trouble> backlogs = List.of();
   private volatile TelemetrySettings settings;
   private boolean hasBegun;
-  private boolean checksStarted;
+  private volatile boolean isApplied;
+  private final AtomicBoolean checksStarted = new AtomicBoolean();
 
   /// Nothing runs before the first call to [#change]. Until then, the store keeps recording
   /// messages for the data rules of the previous run.
@@ -127,6 +135,7 @@ public final class Telemetry implements AutoCloseable {
     this.store = store;
     this.settings = settings;
     keeper = new StreamKeeper(store);
+    backlogAlarms = new BacklogAlarms(store.streams(), store.replayStreams());
     seriesKeys = new SeriesKeyCache(heapBytes);
     writeMemory = new WriteMemory(heapBytes, DatabaseWrite.WAIT);
     throttle = new Throttle(heapBytes);
@@ -152,13 +161,19 @@ public final class Telemetry implements AutoCloseable {
     tails = new StreamTails(store, keeper.ownHistory());
     alarms =
         new ValueAlarms(new StoredPast(history), store::logTimeMillis, this::alarmLagMillis, clock);
+    unrecorded = new UnrecordedMessages(alarms, store.births(), heapBytes);
+    store.streams().whenNotRecorded(unrecorded::offer);
     alarmFollower =
         new Follower(
             new Follower.Task(
                 ValueAlarms.NAME, ValueAlarms.NAME, BATCH_POINTS, BATCH_TIME, store::leads),
             alarms,
             store,
-            clock);
+            clock,
+            () -> {
+              unrecorded.evaluate();
+              return false;
+            });
     republisher =
         new Follower(
             new Follower.Task(
@@ -182,6 +197,7 @@ public final class Telemetry implements AutoCloseable {
   public synchronized void change(TelemetrySettings next) {
     if (!(hasBegun && next.equals(settings)) && !checks.isStopped()) {
       flushChangedRules(next);
+      finishRemovedDestinations(next);
       hasBegun = true;
       settings = next;
       apply();
@@ -216,15 +232,24 @@ public final class Telemetry implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    if (!checksStarted
-        && (store.isShared() || !store.streams().all().isEmpty() || !rules.isEmpty())) {
-      checksStarted = true;
+    isApplied = true;
+    startChecksIfNeeded();
+    checks.wake();
+  }
+
+  private void startChecksIfNeeded() {
+    if (isApplied
+        && !checksStarted.get()
+        && (store.isShared()
+            || !store.streams().all().isEmpty()
+            || !store.replayStreams().all().isEmpty()
+            || !rules.isEmpty())
+        && !checksStarted.getAndSet(true)) {
       checks.start();
       if (repair != null) {
         repair.start();
       }
     }
-    checks.wake();
   }
 
   private List<ActiveRule> rulesOf(String sink) {
@@ -238,6 +263,7 @@ public final class Telemetry implements AutoCloseable {
             .toList();
     if (!watched.equals(alarmFollower.rules())) {
       alarms.watch(watched.stream().map(ActiveRule::rule).toList());
+      unrecorded.watch(watched);
       alarmFollower.follow(watched);
     }
   }
@@ -275,7 +301,8 @@ public final class Telemetry implements AutoCloseable {
   private synchronized Duration poll() {
     if (!checks.isStopped()) {
       keeper.poll(settings);
-      backlogs = keeper.troubles(settings);
+      List<Trouble> found = backlogAlarms.troubles(settings.backlogAge(), store.logTimeMillis());
+      backlogs = store.leads() ? found : List.of();
       watchValues(); // only the leader evaluates value alarms, and the leader may have changed
     }
     return rules.isEmpty() && store.streams().all().isEmpty()
@@ -347,6 +374,41 @@ public final class Telemetry implements AutoCloseable {
             ::contains);
   }
 
+  /// Pauses the destinations that are about to be removed, and waits briefly until those that work
+  /// have their last messages. Otherwise, each removal under load would leave a paused backlog.
+  private void finishRemovedDestinations(TelemetrySettings next) {
+    Map<String, List<String>> remaining =
+        next.rules().stream().collect(Collectors.toMap(Rule::name, keeper::followers));
+    List<BooleanSupplier> finishes = new ArrayList<>();
+    for (Follower follower : followers()) {
+      for (ActiveRule active : follower.rules()) {
+        String rule = active.rule().name();
+        if (!remaining.getOrDefault(rule, List.of()).contains(follower.task.key())) {
+          finishes.add(() -> follower.finish(rule));
+        }
+      }
+    }
+    if (finishes.isEmpty() || store.format() < ClusterFormats.NINTH) {
+      return;
+    }
+    try {
+      keeper.requestStreams(next);
+      await(finishes);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void await(List<BooleanSupplier> conditions) throws InterruptedException {
+    List<BooleanSupplier> left = new ArrayList<>(conditions);
+    long start = clock.nanos();
+    left.removeIf(BooleanSupplier::getAsBoolean);
+    while (!left.isEmpty() && clock.nanos() - start < FLUSH_TIMEOUT.toNanos()) {
+      Thread.sleep(FLUSH_POLL);
+      left.removeIf(BooleanSupplier::getAsBoolean);
+    }
+  }
+
   private void flush(
       List<Follower> followers, Predicate<String> isChosen, boolean includesUnsynced) {
     if (store.syncDelay().isZero()) {
@@ -354,12 +416,8 @@ public final class Telemetry implements AutoCloseable {
     }
     List<BooleanSupplier> flushes =
         followers.stream().map(follower -> follower.flush(isChosen, includesUnsynced)).toList();
-    long start = clock.nanos();
     try {
-      while (!flushes.stream().allMatch(BooleanSupplier::getAsBoolean)
-          && clock.nanos() - start < FLUSH_TIMEOUT.toNanos()) {
-        Thread.sleep(FLUSH_POLL);
-      }
+      await(flushes);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -588,6 +646,7 @@ public final class Telemetry implements AutoCloseable {
   /// value that has briefly crossed a threshold is returned by only one call, so a second caller
   /// could miss it.
   public List<Trouble> troubles() {
+    startChecksIfNeeded(); // another feature may have created the first stream
     List<Trouble> found = new ArrayList<>(backlogs);
     for (Follower follower : followers()) {
       String rejection = follower.rejection();
@@ -600,6 +659,8 @@ public final class Telemetry implements AutoCloseable {
       }
     }
     found.addAll(HistoryTroubles.of(history));
+    found.addAll(growthAlarm.check(history.growth()));
+    found.addAll(growthAlarm.checkMemory(history.memoryShare()));
     found.addAll(lossCheck.troubles());
     if (repair != null) {
       found.addAll(HistoryTroubles.of(repair.status()));

@@ -4,6 +4,7 @@ import io.relais.api.HistoryStatus;
 import io.relais.features.telemetry.stream.RuleStatus;
 import io.relais.features.telemetry.stream.SinkStatus;
 import io.relais.node.feature.Meters;
+import io.relais.rules.history.Growth;
 import java.util.List;
 
 /// The metrics of rules, sinks and the history.
@@ -34,6 +35,14 @@ public final class TelemetryMetrics {
         meters.gauge("backlog.messages", "Messages waiting for a sink", sink.backlog());
       }
     }
+  }
+
+  public static void measure(Growth growth, Meters meters) {
+    meters.gauge("history.size.bytes", "Size of the history on disk", growth.bytes());
+    meters.gauge(
+        "history.daily.growth.bytes",
+        "Growth of the history per day, averaged over up to a week",
+        growth.bytesPerDay());
   }
 
   public static void measure(HistoryStatus history, Meters meters) {

@@ -2,9 +2,9 @@ package io.relais.features.telemetry.stream;
 
 import io.relais.broker.limit.MessageLimits;
 import io.relais.features.telemetry.lines.SeriesKeyCache;
-import io.relais.telemetry.RuleErrors;
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.RuleErrors;
+import io.relais.rules.rule.Libraries;
+import io.relais.rules.rule.Rule;
 import java.util.Map;
 
 /// A data rule of the current configuration, with its runtime state. `errors` is carried over when

@@ -2,10 +2,10 @@ package io.relais.features.telemetry.stream;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.rules.Failures;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
-import io.relais.telemetry.Failures;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

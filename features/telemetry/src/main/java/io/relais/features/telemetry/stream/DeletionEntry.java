@@ -1,10 +1,11 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.TagFilter;
 import io.relais.storage.Message;
+import io.relais.storage.Streams;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.telemetry.history.Deletion;
-import io.relais.telemetry.history.TagFilter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.Set;
 /// records. Such messages exist since cluster format 5. No rule's filter matches the topic, so a
 /// client cannot forge such a message by publishing. The encoding is part of the store's format.
 public final class DeletionEntry {
-  private static final String TOPIC = "$delete";
+  private static final String TOPIC = Streams.DELETION_TOPIC;
 
   private DeletionEntry() {}
 

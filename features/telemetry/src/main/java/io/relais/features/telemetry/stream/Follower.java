@@ -2,8 +2,15 @@ package io.relais.features.telemetry.stream;
 
 import static java.util.Objects.requireNonNullElseGet;
 
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.Lane;
+import io.relais.rules.Failures;
+import io.relais.rules.LastError;
+import io.relais.rules.history.History;
+import io.relais.rules.history.PointSize;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Unreadable;
+import io.relais.rules.sink.StreamBatch;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.runtime.OutageLog;
@@ -18,13 +25,6 @@ import io.relais.spi.Sink;
 import io.relais.storage.Command;
 import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
-import io.relais.telemetry.Failures;
-import io.relais.telemetry.LastError;
-import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.PointSize;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Unreadable;
-import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -321,7 +321,12 @@ public final class Follower implements Worker.Task {
       places.put(stream.name(), place);
     }
     place.offset = offset;
-    place.end = Math.max(place.end, schedule.end(stream, offset));
+    // Stop before the messages that arrived while the sink was paused. When the store learns that
+    // the sink is there, it moves the offset past them.
+    place.end =
+        Math.min(
+            Math.max(place.end, schedule.end(stream, offset)),
+            stream.skippedBy(task.key).firstInside(offset));
     place.isEndSynced = !store.isShared() && place.end <= store.streams().syncedOffset(stream);
     place.delivery.onQueued(offset, place.end);
     commit(place);
@@ -677,6 +682,22 @@ public final class Follower implements Worker.Task {
       worker.wake();
     }
     return () -> hasWritten(stream) || worker.isStopped() || problem() != null;
+  }
+
+  /// Requests the last messages of a rule that no longer sends to this sink.
+  ///
+  /// @return whether there is nothing more to wait for
+  public boolean finish(String rule) {
+    StreamState stream = store.streams().get(rule);
+    if (stream == null
+        || !(stream.isActive(task.key) || stream.waiting(task.key) > 0)
+        || !task.isOnDuty.getAsBoolean()
+        || failures.isWaiting()) {
+      return true;
+    }
+    schedule.request(stream, stream.next());
+    worker.wake();
+    return false;
   }
 
   /// Whether the sink has all messages that were stored when `stream` was read.

@@ -93,7 +93,7 @@ public final class ReadSchedule {
   }
 
   /// Whether a full batch is waiting, or so much data that a further delay could make the backlog
-  /// exceed its size limit and drop messages.
+  /// reach its size limit or become full.
   boolean isBacklogLarge(StreamState stream, long offset) {
     return stream.next() - offset >= task.batchPoints()
         || waitingBytes(stream, offset)
@@ -102,6 +102,6 @@ public final class ReadSchedule {
 
   /// Estimates the size of the messages from the given offset to the end of the stream.
   public static long waitingBytes(StreamState stream, long offset) {
-    return stream.bytes() / Math.max(1, stream.next() - stream.first()) * (stream.next() - offset);
+    return stream.bytesOf(stream.gaps().countOutside(offset, stream.next()));
   }
 }

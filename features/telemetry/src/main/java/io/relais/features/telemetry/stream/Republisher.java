@@ -2,10 +2,14 @@ package io.relais.features.telemetry.stream;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.Lane;
 import io.relais.features.telemetry.republish.Reshaper;
 import io.relais.features.telemetry.republish.Throttle;
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Unreadable;
+import io.relais.rules.sink.StreamBatch;
 import io.relais.runtime.Clock;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
@@ -13,10 +17,6 @@ import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.StreamBlock;
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Unreadable;
-import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.rules.RuleErrors;
+import io.relais.rules.rule.Rule;
 import io.relais.storage.StreamState;
-import io.relais.telemetry.RuleErrors;
-import io.relais.telemetry.rule.Rule;
 import java.util.Collection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,8 @@ public record RuleStatus(
         active.errors(),
         stream.next(),
         all.stream().mapToLong(StreamState.Position::unread).max().orElse(0),
-        stream.next() - stream.passed(),
-        stream.bytes(),
+        stream.waitingForActive(),
+        stream.activeBytes(),
         all.stream().mapToLong(StreamState.Position::lost).max().orElse(0),
         Optional.ofNullable(stream.followers().get(Republisher.KEY))
             .map(StreamState.Position::written)

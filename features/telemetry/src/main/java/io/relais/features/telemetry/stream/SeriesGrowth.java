@@ -1,6 +1,6 @@
 package io.relais.features.telemetry.stream;
 
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.Unreadable;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;

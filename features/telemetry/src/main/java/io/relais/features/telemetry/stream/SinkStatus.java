@@ -1,8 +1,8 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.rules.LastError;
 import io.relais.storage.StreamState;
 import io.relais.storage.Streams;
-import io.relais.telemetry.LastError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,14 +34,15 @@ public record SinkStatus(
     long rejected = 0;
     long backlog = 0;
     long lost = 0;
-    for (String rule : rules) {
-      StreamState stream = streams.get(rule);
-      StreamState.Position at = stream == null ? null : stream.followers().get(follower.task.key());
-      if (stream != null && at != null) {
-        received += stream.next() - at.start();
+    // This includes the rules that no longer send to the sink, but keep messages for it.
+    for (StreamState stream : streams.all()) {
+      StreamState.Position at = stream.followers().get(follower.task.key());
+      if (at != null && StreamKeeper.isOfRule(stream)) {
+        long waiting = stream.waiting(follower.task.key());
+        received += at.offset() - at.start() + waiting;
         written += at.written();
         rejected += at.rejected();
-        backlog += stream.next() - at.offset();
+        backlog += waiting;
         lost += at.lost();
       }
     }

@@ -1,20 +1,19 @@
 package io.relais.features.telemetry.stream;
 
-import io.relais.cluster.ClusterView;
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
-import io.relais.features.telemetry.alarm.TelemetryHealth;
+import io.relais.cluster.ordering.ClusterView;
+import io.relais.cluster.ordering.Lane;
+import io.relais.cluster.peer.Transfers;
 import io.relais.features.telemetry.alarm.ValueAlarms;
-import io.relais.node.feature.Trouble;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.StreamState;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.Rule;
-import java.util.ArrayList;
+import io.relais.storage.Streams;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,35 +21,26 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes the store keep one stream (a log of the matching messages) for each data rule, and deletes
-/// the oldest messages when they exceed the size or age limit.
+/// the messages that no destination needs, or that exceed a configured size or age.
 ///
 /// Owner: the lock of [Telemetry].
 public final class StreamKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(StreamKeeper.class);
 
-  /// Low disk space never reduces the size limit for messages that wait for sinks below this value.
-  /// It is also the limit for an in-memory store.
-  private static final long SMALL_BYTES = 64 << 20;
-
   /// For this long after startup, no messages are deleted because of their age. The node may have
   /// been down for weeks, and the sinks need time to catch up.
   private static final long GRACE_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-  private static final long LOSS_REPORT_MILLIS = TimeUnit.MINUTES.toMillis(1);
   private static final long RESPONSE_TIMEOUT_SECONDS = 10;
-
-  private record Loss(long messages, long toldUntilMillis) {}
 
   private final Store store;
   private final Lane lane;
   private final String self;
   private final long startMillis;
-  private final Map<Long, Loss> losses = new HashMap<>(); // by stream ID
   private final IdentityHashMap<Rule, String> filters = new IdentityHashMap<>();
   private CountDownLatch lastResponse = new CountDownLatch(0);
 
@@ -58,7 +48,7 @@ public final class StreamKeeper {
     this.store = store;
     this.lane = store.lane(Runnable::run);
     // The node name is left empty outside a cluster, because a single node can be renamed.
-    this.self = store.isShared() ? store.node() : "";
+    this.self = store.requester();
     this.startMillis = store.logTimeMillis();
   }
 
@@ -70,6 +60,11 @@ public final class StreamKeeper {
   /// Like [#ownHistory], for any node of a cluster.
   public static String historyOf(String node) {
     return node.isEmpty() ? Rule.HISTORY : Rule.HISTORY + " of " + node;
+  }
+
+  /// Whether a follower is the history of any node.
+  static boolean isHistory(String follower) {
+    return follower.equals(Rule.HISTORY) || follower.startsWith(Rule.HISTORY + " of ");
   }
 
   private Set<String> members() {
@@ -84,7 +79,7 @@ public final class StreamKeeper {
 
   /// Returns the names of all readers of a data rule's stored messages. They include the history of
   /// every node, so that a node that is currently offline misses nothing.
-  private List<String> followers(Rule rule) {
+  public List<String> followers(Rule rule) {
     Set<String> names = new TreeSet<>(rule.to());
     if (names.remove(Rule.HISTORY)) {
       members().forEach(node -> names.add(historyOf(node)));
@@ -107,24 +102,13 @@ public final class StreamKeeper {
       return;
     }
     if (store.leads()) {
-      submit(new Command.TrimStreams(bytesMax(settings), 0));
+      submit(new Command.TrimStreams(settings.backlogBytes(), 0));
     }
-    store.streams().all().forEach(stream -> warnOfDeletedBacklog(stream, settings.rules()));
-    submit(wantStreamsCommand(settings.rules()));
+    submit(new Command.WantStreams(self, desired(settings.rules())));
     if (!lastResponse.await(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       LOG.warn("The data rules will take effect when the store responds again");
-    }
-  }
-
-  private void warnOfDeletedBacklog(StreamState stream, List<Rule> rules) {
-    long waiting = stream.next() - stream.passed();
-    if (waiting > 0
-        && stream.wanted().containsKey(self)
-        && rules.stream().noneMatch(rule -> rule.name().equals(stream.name()))) {
-      LOG.warn(
-          "The rule {} is no longer configured, so its {} waiting messages are discarded",
-          stream.name(),
-          waiting);
+    } else if (store.leads()) {
+      releasePaused(store.streams().all(), members());
     }
   }
 
@@ -134,21 +118,52 @@ public final class StreamKeeper {
         : rule.topicFilter();
   }
 
-  private Command wantStreamsCommand(List<Rule> rules) {
+  private List<Command.WantedStream> desired(List<Rule> rules) {
     Set<Rule> current = Collections.newSetFromMap(new IdentityHashMap<>());
     current.addAll(rules);
     filters.keySet().retainAll(current);
-    return new Command.WantStreams(
-        self,
-        rules.stream()
-            .map(
-                rule ->
-                    new Command.WantedStream(
-                        rule.name(),
-                        ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
-                        filters.computeIfAbsent(rule, this::filterOf),
-                        followers(rule)))
-            .toList());
+    Map<String, Command.WantedStream> desired = new LinkedHashMap<>();
+    for (Rule rule : rules) {
+      desired.put(
+          rule.name(),
+          new Command.WantedStream(
+              rule.name(),
+              ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
+              filters.computeIfAbsent(rule, this::filterOf),
+              followers(rule)));
+    }
+    if (store.format() < ClusterFormats.NINTH) {
+      store.streams().all().forEach(stream -> keepWaiting(stream, desired));
+    }
+    return List.copyOf(desired.values());
+  }
+
+  /// Goes on requesting the removed destinations for which messages are waiting. Until an upgrade
+  /// is finalized, the store cannot pause them, and would delete their messages.
+  private void keepWaiting(StreamState stream, Map<String, Command.WantedStream> desired) {
+    Command.WantedStream request = desired.get(stream.name());
+    Set<String> names = new TreeSet<>(request == null ? List.of() : request.followers());
+    Set<String> members = members();
+    for (String follower : stream.wanted().getOrDefault(self, List.of())) {
+      if (stream.waiting(follower) > 0 && !isDispensable(stream, follower, members)) {
+        names.add(follower);
+      }
+    }
+    if (!names.isEmpty()) {
+      desired.put(
+          stream.name(),
+          new Command.WantedStream(
+              stream.name(),
+              stream.id(),
+              request == null ? stream.filter() : request.filter(),
+              List.copyOf(names)));
+    }
+  }
+
+  /// Whether nothing is lost if a removed follower never gets its waiting messages.
+  private static boolean isDispensable(StreamState stream, String follower, Set<String> members) {
+    return follower.equals(ValueAlarms.NAME)
+        || AbsentHistories.isReplaced(stream, follower, members);
   }
 
   /// Called several times per second. Submits a command only if there is something to do.
@@ -157,47 +172,107 @@ public final class StreamKeeper {
     if (lastResponse.getCount() > 0 || streams.isEmpty() && settings.rules().isEmpty()) {
       return;
     }
-    if (!settings.rules().stream().allMatch(this::hasFollowers)) {
-      submit(wantStreamsCommand(settings.rules())); // the cluster membership has changed
+    List<Command.WantedStream> desired = desired(settings.rules());
+    if (!isRequested(desired, streams)) {
+      submit(new Command.WantStreams(self, desired)); // the cluster's members or format changed
     }
-    if (!store.leads()) {
+    if (store.leads()) {
+      Set<String> members = members();
+      forgetRemovedNodes(streams, members);
+      releasePaused(streams, members);
+      passOverAbsentNodes(streams, members);
+      trim(streams, settings);
+    }
+  }
+
+  private boolean isRequested(List<Command.WantedStream> desired, List<StreamState> streams) {
+    long requested =
+        streams.stream()
+            .filter(stream -> isOfRule(stream) && stream.wanted().containsKey(self))
+            .count();
+    return requested == desired.stream().filter(request -> !request.followers().isEmpty()).count()
+        && desired.stream().allMatch(this::hasFollowers);
+  }
+
+  private boolean hasFollowers(Command.WantedStream request) {
+    StreamState stream = store.streams().get(request.name());
+    return request
+        .followers()
+        .equals(stream == null ? List.of() : stream.wanted().getOrDefault(self, List.of()));
+  }
+
+  /// Whether a stream belongs to a data rule, and not to another feature.
+  public static boolean isOfRule(StreamState stream) {
+    return Streams.prefixOf(stream.name()).isEmpty();
+  }
+
+  private void forgetRemovedNodes(List<StreamState> streams, Set<String> members) {
+    streams.stream()
+        .<Command>flatMap(
+            stream ->
+                stream.wanted().keySet().stream()
+                    .filter(node -> !members.contains(node))
+                    .map(node -> withdrawal(stream, node)))
+        .distinct()
+        .forEach(this::submit);
+  }
+
+  private static Command withdrawal(StreamState stream, String node) {
+    return isOfRule(stream)
+        ? new Command.WantStreams(node, List.of())
+        : new Command.WantFeatureStreams(Streams.prefixOf(stream.name()), node, List.of());
+  }
+
+  private void releasePaused(List<StreamState> streams, Set<String> members) {
+    for (StreamState stream : streams) {
+      for (String follower : stream.paused()) {
+        if (isOfRule(stream) && isDispensable(stream, follower, members)) {
+          submit(new Command.Followed(stream.id(), follower, stream.next(), 0, 0, 0));
+        }
+      }
+    }
+  }
+
+  /// Acts when the messages for absent nodes take a third of the space, which is before the
+  /// `backlog-high` alarm. A few messages are never worth a copy of the whole history.
+  private void passOverAbsentNodes(List<StreamState> streams, Set<String> members) {
+    Transfers transfers = store.transfers();
+    if (transfers == null) {
       return;
     }
-    Set<String> members = members();
-    streams.stream()
-        .flatMap(stream -> stream.wanted().keySet().stream())
+    long roomBytes = Math.min(store.sizes().roomBytes(), store.spareBytes());
+    List<Command.Followed> commands =
+        AbsentHistories.passOver(
+            streams,
+            members,
+            member -> member.equals(self) || transfers.isReachable(member),
+            Math.max(roomBytes, store.streams().reserveBytes()) / 2);
+    commands.stream()
+        .map(Command.Followed::follower)
         .distinct()
-        .filter(node -> !members.contains(node))
-        .forEach(removedNode -> submit(new Command.WantStreams(removedNode, List.of())));
-    long bytesMax = bytesMax(settings);
-    long age = ageMillis(settings);
+        .forEach(
+            history ->
+                LOG.warn(
+                    "To make room, messages no longer wait for the {}. That node will copy the"
+                        + " history of another node when it returns",
+                    history));
+    commands.forEach(this::submit);
+  }
+
+  private void trim(List<StreamState> streams, TelemetrySettings settings) {
+    long age = TimeUnit.MILLISECONDS.convert(settings.backlogAge());
     long now = store.logTimeMillis();
     long oldest = now - startMillis < Math.min(age, GRACE_MILLIS) ? 0 : Math.max(0, now - age);
-    if (Math.abs(bytesMax - store.streams().bytesMax()) > bytesMax / 10
+    if (settings.backlogBytes() != store.streams().bytesMax()
+        || store.streams().hasLeftovers()
         || streams.stream()
             .anyMatch(
                 stream ->
                     stream.first() < stream.next()
-                        && (stream.passed() == stream.next() || stream.oldestMillis() < oldest))) {
-      submit(new Command.TrimStreams(bytesMax, oldest));
+                        && (stream.passed() == stream.next()
+                            || (isOfRule(stream) && stream.oldestMillis() < oldest)))) {
+      submit(new Command.TrimStreams(settings.backlogBytes(), oldest));
     }
-  }
-
-  private boolean hasFollowers(Rule rule) {
-    StreamState stream = store.streams().get(rule.name());
-    return stream != null && followers(rule).equals(stream.wanted().get(self));
-  }
-
-  /// Returns the size limit for messages that wait for sinks: the configured size, capped at the
-  /// free disk space, so that old messages are deleted before publishers are refused. The cap is
-  /// never below [#SMALL_BYTES].
-  private long bytesMax(TelemetrySettings settings) {
-    return Math.min(
-        settings.backlogBytes(), Math.max(SMALL_BYTES, store.isDurable() ? store.spareBytes() : 0));
-  }
-
-  private static long ageMillis(TelemetrySettings settings) {
-    return TimeUnit.MILLISECONDS.convert(settings.backlogAge());
   }
 
   private void submit(Command command) {
@@ -205,62 +280,5 @@ public final class StreamKeeper {
     lastResponse = latch;
     lane.submit(command, unused -> latch.countDown());
     lane.flush();
-  }
-
-  /// Returns a problem for each data rule whose waiting messages have reached half of the size or
-  /// age limit, or that has just lost messages to such a limit.
-  public List<Trouble> troubles(TelemetrySettings settings) {
-    List<StreamState> streams =
-        store.streams().all().stream().filter(stream -> !stream.wanted().isEmpty()).toList();
-    losses.keySet().retainAll(streams.stream().map(StreamState::id).collect(Collectors.toSet()));
-    long now = store.logTimeMillis();
-    long bytesMax = store.streams().bytesMax();
-    long total = streams.stream().mapToLong(StreamState::bytes).sum();
-    List<Trouble> found = new ArrayList<>();
-    for (StreamState stream : streams) {
-      long waited = stream.passed() == stream.next() ? 0 : now - stream.oldestMillis();
-      double percent =
-          100
-              * Math.max(
-                  (double) waited / ageMillis(settings),
-                  stream.bytes() >= total / streams.size() ? (double) total / bytesMax : 0);
-      boolean loses = isLosing(stream, now);
-      if ((loses || percent >= 50) && store.leads()) {
-        String slowest =
-            stream.followers().entrySet().stream()
-                .filter(follower -> follower.getValue().offset() == stream.passed())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.joining(", "));
-        found.add(
-            new Trouble(
-                TelemetryHealth.BACKLOG_HIGH,
-                stream.name(),
-                percent,
-                50,
-                "%d messages (%d MiB) are waiting for %s, the oldest for %d s; Relais %s the oldest at %d MiB (telemetry.backlog-bytes, or the free disk space) or after telemetry.backlog-age"
-                    .formatted(
-                        stream.next() - stream.passed(),
-                        stream.bytes() >> 20,
-                        slowest,
-                        waited / 1_000,
-                        loses ? "is deleting" : "will delete",
-                        bytesMax >> 20)));
-      }
-    }
-    return found;
-  }
-
-  private boolean isLosing(StreamState stream, long now) {
-    long lost = stream.followers().values().stream().mapToLong(StreamState.Position::lost).sum();
-    Loss before = losses.getOrDefault(stream.id(), new Loss(lost, 0));
-    if (lost > before.messages && now >= before.toldUntilMillis) {
-      LOG.warn(
-          "The rule {} is losing its oldest messages, because its backlog has reached a limit",
-          stream.name());
-    }
-    var loss =
-        new Loss(lost, lost > before.messages ? now + LOSS_REPORT_MILLIS : before.toldUntilMillis);
-    losses.put(stream.id(), loss);
-    return now < loss.toldUntilMillis;
   }
 }

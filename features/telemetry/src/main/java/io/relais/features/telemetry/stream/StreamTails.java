@@ -1,17 +1,17 @@
 package io.relais.features.telemetry.stream;
 
-import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.cluster.ordering.Lane;
 import io.relais.features.telemetry.imports.ImportedPoints;
 import io.relais.features.telemetry.lines.WrittenLines;
+import io.relais.rules.history.PointSize;
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.Decoded;
+import io.relais.rules.rule.PointReader;
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
 import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
-import io.relais.telemetry.history.PointSize;
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.Decoded;
-import io.relais.telemetry.rule.PointReader;
-import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.relais.features.telemetry.stream;
 
 import io.relais.broker.limit.MessageLimits;
+import io.relais.rules.history.History;
+import io.relais.rules.rule.Libraries;
+import io.relais.rules.rule.Rule;
 import io.relais.spi.Sink;
-import io.relais.telemetry.history.History;
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /// The `telemetry` section of the configuration.
 ///
 /// @param backlogBytes the maximum total size of the messages that wait for sinks, across all data
-///   rules
-/// @param backlogAge how long a message may wait
+///   rules, or `Long.MAX_VALUE`
+/// @param backlogAge how long a message may wait, or `Units.NEVER`
 /// @param deviceRules the names of the rules that each cover a single device
 /// @param sinkTags the tags that are added to each point sent to a sink, by rule name
 public record TelemetrySettings(

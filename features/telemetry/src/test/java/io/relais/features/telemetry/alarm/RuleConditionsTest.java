@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.api.Alarm;
 import io.relais.features.telemetry.SampleRules;
 import io.relais.node.feature.Trouble;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.rule.Rule;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

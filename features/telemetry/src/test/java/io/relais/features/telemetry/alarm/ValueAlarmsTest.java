@@ -3,11 +3,11 @@ package io.relais.features.telemetry.alarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.node.feature.Trouble;
+import io.relais.rules.history.TagFilter;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.sink.StreamBatch;
 import io.relais.runtime.ManualClock;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.TagFilter;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.sink.StreamBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

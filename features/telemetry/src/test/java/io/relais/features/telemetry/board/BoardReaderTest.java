@@ -9,9 +9,9 @@ import io.relais.api.Curves;
 import io.relais.api.Json;
 import io.relais.api.StoredField;
 import io.relais.features.telemetry.historyapi.LatestReadings;
+import io.relais.rules.history.Query;
 import io.relais.runtime.ManualClock;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Query;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,7 +45,9 @@ class BoardReaderTest {
         query.stepMillis(),
         now,
         false,
-        List.of());
+        List.of(),
+        query.aggregate(),
+        null);
   }
 
   private void report(double power, long timeNanos) {

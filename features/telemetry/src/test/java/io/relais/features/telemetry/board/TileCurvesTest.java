@@ -6,8 +6,8 @@ import io.relais.api.Board;
 import io.relais.api.BoardValues;
 import io.relais.api.LatestValues;
 import io.relais.api.ValueStatus;
-import io.relais.telemetry.history.Query;
-import io.relais.telemetry.history.TagFilter;
+import io.relais.rules.history.Query;
+import io.relais.rules.history.TagFilter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,11 @@ class TileCurvesTest {
     Board.Tile tile = chart("f", unit, aggregate);
 
     var query =
-        TileCurves.additional(tile, TagFilter.ALL, values("[" + value + "]", null), NOW_MILLIS);
+        TileCurves.additional(
+            tile,
+            TagFilter.ALL,
+            values("[" + value + "]", new BoardValues.Live(ValueStatus.OK, "", null, null, null)),
+            NOW_MILLIS);
 
     assertThat(query.map(Query::aggregate).orElse(null)).isEqualTo(expected);
   }
@@ -67,7 +71,7 @@ class TileCurvesTest {
         Board.Kind.CHART, "Title", "m", field, null, unit, null, aggregate, null, null, null, null);
   }
 
-  private static BoardValues.Tile values(String jsonArray, BoardValues.@Nullable Live live) {
+  private static BoardValues.Tile values(String jsonArray, BoardValues.Live live) {
     List<LatestValues> latest =
         JsonMapper.shared()
             .readTree(jsonArray)

@@ -8,8 +8,8 @@ import static io.relais.features.telemetry.history.SampleHistories.withGap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.HistoryStatus;
+import io.relais.rules.history.Coverage;
 import io.relais.runtime.ManualClock;
-import io.relais.telemetry.history.Coverage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import static io.relais.features.telemetry.history.SampleHistories.whole;
 import static io.relais.features.telemetry.history.SampleHistories.withGap;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.telemetry.history.Coverage;
+import io.relais.rules.history.Coverage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

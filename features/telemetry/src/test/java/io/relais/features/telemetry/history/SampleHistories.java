@@ -1,7 +1,7 @@
 package io.relais.features.telemetry.history;
 
-import io.relais.telemetry.history.Coverage;
-import io.relais.telemetry.history.Curves;
+import io.relais.rules.history.Coverage;
+import io.relais.rules.history.Curves;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

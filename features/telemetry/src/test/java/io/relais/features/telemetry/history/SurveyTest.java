@@ -8,7 +8,7 @@ import static io.relais.features.telemetry.history.SampleHistories.withGap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.telemetry.history.Coverage;
+import io.relais.rules.history.Coverage;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,13 +1,12 @@
 package io.relais.features.telemetry.imports;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.HistoryImport;
+import io.relais.rules.history.QueryException;
+import io.relais.rules.history.WriteCheck;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.QueryException;
-import io.relais.telemetry.history.WriteCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,6 +159,6 @@ class DatabaseFileTest {
   }
 
   private static List<String> notes(HistoryImport result) {
-    return requireNonNull(result.reading()).notes();
+    return result.reading().notes();
   }
 }

@@ -1,15 +1,14 @@
 package io.relais.features.telemetry.imports;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.HistoryImport;
 import io.relais.api.Json;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.rules.history.QueryException;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.QueryException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -61,7 +60,7 @@ class FilePointsTest {
         HistoryImport summary = file.check(_ -> {});
         file.read(point -> points.add(shown(point)));
         assertThat(points).isEqualTo(parts[1].lines().toList()).hasSize((int) summary.points());
-        assertThat(requireNonNull(summary.reading()).notes())
+        assertThat(summary.reading().notes())
             .containsAll(parts.length > 2 ? parts[2].lines().toList() : List.of());
       }
     }

@@ -1,19 +1,18 @@
 package io.relais.features.telemetry.imports;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Json;
-import io.relais.server.config.ConfigurationLoader;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Measurement;
+import io.relais.rules.history.Series;
+import io.relais.rules.rule.PointReader;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.rule.PointReader;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Unreadable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -242,7 +241,7 @@ class TelegrafImportTest {
             history.isEmpty() ? null : new Stored(history),
             new Import.Options(List.of(tags), List.of(), null, null, null, null, false),
             NANOS / 1_000_000);
-    notes.addAll(requireNonNull(file.check(_ -> {}).reading()).notes());
+    notes.addAll(file.check(_ -> {}).reading().notes());
     List<Point> points = new ArrayList<>();
     file.read(points::add);
     return points;

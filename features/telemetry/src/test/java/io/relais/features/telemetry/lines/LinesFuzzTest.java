@@ -3,8 +3,8 @@ package io.relais.features.telemetry.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.FuzzTarget;
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
-import io.relais.telemetry.rule.Unreadable;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Json;
 import io.relais.api.ProposedRule;
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.NoLibraries;
+import io.relais.rules.rule.PointReader;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.NoLibraries;
-import io.relais.telemetry.rule.PointReader;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.ProposedRule;
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.Format;
-import io.relais.telemetry.rule.NoLibraries;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.TimeSpellings;
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.Format;
+import io.relais.rules.rule.NoLibraries;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.TimeSpellings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.limit.MessageLimits;
 import io.relais.features.telemetry.SampleRules;
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.NoLibraries;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.Unreadable;
 import io.relais.storage.Message;
 import io.relais.storage.StreamBlock;
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.NoLibraries;
-import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Unreadable;
 import java.util.List;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;

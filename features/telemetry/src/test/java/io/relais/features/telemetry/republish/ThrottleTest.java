@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.features.telemetry.SampleRules;
+import io.relais.rules.rule.Rule;
 import io.relais.storage.Message;
 import io.relais.storage.StreamBlock;
-import io.relais.telemetry.rule.Rule;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.relais.features.telemetry.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.node.feature.MemoryDocuments;
+import io.relais.rules.rule.Rule;
 import io.relais.storage.ClusterFormats;
-import io.relais.telemetry.rule.Rule;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

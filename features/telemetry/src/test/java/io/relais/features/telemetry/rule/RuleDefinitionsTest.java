@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Json;
 import io.relais.api.RuleDefinition;
-import io.relais.server.config.ConfigurationLoader;
-import io.relais.server.config.TelemetryRuleConfiguration;
-import io.relais.telemetry.rule.Rule;
+import io.relais.node.loader.ConfigurationLoader;
+import io.relais.rules.rule.Rule;
+import io.relais.rules.rule.TelemetryRuleConfiguration;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;

@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.features.telemetry.SampleRules;
-import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.PointReader;
-import io.relais.telemetry.rule.Unreadable;
+import io.relais.rules.rule.Arrival;
+import io.relais.rules.rule.PointReader;
+import io.relais.rules.rule.Unreadable;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;

@@ -83,6 +83,9 @@ public final class Database implements AutoCloseable {
     options.setProperty("memory_limit", memoryBytes + "B");
     options.setProperty("default_block_size", Integer.toString(BLOCK_BYTES));
     options.setProperty("temp_directory", file == null ? "" : file + ".tmp");
+    if (file == null) {
+      options.setProperty("checkpoint_threshold", "1000TB"); // `MemoryUse` picks a safe moment
+    }
     options.setProperty("max_temp_directory_size", 4 * memoryBytes + "B");
     options.setProperty("autoinstall_known_extensions", "false");
     options.setProperty("autoload_known_extensions", "false");

@@ -1,6 +1,6 @@
 package io.relais.plugins.history.duckdb;
 
-import io.relais.telemetry.history.Deletion;
+import io.relais.rules.history.Deletion;
 import java.util.List;
 
 /// A time range in epoch milliseconds.

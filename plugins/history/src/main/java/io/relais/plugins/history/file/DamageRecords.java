@@ -2,8 +2,8 @@ package io.relais.plugins.history.file;
 
 import static io.relais.plugins.history.file.HistoryFile.NAME;
 
+import io.relais.rules.history.Damage;
 import io.relais.storage.PrivateFiles;
-import io.relais.telemetry.history.Damage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.relais.plugins.history.file;
 
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.table.Spacers;
-import io.relais.telemetry.history.Damage;
+import io.relais.rules.history.Damage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -97,6 +97,17 @@ public final class HistoryFile implements AutoCloseable {
     return database != null || folder != null && !Files.notExists(folder.resolve(NAME));
   }
 
+  public boolean isOnDisk() {
+    return folder != null;
+  }
+
+  /// Returns the size of the database file and its WAL.
+  public long bytes() {
+    return folder == null
+        ? 0
+        : files(folder).stream().mapToLong(file -> file.toFile().length()).sum();
+  }
+
   public boolean isOpen() {
     return database != null;
   }
@@ -214,10 +225,7 @@ public final class HistoryFile implements AutoCloseable {
   ///
   /// @return false if the database was not replaced, because running queries did not finish in time
   public boolean compact(Catalog open) throws IOException, SQLException {
-    if (folder == null) {
-      return true;
-    }
-    long bytes = Files.size(folder.resolve(NAME));
+    long bytes = Files.size(requireNonNull(folder).resolve(NAME));
     try {
       Path copy = beginCopy();
       Compaction.copy(open.database, copy.resolve(NAME));
@@ -241,6 +249,26 @@ public final class HistoryFile implements AutoCloseable {
         bytes >> 20,
         Files.size(folder.resolve(NAME)) >> 20);
     return true;
+  }
+
+  /// Runs a checkpoint while no query takes memory. Must be called within a [#write].
+  ///
+  /// @return false if running queries did not finish in time
+  boolean checkpointWithoutQueries(Database open) throws SQLException {
+    try {
+      if (!using.writeLock().tryLock(WAIT_FOR_QUERIES.toMillis(), TimeUnit.MILLISECONDS)) {
+        return false;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    try {
+      open.run("CHECKPOINT");
+      return true;
+    } finally {
+      using.writeLock().unlock();
+    }
   }
 
   public void deleteCopy() throws IOException {

@@ -1,6 +1,6 @@
 package io.relais.plugins.history.query;
 
-import io.relais.telemetry.history.Aggregate;
+import io.relais.rules.history.Aggregate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

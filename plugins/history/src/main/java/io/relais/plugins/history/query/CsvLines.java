@@ -1,8 +1,8 @@
 package io.relais.plugins.history.query;
 
 import io.relais.plugins.history.duckdb.Database;
-import io.relais.telemetry.history.FormulaGuard;
-import io.relais.telemetry.rule.Quantities;
+import io.relais.rules.history.FormulaGuard;
+import io.relais.rules.rule.Quantities;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.relais.plugins.history.query;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.telemetry.history.Query;
+import io.relais.rules.history.Query;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;

@@ -8,7 +8,7 @@ import io.relais.plugins.history.table.Columns;
 import io.relais.plugins.history.table.MinuteSummaries;
 import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.plugins.history.table.StoredSeries;
-import io.relais.telemetry.history.Column;
+import io.relais.rules.history.Column;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.relais.plugins.history.query;
 
-import io.relais.telemetry.history.QueryException;
+import io.relais.rules.history.QueryException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

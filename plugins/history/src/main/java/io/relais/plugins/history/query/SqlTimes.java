@@ -3,8 +3,8 @@ package io.relais.plugins.history.query;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.plugins.history.duckdb.Database;
-import io.relais.telemetry.history.QueryException;
-import io.relais.telemetry.rule.TimeSpellings;
+import io.relais.rules.history.QueryException;
+import io.relais.rules.rule.TimeSpellings;
 import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.relais.plugins.history.query;
 
-import io.relais.telemetry.history.Curves;
+import io.relais.rules.history.Curves;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -2,9 +2,9 @@ package io.relais.plugins.history.query;
 
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.write.Catalog;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.QueryException;
-import io.relais.telemetry.history.Rows;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.QueryException;
+import io.relais.rules.history.Rows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

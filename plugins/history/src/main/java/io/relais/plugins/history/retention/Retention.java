@@ -13,20 +13,27 @@ import org.jspecify.annotations.Nullable;
 public final class Retention {
   static final long DELAY_MILLIS = 7 * TimeRange.DAY;
 
+  /// The default retention of version 1, which stored it like a retention that a user had chosen.
+  /// To tell them apart, `relais.chosen_retentions` lists the measurements that were given this
+  /// retention by a later version.
+  private static final long OLD_DEFAULT_MILLIS = 30 * TimeRange.DAY;
+
   private record Hold(long pointMillis, long summaryMillis, long untilMillis) {}
 
   private final Database database;
   private final int measurement;
   private RetentionPolicy configured;
   private @Nullable Hold hold;
+  private boolean mayBeOldDefault;
 
   /// @param row a row of `relais.measurements`, joined with `relais.summary_retentions` and
-  ///   `relais.retention_holds`
+  ///   `relais.retention_holds`, and with the column `is_chosen`
   public Retention(Database database, ResultSet row) throws SQLException {
     this.database = database;
     measurement = row.getInt("id");
     long points = row.getLong("retention_millis");
     configured = new RetentionPolicy(points, Math.max(points, row.getLong("millis")), false, false);
+    mayBeOldDefault = points == OLD_DEFAULT_MILLIS && !row.getBoolean("is_chosen");
     if (row.getObject("until_millis") != null) {
       hold =
           new Hold(
@@ -64,15 +71,32 @@ public final class Retention {
     RetentionPolicy current = current();
     configured = next;
     if (next.pointMillis() == before.pointMillis()
-        && next.summaryMillis() == before.summaryMillis()) {
+        && next.summaryMillis() == before.summaryMillis()
+        && !mayBeOldDefault) {
       return;
     }
+    mayBeOldDefault = false;
     if (!hasData || !next.isShorterThan(current)) {
       hold = null;
     } else if (next.isShorterThan(before)) {
       hold = new Hold(current.pointMillis(), current.summaryMillis(), nowMillis + DELAY_MILLIS);
     }
     store();
+  }
+
+  /// Extends a retention that may be the default of version 1 to the current default. Call this for
+  /// a measurement without a data rule, for which nothing else shows what the user has chosen.
+  public void replaceOldDefault(long defaultMillis, long nowMillis) throws SQLException {
+    if (mayBeOldDefault) {
+      change(
+          new RetentionPolicy(
+              Math.max(configured.pointMillis(), defaultMillis),
+              Math.max(configured.summaryMillis(), defaultMillis),
+              configured.repeatsValues(),
+              configured.isDatabase()),
+          nowMillis,
+          true);
+    }
   }
 
   public void endHoldIfDue(RetentionClock clock) throws SQLException {
@@ -107,6 +131,10 @@ public final class Retention {
                 "INSERT INTO relais.summary_retentions VALUES (?, ?)",
                 measurement,
                 configured.summaryMillis());
+          }
+          database.run("DELETE FROM relais.chosen_retentions WHERE measurement = ?", measurement);
+          if (configured.pointMillis() == OLD_DEFAULT_MILLIS && !mayBeOldDefault) {
+            database.run("INSERT INTO relais.chosen_retentions VALUES (?)", measurement);
           }
           database.run("DELETE FROM relais.retention_holds WHERE measurement = ?", measurement);
           if (hold != null) {

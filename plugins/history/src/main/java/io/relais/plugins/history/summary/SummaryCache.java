@@ -9,7 +9,7 @@ import io.relais.plugins.history.table.Row;
 import io.relais.plugins.history.table.Slice;
 import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.plugins.history.table.Tables;
-import io.relais.telemetry.history.Column;
+import io.relais.rules.history.Column;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

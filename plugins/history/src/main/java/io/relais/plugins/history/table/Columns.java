@@ -1,10 +1,10 @@
 package io.relais.plugins.history.table;
 
 import io.relais.plugins.history.duckdb.Database;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.KeyedTags;
+import io.relais.rules.history.Series;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.KeyedTags;
-import io.relais.telemetry.history.Series;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,9 +1,9 @@
 package io.relais.plugins.history.table;
 
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Measurement;
+import io.relais.rules.history.Series;
+import io.relais.rules.rule.Rule;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;

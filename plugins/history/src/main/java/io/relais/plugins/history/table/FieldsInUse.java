@@ -1,8 +1,8 @@
 package io.relais.plugins.history.table;
 
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Series;
+import io.relais.rules.rule.Rule;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Map;

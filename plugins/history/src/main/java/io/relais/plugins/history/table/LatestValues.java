@@ -2,8 +2,8 @@ package io.relais.plugins.history.table;
 
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.duckdb.TimeRange;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Series;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Series;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.relais.plugins.history.table;
 
 import io.relais.plugins.history.duckdb.Database;
-import io.relais.telemetry.history.Column;
+import io.relais.rules.history.Column;
 import java.sql.SQLException;
 import java.util.List;
 

@@ -3,9 +3,9 @@ package io.relais.plugins.history.table;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
+import io.relais.rules.history.Column;
+import io.relais.rules.history.ValueType;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.ValueType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -4,12 +4,12 @@ import static java.util.stream.Collectors.joining;
 
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.duckdb.TimeRange;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.Series;
-import io.relais.telemetry.history.TagFilter;
-import io.relais.telemetry.history.ValueType;
-import io.relais.telemetry.rule.Rule;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Measurement;
+import io.relais.rules.history.Series;
+import io.relais.rules.history.TagFilter;
+import io.relais.rules.history.ValueType;
+import io.relais.rules.rule.Rule;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;

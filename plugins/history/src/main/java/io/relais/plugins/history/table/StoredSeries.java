@@ -1,9 +1,9 @@
 package io.relais.plugins.history.table;
 
+import io.relais.node.loader.Value;
 import io.relais.plugins.history.duckdb.TimeRange;
-import io.relais.server.config.Value;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Series;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Series;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.relais.plugins.history.table;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.plugins.history.duckdb.Database;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.PointSize;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.PointSize;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,9 +9,9 @@ import io.relais.plugins.history.table.Spacers;
 import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.plugins.history.table.StoredSeries;
 import io.relais.plugins.history.table.Tables;
-import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.Coverage;
-import io.relais.telemetry.history.Curves;
+import io.relais.rules.history.Column;
+import io.relais.rules.history.Coverage;
+import io.relais.rules.history.Curves;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -51,6 +51,8 @@ public final class Catalog implements AutoCloseable {
      CREATE TABLE IF NOT EXISTS relais.summary_retentions (measurement INTEGER, millis BIGINT);
      CREATE TABLE IF NOT EXISTS relais.retention_holds (measurement INTEGER, point_millis BIGINT, summary_millis BIGINT,
        until_millis BIGINT);
+     CREATE TABLE IF NOT EXISTS relais.chosen_retentions (measurement INTEGER);
+     CREATE TABLE IF NOT EXISTS relais.sizes (at_millis BIGINT, bytes BIGINT);
      CREATE TABLE IF NOT EXISTS relais.clock (trusted_millis BIGINT, doubted_jump_millis BIGINT, doubted_since_millis BIGINT)
      """;
 
@@ -98,7 +100,7 @@ public final class Catalog implements AutoCloseable {
 
   private void read(String condition) throws SQLException {
     database.each(
-        "SELECT * FROM relais.measurements LEFT JOIN relais.summary_retentions s ON s.measurement = id LEFT JOIN relais.retention_holds h ON h.measurement = id WHERE "
+        "SELECT *, id IN (FROM relais.chosen_retentions) AS is_chosen FROM relais.measurements LEFT JOIN relais.summary_retentions s ON s.measurement = id LEFT JOIN relais.retention_holds h ON h.measurement = id WHERE "
             + condition,
         row ->
             writers.put(
@@ -241,7 +243,8 @@ public final class Catalog implements AutoCloseable {
             empty.tables.drop(database);
             tables.remove(Tables.suffix(empty.id));
           }
-          for (String table : List.of("summary_retentions", "retention_holds", "gaps")) {
+          for (String table :
+              List.of("summary_retentions", "retention_holds", "chosen_retentions", "gaps")) {
             database.run("DELETE FROM relais." + table + " WHERE measurement = ?", empty.id);
           }
           if (!hasOldFormat) {

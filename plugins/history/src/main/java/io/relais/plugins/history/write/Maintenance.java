@@ -51,8 +51,9 @@ public final class Maintenance {
 
   /// @param retentions the retention policies of the current rules. A measurement without a rule
   ///   keeps its last retention
+  /// @param defaultMillis the retention of the rules that have none of their own
   /// @return whether a complete round over the measurements found nothing to do
-  public boolean turn(Catalog catalog, Map<String, RetentionPolicy> retentions)
+  public boolean turn(Catalog catalog, Map<String, RetentionPolicy> retentions, long defaultMillis)
       throws SQLException {
     long start = clock.steadyMillis();
     if (hasNewPoints && start < restUntilMillis) {
@@ -68,7 +69,11 @@ public final class Maintenance {
     boolean isRoundOver = true;
     for (MeasurementWriter writer : catalog.writers().tailMap(current, false).values()) {
       current = writer.measurement.name();
-      maintain(catalog, writer, retentions.get(current), start);
+      RetentionPolicy rulePolicy = retentions.get(current);
+      if (rulePolicy == null) {
+        writer.retention.replaceOldDefault(defaultMillis, clock.latestMillis());
+      }
+      maintain(catalog, writer, rulePolicy, start);
       if (!hasTime(start) || (writer.measurement.tables.isShared && ++small == Tables.SHARING)) {
         isRoundOver = false;
         break;

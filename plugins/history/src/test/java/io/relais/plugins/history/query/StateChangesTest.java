@@ -9,9 +9,9 @@ import static io.relais.plugins.history.MeterHistory.YEAR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.plugins.history.MeterHistory;
+import io.relais.rules.history.Query;
+import io.relais.rules.history.TagFilter;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.Query;
-import io.relais.telemetry.history.TagFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -91,6 +91,7 @@ final class Node {
                 "limits.receive-maximum=" + RECEIVE_MAXIMUM,
                 "limits.max-inflight=" + WINDOW_MAX,
                 "limits.queue-messages=" + queueMessages,
+                "limits.queue-full=drop-oldest",
                 "limits.retained-messages=" + RETAINED_MAX,
                 "limits.delayed-messages=" + DELAYED_MAX));
     while (true) {

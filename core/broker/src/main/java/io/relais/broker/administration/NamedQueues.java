@@ -1,0 +1,153 @@
+package io.relais.broker.administration;
+
+import io.relais.broker.count.Counter;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.RemoteMembers;
+import io.relais.broker.routing.SharedGroup;
+import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.session.ConfiguredQueues;
+import io.relais.cluster.Store;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Command;
+import io.relais.storage.KeptQueue;
+import io.relais.storage.KeptState;
+import io.relais.storage.Outcome;
+import io.relais.storage.Records;
+import io.relais.storage.StoredQueue;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToDoubleFunction;
+
+/// The queues of `$queue` and `$share` filters, and the longest of all stored queues, for operators
+/// and the configuration.
+///
+/// Owner: any thread.
+public final class NamedQueues {
+  private final Store store;
+  private final SubscriptionTree tree;
+  private final ConfiguredQueues configuredQueues;
+  // tells configured queues from those that clients have created
+  private final ConfiguredNames configuredByNodes;
+  private final Loop loop;
+  private final AdminExecutor adminExecutor;
+
+  NamedQueues(
+      Store store,
+      SubscriptionTree tree,
+      ConfiguredQueues configuredQueues,
+      Loop loop,
+      AdminExecutor adminExecutor) {
+    this.store = store;
+    this.tree = tree;
+    this.configuredQueues = configuredQueues;
+    this.loop = loop;
+    this.adminExecutor = adminExecutor;
+    configuredByNodes = new ConfiguredNames(store, adminExecutor::submit, "configured-queues");
+  }
+
+  /// Creates the configured queues. A queue that no node configures any more keeps its messages,
+  /// and is paused unless it has consumers.
+  public CompletableFuture<Void> configure(List<SubscriptionFilter> queues) {
+    return configure(queues, Set.of());
+  }
+
+  /// @param shared the names of the queues that `$share` subscriptions consume too
+  public CompletableFuture<Void> configure(List<SubscriptionFilter> queues, Set<String> shared) {
+    configuredQueues.set(queues, shared);
+    List<CompletableFuture<?>> steps = new ArrayList<>();
+    for (SubscriptionFilter queue : queues) {
+      if (!store.durable().hasQueue(queue) || store.durable().isPaused(queue)) {
+        steps.add(submit(new Command.OpenQueue(queue, Integer.MAX_VALUE)));
+      }
+    }
+    if (store.format() >= ClusterFormats.NINTH) {
+      steps.add(remember(queues));
+    }
+    return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /// Stores which queues this node configures, and pauses those that it was the last to configure.
+  private CompletableFuture<Void> remember(List<SubscriptionFilter> queues) {
+    return configuredByNodes
+        .replace(queues.stream().map(SubscriptionFilter::text).toList())
+        .thenCompose(
+            removed ->
+                CompletableFuture.allOf(
+                    removed.stream()
+                        .map(this::pauseIfUnused)
+                        .toArray(CompletableFuture<?>[]::new)));
+  }
+
+  private CompletableFuture<Void> pauseIfUnused(String filter) {
+    SubscriptionFilter queue = Records.filter(filter);
+    return configuredByNodes.contains(filter) || isConfigured(queue) || consumers(queue) > 0
+        ? CompletableFuture.allOf()
+        : submit(new Command.PauseQueue(queue));
+  }
+
+  private CompletableFuture<Void> submit(Command command) {
+    return adminExecutor.submit(command).thenAccept(Administration.Refused::throwIf);
+  }
+
+  public boolean isConfigured(SubscriptionFilter queue) {
+    return queue.equals(configuredQueues.withNameOf(queue));
+  }
+
+  public CompletableFuture<List<KeptQueue>> list() {
+    return adminExecutor.queryState(KeptState::namedQueues);
+  }
+
+  /// Returns the sizes of the queues of `$queue` subscriptions and shared subscriptions.
+  public CompletableFuture<List<KeptState.Depth>> depths(int limit) {
+    return adminExecutor.queryState(state -> state.depths(limit));
+  }
+
+  /// See [KeptState#longestQueues].
+  ///
+  /// @param urgency runs on the applier
+  public CompletableFuture<List<StoredQueue>> longest(ToDoubleFunction<StoredQueue> urgency) {
+    return adminExecutor.queryState(state -> state.longestQueues(urgency));
+  }
+
+  /// Returns the topic of each queue's first message. Queues that have become empty are omitted.
+  public CompletableFuture<Map<StoredQueue, String>> oldestTopics(List<StoredQueue> queues) {
+    return adminExecutor.queryState(
+        state -> {
+          Map<StoredQueue, String> topics = new HashMap<>();
+          queues.forEach(queue -> topics.computeIfAbsent(queue, state::oldestTopic));
+          return topics;
+        });
+  }
+
+  /// Returns the queues of the `$share` subscriptions with this group name.
+  public CompletableFuture<List<StoredQueue>> ofGroup(String group) {
+    return adminExecutor.queryState(state -> state.groupQueues(group));
+  }
+
+  /// Returns the number of connected clients, on all nodes, that subscribe to this queue.
+  public int consumers(SubscriptionFilter queue) {
+    SharedGroup localGroup = tree.group(queue);
+    return (localGroup == null ? 0 : localGroup.size())
+        + tree.elsewhere(queue).stream().mapToInt(RemoteMembers::count).sum();
+  }
+
+  /// Deletes a queue with its messages and subscriptions, and disconnects its consumers. See
+  /// [Command.DropQueue] for `$share` filters.
+  public CompletableFuture<Void> delete(SubscriptionFilter queue) {
+    return adminExecutor
+        .submit(new Command.DropQueue(queue))
+        .thenAcceptAsync(
+            outcome -> {
+              Administration.Refused.throwIf(outcome);
+              if (outcome instanceof Outcome.QueueDropped(int messages)) {
+                loop.counters().add(Counter.DROPPED_QUEUE_DELETED, messages);
+              }
+            },
+            loop.eventLoop());
+  }
+}

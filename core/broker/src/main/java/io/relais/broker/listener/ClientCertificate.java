@@ -1,8 +1,0 @@
-package io.relais.broker.listener;
-
-/// Whether clients need a certificate.
-public enum ClientCertificate {
-  NONE,
-  OPTIONAL,
-  REQUIRED
-}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.broker.administration;
+
+import org.jspecify.annotations.NullMarked;

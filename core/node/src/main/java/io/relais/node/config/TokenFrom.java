@@ -1,0 +1,7 @@
+package io.relais.node.config;
+
+/// The field of CONNECT that contains the token.
+public enum TokenFrom {
+  PASSWORD,
+  USERNAME
+}

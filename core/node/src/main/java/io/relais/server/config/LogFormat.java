@@ -1,7 +1,0 @@
-package io.relais.server.config;
-
-/// The format of log events. In both formats, each event begins on a new line.
-public enum LogFormat {
-  TEXT,
-  JSON
-}

@@ -1,8 +1,0 @@
-package io.relais.server.config;
-
-/// The messages to which an access rule applies, selected by their retain flag.
-public enum RuleRetain {
-  ANY,
-  ONLY,
-  NEVER
-}

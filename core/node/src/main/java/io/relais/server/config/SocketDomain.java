@@ -1,8 +1,0 @@
-package io.relais.server.config;
-
-/// The IP versions on which a listener accepts connections.
-public enum SocketDomain {
-  ANY,
-  IPV4,
-  IPV6
-}

@@ -1,7 +1,0 @@
-package io.relais.server.config;
-
-/// The field of CONNECT that contains the token.
-public enum TokenFrom {
-  PASSWORD,
-  USERNAME
-}

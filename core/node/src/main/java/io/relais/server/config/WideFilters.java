@@ -1,7 +1,0 @@
-package io.relais.server.config;
-
-/// What happens if a client subscribes to a filter that includes topics it may not read.
-public enum WideFilters {
-  REFUSE,
-  NARROW
-}

@@ -1,0 +1,87 @@
+package io.relais.rules.sink;
+
+import io.relais.rules.rule.NamedFilter;
+import io.relais.spi.Batch;
+import io.relais.spi.Message;
+import io.relais.spi.Point;
+import io.relais.storage.PublishedMessages;
+import io.relais.storage.StreamBlock;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A [Batch] for a sink: consecutive messages that were stored for one data rule, with the data
+/// points that were read from them.
+public record StreamBatch(
+    String measurement,
+    long stream,
+    long firstOffset,
+    long nextOffset,
+    long firstMillis,
+    long lastMillis,
+    List<Point> points,
+    List<Batch.Entry> entries,
+    boolean isOfDatabase)
+    implements Batch {
+
+  /// Creates a batch for a data rule that gets its points from MQTT messages, not from InfluxDB
+  /// clients.
+  public StreamBatch(
+      String measurement,
+      long stream,
+      long firstOffset,
+      long nextOffset,
+      long firstMillis,
+      long lastMillis,
+      List<Point> points,
+      List<Batch.Entry> entries) {
+    this(
+        measurement,
+        stream,
+        firstOffset,
+        nextOffset,
+        firstMillis,
+        lastMillis,
+        points,
+        entries,
+        false);
+  }
+
+  /// A message that was stored for a data rule, with the data points that were read from it.
+  ///
+  /// @param filter the data rule's topic filter, which gives names to the levels of the topic
+  /// @param arrivalLogMillis the arrival time on the store's clock, which governs expiry
+  public record Recorded(
+      StreamBlock.Entry stored, NamedFilter filter, List<Point> points, long arrivalLogMillis)
+      implements Batch.Entry {
+    @Override
+    public long offset() {
+      return stored.offset();
+    }
+
+    @Override
+    public long arrivalMillis() {
+      return stored.arrivalMillis();
+    }
+
+    @Override
+    public @Nullable String clientId() {
+      return stored.message().publisher();
+    }
+
+    @Override
+    public Message message() {
+      return PublishedMessages.toSpi(stored.message(), arrivalLogMillis);
+    }
+
+    @Override
+    public @Nullable String level(String name) {
+      int position = filter.position(name);
+      if (position < 0) {
+        return null;
+      }
+      String[] levels = stored.message().topic().split("/", -1);
+      // a level is missing if the message was recorded before the filter changed
+      return position < levels.length ? levels[position] : "";
+    }
+  }
+}

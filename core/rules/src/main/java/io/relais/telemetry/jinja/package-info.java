@@ -1,6 +1,0 @@
-/// Evaluates the subset of Jinja that Home Assistant's MQTT discovery messages use. Start with
-/// [Template].
-@NullMarked
-package io.relais.telemetry.jinja;
-
-import org.jspecify.annotations.NullMarked;

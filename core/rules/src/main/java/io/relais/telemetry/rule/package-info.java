@@ -1,6 +1,0 @@
-/// Applies data rules, which extract time series data points from the topics and payloads of MQTT
-/// messages.
-@NullMarked
-package io.relais.telemetry.rule;
-
-import org.jspecify.annotations.NullMarked;

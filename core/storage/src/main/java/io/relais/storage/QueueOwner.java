@@ -1,0 +1,4 @@
+package io.relais.storage;
+
+/// What a [Queue] belongs to.
+sealed interface QueueOwner permits StoredSession, SharedQueue {}

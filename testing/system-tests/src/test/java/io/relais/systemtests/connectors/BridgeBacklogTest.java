@@ -1,0 +1,184 @@
+package io.relais.systemtests.connectors;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
+import static io.relais.systemtests.connectors.Flows.awaitConnected;
+import static io.relais.systemtests.connectors.Flows.change;
+import static io.relais.systemtests.connectors.Flows.keys;
+import static io.relais.systemtests.connectors.Flows.state;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.administration.Administration;
+import io.relais.cluster.Store;
+import io.relais.connectors.BridgeRecord;
+import io.relais.storage.Command;
+import io.relais.storage.Documents;
+import io.relais.storage.Outcome;
+import io.relais.storage.Records;
+import io.relais.storage.StoredSubscription;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Tests what happens to the waiting messages of a bridge when its configuration changes.
+class BridgeBacklogTest {
+  @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
+  private final int closedPort = ServerProcess.freePort();
+
+  private static void setBridge(Api api, int port, String topics) {
+    change(
+        api, "bridges.b", "{'url': 'mqtt://127.0.0.1:%d', 'topics': [%s]}".formatted(port, topics));
+  }
+
+  private static MqttSocket client(EmbeddedRelais relais) {
+    return relais.clients().connected(MQTT_5).timeout(TIMEOUT);
+  }
+
+  @Test
+  void the_messages_of_a_removed_entry_are_delivered_in_both_directions() {
+    try (var far = EmbeddedRelais.start();
+        var near = EmbeddedRelais.start();
+        Api api = Api.ready(near)) {
+      String removed =
+          "{'filter': '#', 'direction': 'both', 'local-prefix': 'here/', 'remote-prefix': 'there/'}";
+      change(
+          api,
+          "bridges.b",
+          "{'url': 'mqtt://127.0.0.1:%d', 'client-id': 'b', 'topics': [%s]}"
+              .formatted(far.tcp().getPort(), removed));
+      awaitConnected(api, "bridges", "b", true);
+      setBridge(api, closedPort, removed);
+      client(near).publish("here/out", "x", 1);
+      client(far).publish("there/in", "x", 1);
+      setBridge(api, closedPort, "{'filter': 'second'}");
+      client(near).publish("here/late", "x", 1).publish("second", "x", 1);
+      MqttSocket remote = client(far).subscribe("#", 1);
+      MqttSocket local = client(near).subscribe("here/#", 1);
+
+      change(
+          api,
+          "bridges.b",
+          "{'url': 'mqtt://127.0.0.1:%d', 'client-id': 'b', 'topics': [{'filter': 'third'}]}"
+              .formatted(far.tcp().getPort()));
+      client(near).publish("third", "x", 1);
+
+      assertThat(
+              List.of(remote.receive().topic(), remote.receive().topic(), remote.receive().topic()))
+          .containsExactly("there/out", "second", "third");
+      assertThat(local.receive().topic()).isEqualTo("here/in");
+      assertThat(state(api, "bridges", "b").get("rejected").asInt()).isZero();
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void a_removed_incoming_entry_is_forgotten_when_the_remote_broker_is_quiet() {
+    try (var far = EmbeddedRelais.start();
+        var near = EmbeddedRelais.start();
+        Api api = Api.ready(near)) {
+      setBridge(api, far.tcp().getPort(), "{'filter': 'removed', 'direction': 'in'}");
+      awaitConnected(api, "bridges", "b", true);
+
+      setBridge(api, far.tcp().getPort(), "{'filter': 'current', 'direction': 'in'}");
+
+      Documents documents = near.administration().store().documents();
+      soon(() -> assertThat(documents.get(BridgeRecord.COLLECTION, "b")).doesNotContain("removed"));
+      MqttSocket local = client(near).subscribe("#", 1);
+      client(far).publish("current", "x", 1);
+      assertThat(local.receive().topic()).isEqualTo("current");
+    }
+  }
+
+  @Test
+  void messages_wait_for_an_entry_that_an_earlier_release_did_not_store() {
+    try (var far = EmbeddedRelais.start();
+        var near = EmbeddedRelais.start();
+        Api api = Api.ready(near)) {
+      MqttSocket remote = client(far).subscribe("#", 1);
+      String removed = "{'filter': '#', 'local-prefix': 'old/', 'remote-prefix': 'there/'}";
+      leaveBridgeOfVersion1(near.administration(), "old/#");
+      client(near).publish("old/a", "x", 1);
+
+      setBridge(api, far.tcp().getPort(), "{'filter': 'new'}");
+      client(near).publish("new", "x", 1);
+      soon(() -> assertThat(state(api, "bridges", "b").toString()).contains("'old/#'"));
+      setBridge(api, far.tcp().getPort(), removed + ", {'filter': 'new'}");
+
+      assertThat(List.of(remote.receive().topic(), remote.receive().topic()))
+          .containsExactly("there/a", "new");
+    }
+  }
+
+  private static void leaveBridgeOfVersion1(Administration broker, String filter) {
+    String id = "$bridge/b";
+    String record = Api.json("{'clientId': 'b', 'filters': []}");
+    broker.submit(new Command.PutDocument(BridgeRecord.COLLECTION, "b", false, record)).join();
+    Store store = broker.store();
+    var claim =
+        new Command.Claim(
+            id, store.node(), store.incarnation(), false, true, Command.NEVER, 1, null);
+    long epoch = ((Outcome.Claimed) broker.submit(claim).join()).epoch();
+    var subscription = new StoredSubscription(Records.filter(filter), 1, false, false, 0, 0);
+    broker.submit(new Command.Subscribe(id, epoch, List.of(subscription))).join();
+    broker
+        .submit(new Command.LeaveSession(id, epoch, Command.Parting.GOODBYE, Command.NEVER, 0))
+        .join();
+  }
+
+  @Test
+  void a_new_bridge_with_the_name_of_a_removed_one_leaves_its_messages_paused() {
+    try (var far = EmbeddedRelais.start();
+        var near = EmbeddedRelais.start();
+        Api api = Api.ready(near)) {
+      MqttSocket remote = client(far).subscribe("#", 1);
+      setBridge(api, closedPort, "{'filter': 'acme/#'}");
+      client(near).publish("acme/secret", "x", 1);
+      change(api, "bridges.b", "null");
+
+      setBridge(api, far.tcp().getPort(), "{'filter': 'globex/#'}");
+      client(near).publish("globex/news", "x", 1);
+
+      assertThat(remote.receive().topic()).isEqualTo("globex/news");
+      assertThat(api.get("/api/v1/backlogs").body()).contains("\"name\":\"b\"", "\"messages\":1,");
+      setBridge(api, closedPort, "{'filter': 'acme/#'}");
+      setBridge(api, far.tcp().getPort(), "{'filter': 'acme/#'}");
+      assertThat(remote.receive().topic()).isEqualTo("acme/secret");
+    }
+  }
+
+  @Test
+  @Tag("cluster")
+  void a_bridge_is_paused_when_the_last_node_restarts_without_it() {
+    String[] names = {"n1", "n2", "n3"};
+    String members = nodes.members(names);
+    nodes.embed();
+    nodes.start(
+        List.of(
+            keys("%s bridges.b. url=mqtt://127.0.0.1:%d topics.0.filter=a", members, closedPort)),
+        names);
+    soon(() -> assertThat(subscriptions()).contains("$bridge/b"));
+
+    for (String name : names) {
+      nodes.connect("n1", "device", options -> options).publish("a", "kept", 1).disconnect();
+      nodes.stop(name);
+      nodes.start(List.of(members), name);
+    }
+
+    soon(() -> assertThat(subscriptions()).doesNotContain("$bridge/b"));
+    nodes.connect("n1", "device", options -> options).publish("a", "late", 1);
+    soon(
+        () ->
+            assertThat(nodes.api("n1").get("/api/v1/backlogs").body()).contains("\"messages\":3,"));
+  }
+
+  private String subscriptions() {
+    return nodes.api("n1").get("/api/v1/subscriptions").is(200).body();
+  }
+}
