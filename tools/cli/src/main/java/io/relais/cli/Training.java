@@ -35,6 +35,9 @@ final class Training {
   /// `jvm.options`.
   private static final int MANY_MESSAGES = 64_000;
 
+  /// Enough queued messages to trigger C2 for the code that runs once per batch.
+  private static final int STORED_MESSAGES = 200_000;
+
   private Training() {}
 
   /// @param arguments `node` to run only a single node, or `cluster` to also run a cluster
@@ -79,7 +82,9 @@ final class Training {
       traffic.leaveMessage();
       traffic.broadcast(FEW_MESSAGES); // exercises all branches before any code is optimized
       traffic.sendInPairs(FEW_MESSAGES);
+      traffic.fillAndDrainQueues(FEW_MESSAGES);
       if (optimizes) {
+        traffic.fillAndDrainQueues(STORED_MESSAGES);
         traffic.broadcast(MANY_MESSAGES);
         traffic.sendInPairs(MANY_MESSAGES);
       }

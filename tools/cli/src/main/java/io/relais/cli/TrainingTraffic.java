@@ -6,6 +6,7 @@ import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,10 @@ import java.util.concurrent.TimeUnit;
 final class TrainingTraffic implements AutoCloseable {
   private static final int PAIRS = 60;
   private static final int GROUP_MEMBERS = 3;
+  private static final int QUEUES = 20;
+  private static final int BURST_ROUNDS = 5;
   private static final String BROADCAST_TOPIC = "commands/all";
+  private static final String ALL_QUEUES_TOPIC = "queues/all";
   private static final Duration TIME_MAX = Duration.ofMinutes(1);
   private static final int SMALL_PAYLOAD_BYTES = 20;
   private static final int LARGE_PAYLOAD_BYTES = 200;
@@ -64,8 +68,7 @@ final class TrainingTraffic implements AutoCloseable {
   /// Leaves a message in the queue of an offline session. The node then looks for long queues each
   /// second, as nearly every real node does.
   void leaveMessage() throws IOException {
-    var offline = new Client(port, true);
-    try (TrainingClient _ = offline.connection) {
+    try (var offline = new Client(port, true)) {
       offline.connect("offline", true);
       offline.subscribe("queued");
     }
@@ -101,11 +104,53 @@ final class TrainingTraffic implements AutoCloseable {
     }
   }
 
+  /// Queues messages for offline sessions, and then lets the sessions receive them. The publishers
+  /// send bursts, because the node syncs its disk before it acknowledges a message.
+  void fillAndDrainQueues(int deliveries) throws IOException {
+    for (int queue = 0; queue < QUEUES; queue++) {
+      try (var session = new Client(port, queue % 2 == 0)) {
+        session.connect("queue-" + queue, true);
+        session.subscribe("queues/" + queue);
+        session.subscribe(ALL_QUEUES_TOPIC);
+        session.disconnect();
+      }
+    }
+    byte[][] bursts = {encodeBurst(publishers.get(0)), encodeBurst(publishers.get(1))};
+    int sent = 0;
+    for (; sent < deliveries / (QUEUES * BURST_ROUNDS * 2) && hasTime(); sent++) {
+      TrainingClient publisher = publishers.get(sent % 2).connection;
+      publisher.send(bursts[sent % 2]);
+      for (int i = 0; i < BURST_ROUNDS * (QUEUES + 1); i++) {
+        publisher.expect(PacketType.PUBACK);
+      }
+    }
+    for (int queue = 0; queue < QUEUES; queue++) {
+      try (var session = new Client(port, queue % 2 == 0)) {
+        session.connect("queue-" + queue, true);
+        for (int i = 0; i < sent * BURST_ROUNDS * 2; i++) {
+          session.connection.receive(1);
+        }
+        session.disconnect();
+      }
+    }
+  }
+
+  /// In each round, a queue gets one message of its own, and one that it shares with the others.
+  private static byte[] encodeBurst(Client publisher) {
+    var burst = new ByteArrayOutputStream();
+    for (int i = 0; i < BURST_ROUNDS * (QUEUES + 1); i++) {
+      int queue = i / BURST_ROUNDS;
+      String topic = queue == QUEUES ? ALL_QUEUES_TOPIC : "queues/" + i % QUEUES;
+      burst.writeBytes(publisher.encodePublish(topic, 1, i + 1, SMALL_PAYLOAD_BYTES));
+    }
+    return burst.toByteArray();
+  }
+
   @Override
   public void close() throws IOException {
     for (int pair = 0; pair < PAIRS; pair++) {
-      publishers.get(pair).connection.close();
-      subscribers.get(pair).connection.close();
+      publishers.get(pair).close();
+      subscribers.get(pair).close();
     }
   }
 
@@ -122,7 +167,7 @@ final class TrainingTraffic implements AutoCloseable {
   }
 
   /// Encodes the packets of a connection for its protocol version.
-  private static final class Client {
+  private static final class Client implements AutoCloseable {
     private static final long SESSION_SECONDS = 3_600;
 
     private final TrainingClient connection;
@@ -154,7 +199,10 @@ final class TrainingTraffic implements AutoCloseable {
     }
 
     byte[] encodePublish(String topic, int qos, int payloadBytes) {
-      int packetId = qos == 0 ? 0 : 1;
+      return encodePublish(topic, qos, qos == 0 ? 0 : 1, payloadBytes);
+    }
+
+    byte[] encodePublish(String topic, int qos, int packetId, int payloadBytes) {
       byte[] payload = new byte[payloadBytes];
       return encode(
           new Packet.Publish(false, qos, false, topic, packetId, Properties.NONE, payload));
@@ -165,6 +213,16 @@ final class TrainingTraffic implements AutoCloseable {
       if (qos > 0) {
         connection.expect(PacketType.PUBACK);
       }
+    }
+
+    void disconnect() throws IOException {
+      connection.send(new byte[] {(byte) PacketType.DISCONNECT.headerByte(), 0});
+      connection.expectClosed();
+    }
+
+    @Override
+    public void close() throws IOException {
+      connection.close();
     }
 
     private byte[] encode(Packet packet) {

@@ -44,6 +44,7 @@ class TrainingTest {
             traffic.leaveMessage();
             traffic.broadcast(600);
             traffic.sendInPairs(600);
+            traffic.fillAndDrainQueues(600);
           }
         });
   }
@@ -54,6 +55,7 @@ class TrainingTest {
       assertTimeoutPreemptively(
           TIMEOUT,
           () -> {
+            traffic.fillAndDrainQueues(Integer.MAX_VALUE);
             traffic.broadcast(Integer.MAX_VALUE);
             traffic.sendInPairs(Integer.MAX_VALUE);
           });
