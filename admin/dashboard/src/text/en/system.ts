@@ -268,7 +268,7 @@ export const system = {
     "points-rejected": "A sink has rejected points",
     "limit-reached": "A limit was reached",
     "backlog-paused": "Messages are kept for a removed entry",
-    "backlog-stalled": "The leader lacks a rule or bridge",
+    "backlog-stalled": "The leader lacks a rule, bridge or webhook",
     "backlog-full": "A backlog is full",
     "backlog-high": "A backlog is filling up",
     "history-fills-disk": "The history will soon fill the disk",

@@ -272,7 +272,7 @@ export const system: typeof English = {
     "points-rejected": "Un destino ha rechazado puntos",
     "limit-reached": "Se alcanzó un límite",
     "backlog-paused": "Se conservan mensajes de una entrada quitada",
-    "backlog-stalled": "Al líder le falta una regla o un puente",
+    "backlog-stalled": "Al líder le falta una regla, un puente o un webhook",
     "backlog-full": "Una cola de destino está llena",
     "backlog-high": "Demasiados mensajes esperan a un destino",
     "history-fills-disk": "El historial llenará pronto el disco",

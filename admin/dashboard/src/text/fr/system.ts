@@ -271,7 +271,7 @@ export const system: typeof English = {
     "points-rejected": "Une destination a rejeté des points",
     "limit-reached": "Une limite a été atteinte",
     "backlog-paused": "Des messages sont conservés pour une entrée retirée",
-    "backlog-stalled": "Il manque une règle ou un pont au leader",
+    "backlog-stalled": "Il manque une règle, un pont ou un webhook au leader",
     "backlog-full": "La file d’une destination est pleine",
     "backlog-high": "Trop de messages attendent une destination",
     "history-fills-disk": "L’historique va bientôt remplir le disque",

@@ -331,6 +331,11 @@ public final class Store implements AutoCloseable {
     return peers == null ? null : peers.transfers();
   }
 
+  /// Whether a member of the cluster is this node, or responded to its last check.
+  public boolean isUp(String member) {
+    return peers == null || member.equals(node()) || peers.transfers().isReachable(member);
+  }
+
   /// Returns the operations that change the cluster. Returns null on a single node, and for a store
   /// that was opened with [#ofCluster], which has no peers.
   public @Nullable ClusterControl control() {

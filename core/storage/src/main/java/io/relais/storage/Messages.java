@@ -51,6 +51,7 @@ final class Messages {
       Progress progress,
       Usage usage,
       QueueLimits limits,
+      UnreadableMessages unreadable,
       MessagePool pool,
       Queues queues,
       RetainedMessages retained,
@@ -64,7 +65,7 @@ final class Messages {
     this.progress = progress;
     this.usage = usage;
     this.limits = limits;
-    this.unreadable = new UnreadableMessages(progress, usage, limits, sessions);
+    this.unreadable = unreadable;
     this.overflow =
         new StoreOverflow(
             usage, limits, pool, queues, retained, sessions, subscriptions, effects, memoryRelief);

@@ -83,6 +83,7 @@ public final class State implements KeptState, AutoCloseable {
             progress,
             usage,
             queueLimits,
+            unreadable,
             pool,
             queues,
             retained,

@@ -11,10 +11,11 @@ import io.relais.storage.StreamState;
 import io.relais.storage.Streams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Finds the destinations of rules, and the bridges, that other nodes configure but the leader does
-/// not. Only the leader delivers to them, so their messages wait. Webhooks do not stall, because
-/// another node takes over.
+/// not. Only the leader delivers to them, so their messages wait. A webhook stalls only if all
+/// nodes that configure it are down, because such a node takes over.
 ///
 /// Owner: any thread of the leader.
 record StalledBacklogs(Administration broker, RunningConfiguration running) {
@@ -28,6 +29,7 @@ record StalledBacklogs(Administration broker, RunningConfiguration running) {
       return List.of();
     }
     List<Trouble> found = new ArrayList<>(ofRules(store.streams().all(), store.node()));
+    found.addAll(ofWebhooks(store.streams().all(), store.node(), store::isUp));
     for (String bridge :
         new BridgeBacklogs(broker).onlyOfOtherNodes(running.configuration().bridges().keySet())) {
       found.add(
@@ -61,10 +63,20 @@ record StalledBacklogs(Administration broker, RunningConfiguration running) {
     return found;
   }
 
+  static List<Trouble> ofWebhooks(
+      List<StreamState> streams, String leader, Predicate<String> isUp) {
+    return streams.stream()
+        .filter(stream -> !Streams.prefixOf(stream.name()).isEmpty())
+        .filter(stream -> !stream.wanted().isEmpty())
+        .filter(stream -> stream.wanted().keySet().stream().noneMatch(isUp))
+        .map(stream -> Streams.labelOf(stream.name()))
+        .map(webhook -> trouble(webhook, "the %s is stopped".formatted(webhook), leader))
+        .toList();
+  }
+
   /// Each node writes its own history, and the leader serves all other destinations.
   private static boolean isTaskOf(String leader, String follower) {
-    String history = Rule.HISTORY + " of ";
-    return !follower.startsWith(history) || follower.equals(history + leader);
+    return !Rule.isHistory(follower) || follower.equals(Rule.historyOf(leader));
   }
 
   private static Trouble trouble(String subject, String problem, String leader) {

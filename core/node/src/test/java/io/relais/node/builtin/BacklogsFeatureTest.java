@@ -21,6 +21,7 @@ import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.StoredSubscription;
+import io.relais.storage.StreamState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -264,6 +265,25 @@ class BacklogsFeatureTest {
 
     submit(new Command.WantStreams("n2", List.of()));
     assertThat(stalled("n1")).as("no node has db, so it is paused").isEmpty();
+  }
+
+  @Test
+  void a_webhook_is_stalled_while_all_nodes_that_configure_it_are_down() {
+    submit(new Command.WantFeatureStreams("$webhook/", "n2", List.of(stream("$webhook/w", "w"))));
+    publish();
+    List<StreamState> streams = broker.store().streams().all();
+
+    assertThat(StalledBacklogs.ofWebhooks(streams, "n1", _ -> true)).isEmpty();
+    assertThat(StalledBacklogs.ofWebhooks(streams, "n1", "n1"::equals))
+        .map(Trouble::message)
+        .singleElement()
+        .asString()
+        .startsWith("the webhook w is stopped, because the leader n1 lacks");
+
+    submit(new Command.WantFeatureStreams("$webhook/", "n2", List.of()));
+    assertThat(StalledBacklogs.ofWebhooks(broker.store().streams().all(), "n1", "n1"::equals))
+        .as("no node has the webhook, so it is paused")
+        .isEmpty();
   }
 
   private List<String> stalled(String leader) {

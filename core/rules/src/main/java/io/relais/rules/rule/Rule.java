@@ -241,4 +241,16 @@ public record Rule(
   public static boolean isName(String text) {
     return !text.isEmpty() && text.length() <= NAME_MAX && text.equals(Texts.name(text));
   }
+
+  /// Returns the name under which a node's history follows the streams of the rules.
+  ///
+  /// @param node empty outside a cluster
+  public static String historyOf(String node) {
+    return node.isEmpty() ? HISTORY : HISTORY + " of " + node;
+  }
+
+  /// Whether a follower of a stream is the history of any node.
+  public static boolean isHistory(String follower) {
+    return follower.equals(HISTORY) || follower.startsWith(HISTORY + " of ");
+  }
 }

@@ -9,9 +9,10 @@ import io.relais.storage.Command;
 import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A webhook's [Backlog] in its stream of the store. In a cluster, only one node sends these
@@ -64,13 +65,20 @@ final class StreamBacklog implements Backlog {
     }
   }
 
-  /// Whether this node sends the messages because the leader's configuration lacks the webhook.
   private boolean replacesLeader(StreamState stream) {
     ClusterView cluster = store.cluster();
-    String leader = cluster == null ? null : cluster.leader();
+    return cluster != null
+        && replacesLeader(store.node(), cluster.leader(), stream.wanted().keySet(), store::isUp);
+  }
+
+  /// Whether a node sends the messages because the leader's configuration lacks the webhook.
+  ///
+  /// @param configuring the nodes that configure the webhook
+  static boolean replacesLeader(
+      String node, @Nullable String leader, Set<String> configuring, Predicate<String> isUp) {
     return leader != null
-        && !stream.wanted().containsKey(leader)
-        && Collections.min(stream.wanted().keySet()).equals(store.node());
+        && !configuring.contains(leader)
+        && configuring.stream().filter(isUp).noneMatch(other -> other.compareTo(node) < 0);
   }
 
   @Override

@@ -12,7 +12,11 @@ public final class TelemetryHealth {
   public static final AlarmKind BACKLOG_FULL = AlarmKind.critical("backlog-full");
   public static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
   public static final AlarmKind HISTORY_INCOMPLETE = AlarmKind.warning("history-incomplete");
-  public static final AlarmKind HISTORY_FILLS_DISK = AlarmKind.warning("history-fills-disk");
+
+  /// Cleared after five minutes, because the files shrink for a while after each checkpoint.
+  public static final AlarmKind HISTORY_FILLS_DISK =
+      AlarmKind.warning("history-fills-disk").after(1, 300);
+
   public static final AlarmKind HISTORY_FILLS_MEMORY = AlarmKind.warning("history-fills-memory");
 
   /// Raised while the history holds expired data that it is about to delete. The alarm clears only

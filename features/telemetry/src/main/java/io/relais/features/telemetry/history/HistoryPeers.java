@@ -7,6 +7,7 @@ import io.relais.features.telemetry.stream.StreamKeeper;
 import io.relais.rules.history.Coverage;
 import io.relais.rules.history.Damage;
 import io.relais.rules.history.History;
+import io.relais.rules.rule.Rule;
 import io.relais.runtime.Threads;
 import io.relais.storage.StreamState;
 import java.io.DataInputStream;
@@ -94,7 +95,7 @@ final class HistoryPeers {
   }
 
   private Map<String, NodeHistory.Progress> progressOf(String node) {
-    String follower = StreamKeeper.historyOf(node);
+    String follower = Rule.historyOf(node);
     Map<String, NodeHistory.Progress> progress = new TreeMap<>();
     for (StreamState stream : store.streams().all()) {
       StreamState.Position position = stream.followers().get(follower);

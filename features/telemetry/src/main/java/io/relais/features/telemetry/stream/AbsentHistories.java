@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.rules.rule.Rule;
 import io.relais.storage.Command;
 import io.relais.storage.StreamState;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class AbsentHistories {
       long written = Long.MAX_VALUE;
       List<String> absent = new ArrayList<>();
       for (String member : members) {
-        String history = StreamKeeper.historyOf(member);
+        String history = Rule.historyOf(member);
         StreamState.Position at = stream.followers().get(history);
         if (at == null || !stream.isActive(history)) {
           continue;
@@ -58,9 +59,9 @@ final class AbsentHistories {
   /// gets or has all of its messages.
   static boolean isReplaced(StreamState stream, String follower, Set<String> members) {
     StreamState.Position left = stream.followers().get(follower);
-    List<String> current = members.stream().map(StreamKeeper::historyOf).toList();
+    List<String> current = members.stream().map(Rule::historyOf).toList();
     return left != null
-        && StreamKeeper.isHistory(follower)
+        && Rule.isHistory(follower)
         && !current.contains(follower)
         && current.stream()
             .map(stream.followers()::get)

@@ -27,7 +27,9 @@ public final class BacklogAlarms {
   private static final long GROWTH_PERIOD_MILLIS = TimeUnit.MINUTES.toMillis(5);
   private static final double THRESHOLD = 0.5;
 
-  /// A slow destination makes room for a few messages at a time, which must not clear the alarm.
+  // The room varies, and a slow destination takes a few messages at a time. Neither must clear an
+  // alarm.
+  private static final double CLEAR_HIGH = 0.4;
   private static final double CLEAR_FULL = 0.95;
 
   private record Sample(long millis, long bytes) {}
@@ -38,6 +40,7 @@ public final class BacklogAlarms {
     private Sample nextStart;
     private long lost;
     private long losesUntilMillis;
+    private boolean isHigh;
     private boolean isFull;
 
     Trend(StreamState stream, long nowMillis) {
@@ -109,6 +112,7 @@ public final class BacklogAlarms {
       }
       Fill fill = fillOf(stream);
       trend.isFull = fill.share() >= (trend.isFull ? CLEAR_FULL : 1);
+      trend.isHigh = Math.max(ofLimit, fill.share()) >= (trend.isHigh ? CLEAR_HIGH : THRESHOLD);
       Trouble trouble = trouble(stream, fill, trend, ofLimit, nowMillis);
       if (trouble != null) {
         found.add(trouble);
@@ -133,7 +137,7 @@ public final class BacklogAlarms {
       StreamState stream, Fill fill, Trend trend, double ofLimit, long nowMillis) {
     double share = Math.max(ofLimit, fill.share());
     boolean loses = nowMillis < trend.losesUntilMillis;
-    if (!loses && share < THRESHOLD) {
+    if (!loses && !trend.isHigh) {
       return null;
     }
     String message;

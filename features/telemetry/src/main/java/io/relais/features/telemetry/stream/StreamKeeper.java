@@ -3,7 +3,6 @@ package io.relais.features.telemetry.stream;
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.ClusterView;
 import io.relais.cluster.ordering.Lane;
-import io.relais.cluster.peer.Transfers;
 import io.relais.features.telemetry.alarm.ValueAlarms;
 import io.relais.rules.rule.NamedFilter;
 import io.relais.rules.rule.Rule;
@@ -54,17 +53,7 @@ public final class StreamKeeper {
 
   /// Returns the name under which the store keeps the read offsets of this node's history.
   public String ownHistory() {
-    return historyOf(self);
-  }
-
-  /// Like [#ownHistory], for any node of a cluster.
-  public static String historyOf(String node) {
-    return node.isEmpty() ? Rule.HISTORY : Rule.HISTORY + " of " + node;
-  }
-
-  /// Whether a follower is the history of any node.
-  static boolean isHistory(String follower) {
-    return follower.equals(Rule.HISTORY) || follower.startsWith(Rule.HISTORY + " of ");
+    return Rule.historyOf(self);
   }
 
   private Set<String> members() {
@@ -82,7 +71,7 @@ public final class StreamKeeper {
   public List<String> followers(Rule rule) {
     Set<String> names = new TreeSet<>(rule.to());
     if (names.remove(Rule.HISTORY)) {
-      members().forEach(node -> names.add(historyOf(node)));
+      members().forEach(node -> names.add(Rule.historyOf(node)));
     }
     if (!rule.alarms().isEmpty()) {
       names.add(ValueAlarms.NAME);
@@ -236,17 +225,13 @@ public final class StreamKeeper {
   /// Acts when the messages for absent nodes take a third of the space, which is before the
   /// `backlog-high` alarm. A few messages are never worth a copy of the whole history.
   private void passOverAbsentNodes(List<StreamState> streams, Set<String> members) {
-    Transfers transfers = store.transfers();
-    if (transfers == null) {
+    if (store.transfers() == null) {
       return;
     }
     long roomBytes = Math.min(store.sizes().roomBytes(), store.spareBytes());
     List<Command.Followed> commands =
         AbsentHistories.passOver(
-            streams,
-            members,
-            member -> member.equals(self) || transfers.isReachable(member),
-            Math.max(roomBytes, store.streams().reserveBytes()) / 2);
+            streams, members, store::isUp, Math.max(roomBytes, store.streams().reserveBytes()) / 2);
     commands.stream()
         .map(Command.Followed::follower)
         .distinct()

@@ -98,6 +98,20 @@ class BacklogAlarmsTest {
     assertThat(names()).containsExactly("backlog-high");
   }
 
+  @Test
+  void a_half_full_backlog_is_reported_until_it_is_clearly_below_half() {
+    setRule("db");
+    publish(41);
+    assertThat(names()).containsExactly("backlog-high");
+
+    setDisk(110);
+    assertThat(names()).containsExactly("backlog-high");
+    setDisk(130);
+    assertThat(names()).isEmpty();
+    setDisk(110);
+    assertThat(names()).isEmpty();
+  }
+
   private List<String> names() {
     return alarms.troubles(backlogAge, now).stream().map(found -> found.kind().name()).toList();
   }
