@@ -14,19 +14,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Decides which local session belongs to which bridge, and pauses the sessions of removed bridges.
 /// A backlog name is the part of a session's client ID after [Broker#BRIDGE_PREFIX].
 ///
-/// Owner: any thread.
+/// Owner: any thread, but the lock of [Connectors] guards changes.
 public final class BridgeBacklogs {
   private static final Logger LOG = LoggerFactory.getLogger(BridgeBacklogs.class);
+
+  /// What decides, besides the nodes' configurations, whether a backlog is paused.
+  private record Cluster(int format, Set<String> members, boolean leads) {}
 
   private final Administration broker;
   private final Store store;
   private final ConfiguredNames configuredByNodes;
+  private @Nullable Cluster checked;
 
   public BridgeBacklogs(Administration broker) {
     this.broker = broker;
@@ -60,7 +65,7 @@ public final class BridgeBacklogs {
   /// Records the backlog names that this node uses, so that no other node pauses them.
   CompletableFuture<?> record(Collection<String> names) {
     return configuredByNodes
-        .replace(names)
+        .replace(names, unused -> false)
         .exceptionally(
             failure -> {
               LOG.warn("Cannot record the bridges of this node: {}", failure.getMessage());
@@ -81,6 +86,22 @@ public final class BridgeBacklogs {
         pauseIfUnused(name, before.contains(name));
       }
     }
+  }
+
+  /// Pauses the backlogs that no node uses since a node was removed from the cluster, or that could
+  /// not be paused before an upgrade was finalized.
+  void followCluster(Collection<String> names) throws IOException, InterruptedException {
+    var cluster = new Cluster(store.format(), configuredByNodes.members(), store.leads());
+    if (cluster.equals(checked) || !store.hasQuorum()) {
+      return;
+    }
+    BridgeRecord.await(configuredByNodes.replace(names, unused -> false));
+    for (String name : List.copyOf(records().keySet())) {
+      if (cluster.format() >= ClusterFormats.NINTH && !configuredByNodes.contains(name)) {
+        pauseIfUnused(name, false);
+      }
+    }
+    checked = cluster;
   }
 
   /// Stops collecting messages for a bridge. Its session stays while it has messages. Its

@@ -5,11 +5,13 @@ import io.relais.broker.administration.Messages;
 import io.relais.cluster.Store;
 import io.relais.rules.Failures;
 import io.relais.runtime.Clock;
+import io.relais.runtime.Worker;
 import io.relais.storage.Command;
 import io.relais.storage.KeptSession;
 import io.relais.storage.Message;
 import io.relais.storage.State.RetainedPage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,12 +33,15 @@ public final class Connectors implements AutoCloseable {
   public static final String STATE_FILTER = "$SYS/broker/connection/+/state";
 
   private static final Logger LOG = LoggerFactory.getLogger(Connectors.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private final Broker broker;
   private final Clock clock;
   private final BridgeBacklogs backlogs;
   private final Map<Connector.Id, ConnectorThread> running =
       new ConcurrentSkipListMap<>(Comparator.comparing(Connector.Id::toString));
+  private final Worker clusterFollower = Worker.platform("bridge-backlogs", this::followCluster);
+  private boolean hasBegun;
   private boolean closed;
 
   public Connectors(Broker broker, Clock clock) {
@@ -51,6 +56,10 @@ public final class Connectors implements AutoCloseable {
     if (closed) {
       return;
     }
+    if (!hasBegun && broker.administration().store().isShared()) {
+      clusterFollower.startAfter(POLL_INTERVAL);
+    }
+    hasBegun = true;
     Set<Connector.Id> before = Set.copyOf(running.keySet());
     Map<String, String> backlogsBefore = backlogNames();
     Map<Connector.Id, String> backlogsNow = new HashMap<>();
@@ -104,6 +113,17 @@ public final class Connectors implements AutoCloseable {
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private synchronized Duration followCluster() throws InterruptedException {
+    try {
+      if (!closed) {
+        backlogs.followCluster(backlogNames().values());
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot check for removed bridges, and will retry: {}", e.getMessage());
+    }
+    return POLL_INTERVAL;
   }
 
   /// Returns the backlog names of the running bridges, by bridge name.
@@ -184,12 +204,15 @@ public final class Connectors implements AutoCloseable {
 
   /// Call this before the broker is closed.
   @Override
-  public synchronized void close() {
-    closed = true;
-    try {
-      stop(List.copyOf(running.values()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  public void close() {
+    clusterFollower.close(); // first, because it can hold the lock while it waits for the store
+    synchronized (this) {
+      closed = true;
+      try {
+        stop(List.copyOf(running.values()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// Records which nodes configure an entry, such as a queue or a bridge, so that the entry is paused
 /// only when the last node has removed it. The ID of each document is [Store#requester], a line
@@ -29,17 +30,22 @@ public final class ConfiguredNames {
     this.collection = collection;
   }
 
-  /// Stores which names this node configures, and forgets the nodes that have left the cluster.
+  /// Stores which names this node configures. The leader also forgets the nodes that have left the
+  /// cluster, because only its list of members is sure to be current.
   ///
+  /// @param stays which names to keep although their node no longer configures them, or has left
   /// @return the names that have lost a node. Other nodes may still configure them
-  public CompletableFuture<List<String>> replace(Collection<String> names) {
+  public CompletableFuture<List<String>> replace(
+      Collection<String> names, Predicate<String> stays) {
     String self = store.requester() + "\n";
     Set<String> missing = new HashSet<>();
     names.forEach(name -> missing.add(self + name));
     List<String> removed = new ArrayList<>();
     List<Command> commands = new ArrayList<>();
     for (String id : store.documents().all(collection).keySet()) {
-      if (!missing.remove(id) && (id.startsWith(self) || !isOfMember(id))) {
+      boolean isOutdated =
+          !missing.remove(id) && (id.startsWith(self) || (store.leads() && !isOfMember(id)));
+      if (isOutdated && !stays.test(nameIn(id))) {
         removed.add(nameIn(id));
         commands.add(new Command.DropDocument(collection, id));
       }
@@ -53,10 +59,18 @@ public final class ConfiguredNames {
   }
 
   private boolean isOfMember(String id) {
+    return members().contains(id.substring(0, id.indexOf('\n')));
+  }
+
+  /// Returns the nodes of the cluster, including those that are joining. A single node has none.
+  public Set<String> members() {
+    Set<String> members = new HashSet<>();
     ClusterView cluster = store.cluster();
-    String node = id.substring(0, id.indexOf('\n'));
-    return cluster != null
-        && (cluster.members().contains(node) || cluster.addresses().containsKey(node));
+    if (cluster != null) {
+      members.addAll(cluster.members());
+      members.addAll(cluster.addresses().keySet());
+    }
+    return members;
   }
 
   /// Whether any node configures this name.

@@ -21,13 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The queues of `$queue` and `$share` filters, and the longest of all stored queues, for operators
 /// and the configuration.
 ///
-/// Owner: any thread.
+/// Owner: any thread. This object's lock guards the configured queues.
 public final class NamedQueues {
+  private static final long POLL_INTERVAL_SECONDS = 1;
+
   private final Store store;
   private final SubscriptionTree tree;
   private final ConfiguredQueues configuredQueues;
@@ -35,6 +39,8 @@ public final class NamedQueues {
   private final ConfiguredNames configuredByNodes;
   private final Loop loop;
   private final AdminExecutor adminExecutor;
+  private List<String> configured = List.of();
+  private @Nullable CompletableFuture<Void> recording;
 
   NamedQueues(
       Store store,
@@ -57,7 +63,8 @@ public final class NamedQueues {
   }
 
   /// @param shared the names of the queues that `$share` subscriptions consume too
-  public CompletableFuture<Void> configure(List<SubscriptionFilter> queues, Set<String> shared) {
+  public synchronized CompletableFuture<Void> configure(
+      List<SubscriptionFilter> queues, Set<String> shared) {
     configuredQueues.set(queues, shared);
     List<CompletableFuture<?>> steps = new ArrayList<>();
     for (SubscriptionFilter queue : queues) {
@@ -65,20 +72,36 @@ public final class NamedQueues {
         steps.add(submit(new Command.OpenQueue(queue, Integer.MAX_VALUE)));
       }
     }
-    if (store.format() >= ClusterFormats.NINTH) {
-      steps.add(remember(queues));
+    if (recording == null && store.isShared()) {
+      var unused =
+          loop.eventLoop()
+              .scheduleWithFixedDelay(
+                  this::poll, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
+    configured = queues.stream().map(SubscriptionFilter::text).toList();
+    recording = record();
+    steps.add(recording);
     return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
   }
 
-  /// Stores which queues this node configures, and pauses those that it was the last to configure.
-  private CompletableFuture<Void> remember(List<SubscriptionFilter> queues) {
+  /// A queue also loses its last node when that node is removed from the cluster, and it can be
+  /// paused only when an upgrade is finalized.
+  private synchronized void poll() {
+    if (recording != null && recording.isDone() && store.hasQuorum()) {
+      recording = record();
+    }
+  }
+
+  /// Stores which queues this node configures, and pauses those that have lost their last node.
+  private CompletableFuture<Void> record() {
+    boolean canPause = store.format() >= ClusterFormats.NINTH;
     return configuredByNodes
-        .replace(queues.stream().map(SubscriptionFilter::text).toList())
+        .replace(configured, name -> !canPause && store.durable().hasQueue(Records.filter(name)))
         .thenCompose(
             removed ->
                 CompletableFuture.allOf(
                     removed.stream()
+                        .filter(unused -> canPause)
                         .map(this::pauseIfUnused)
                         .toArray(CompletableFuture<?>[]::new)));
   }

@@ -152,6 +152,59 @@ class UpgradeTest {
     assertThat(cluster.alarms("n1")).doesNotContain("replica-differs");
   }
 
+  @Test
+  void a_queue_or_bridge_is_paused_when_finalizing_or_removing_a_node_leaves_it_unconfigured()
+      throws IOException {
+    cluster.embed();
+    create(8, null);
+    Stream.of(ALL).forEach(node -> restartWith(node, "removed", "kept", "third"));
+    await().atMost(TIMEOUT).until(() -> bridges().contains("$bridge/removed"));
+    await().atMost(TIMEOUT).until(() -> bridges().contains("$bridge/third"));
+    restartWith("n1", "kept");
+    restartWith("n2", "kept");
+    restartWith("n3", "kept", "third");
+    cluster.connect("n1", "device", options -> options).publish("a", "waits", 1).disconnect();
+
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> cluster.api("n1").send("PUT", FINALIZE, null).status() < 300);
+    awaitPausedQueues("removed");
+    await().atMost(TIMEOUT).until(() -> !bridges().contains("$bridge/removed"));
+    assertThat(bridges()).contains("$bridge/third");
+
+    cluster.ctl("n1", "remove", "n3");
+    awaitPausedQueues("removed", "third");
+    await().atMost(TIMEOUT).until(() -> !bridges().contains("$bridge/third"));
+    assertThat(bridges()).contains("$bridge/kept");
+  }
+
+  /// Restarts a node with a queue and a bridge of each name.
+  private void restartWith(String node, String... names) {
+    List<String> settings = new ArrayList<>(List.of(cluster.members(ALL)));
+    for (String name : names) {
+      settings.add("queues.%s.filter=a".formatted(name));
+      settings.add("bridges.%s.url=mqtt://127.0.0.1:1".formatted(name));
+      settings.add("bridges.%s.topics.0.filter=a".formatted(name));
+    }
+    cluster.stop(node);
+    cluster.start(settings, node);
+  }
+
+  private String bridges() {
+    return cluster.api("n1").get("/api/v1/subscriptions").body();
+  }
+
+  private void awaitPausedQueues(String... names) {
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.api("n1").get("/api/v1/backlogs").is(200).get("items").values())
+                    .filteredOn(backlog -> backlog.get("kind").asString().equals("queue"))
+                    .map(backlog -> backlog.get("name").asString())
+                    .containsExactly(names));
+  }
+
   private static void refusesWhatOldNodesCannotRead(Api api) {
     String user = "{'username': 'ann', 'password': 'long enough'";
     for (Api.Answer answer :
