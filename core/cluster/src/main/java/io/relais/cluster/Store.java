@@ -336,6 +336,15 @@ public final class Store implements AutoCloseable {
     return peers == null || member.equals(node()) || peers.transfers().isReachable(member);
   }
 
+  /// Whether this node acts for an entry of the configuration. That is the leader or, if the leader
+  /// lacks the entry, the first running node that has it.
+  ///
+  /// @param configuring the [#requester] of each node that has the entry
+  public boolean isInCharge(Set<String> configuring) {
+    ClusterView cluster = cluster();
+    return cluster == null || cluster.isInCharge(node(), configuring, this::isUp);
+  }
+
   /// Returns the operations that change the cluster. Returns null on a single node, and for a store
   /// that was opened with [#ofCluster], which has no peers.
   public @Nullable ClusterControl control() {

@@ -13,6 +13,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -134,16 +136,20 @@ public final class BridgeBacklogs {
     }
   }
 
-  /// Returns the names of the bridges that some node configures, except for this node's `bridges`.
-  public List<String> onlyOfOtherNodes(Set<String> bridges) {
-    return configuredByNodes.ofMembers().stream()
-        .map(BacklogNames::configuredName)
-        .filter(name -> !bridges.contains(name))
-        .distinct()
-        .toList();
+  /// Returns the nodes that configure each bridge, except for this node's `bridges`.
+  public Map<String, Set<String>> onlyOfOtherNodes(Set<String> bridges) {
+    Map<String, Set<String>> nodes = new TreeMap<>();
+    for (String name : configuredByNodes.ofMembers()) {
+      nodes
+          .computeIfAbsent(BacklogNames.configuredName(name), unused -> new TreeSet<>())
+          .addAll(configuredByNodes.nodesOf(name));
+    }
+    nodes.keySet().removeAll(bridges);
+    return nodes;
   }
 
-  /// Returns the client IDs of the sessions that belong to none of these bridges.
+  /// Returns the client IDs of the sessions that belong to none of these bridges, and to no bridge
+  /// of another node.
   public List<String> sessionsOfOthers(Set<String> bridges) {
     List<String> active = records().keySet().stream().filter(configuredByNodes::contains).toList();
     List<String> activeBridges = active.stream().map(BacklogNames::configuredName).toList();
@@ -151,8 +157,8 @@ public final class BridgeBacklogs {
         .filter(
             name -> {
               String bridge = BacklogNames.configuredName(name);
-              boolean isReplaced = !active.contains(name) && activeBridges.contains(bridge);
-              return isReplaced || !bridges.contains(bridge);
+              boolean isReplaced = activeBridges.contains(bridge);
+              return !active.contains(name) && (isReplaced || !bridges.contains(bridge));
             })
         .map(name -> Broker.BRIDGE_PREFIX + name)
         .filter(store::hasSession)

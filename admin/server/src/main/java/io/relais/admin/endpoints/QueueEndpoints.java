@@ -98,8 +98,16 @@ public final class QueueEndpoints {
     KeptQueue found = chosen(call, BrokerAnswers.await(broker.queues().list()), KeptQueue::filter);
     NamedQueue before = queue(found);
     if (before.configured()) {
+      List<String> nodes = broker.queues().configuringNodes(found.filter());
       throw ApiException.conflict(
-          "The queue is configured; remove queues." + name + " from the configuration first");
+          "The queue is configured; remove queues.%s from the configuration first%s"
+              .formatted(
+                  name,
+                  nodes.isEmpty()
+                      ? ""
+                      : ". It is on "
+                          + String.join(", ", nodes)
+                          + ", and a node that is down must be started or removed"));
     }
     BrokerAnswers.await(broker.queues().delete(found.filter()));
     audit.note(call, before, null);

@@ -59,7 +59,7 @@ public final class ConfiguredNames {
   }
 
   private boolean isOfMember(String id) {
-    return members().contains(id.substring(0, id.indexOf('\n')));
+    return members().contains(nodeIn(id));
   }
 
   /// Returns the nodes of the cluster, including those that are joining. A single node has none.
@@ -75,8 +75,16 @@ public final class ConfiguredNames {
 
   /// Whether any node configures this name.
   public boolean contains(String name) {
+    return !nodesOf(name).isEmpty();
+  }
+
+  /// Returns the nodes that configure this name, in alphabetical order.
+  public List<String> nodesOf(String name) {
     return store.documents().all(collection).keySet().stream()
-        .anyMatch(id -> nameIn(id).equals(name));
+        .filter(id -> nameIn(id).equals(name))
+        .map(ConfiguredNames::nodeIn)
+        .sorted()
+        .toList();
   }
 
   /// Returns the names that the members of a cluster configure.
@@ -86,6 +94,10 @@ public final class ConfiguredNames {
         .map(ConfiguredNames::nameIn)
         .distinct()
         .toList();
+  }
+
+  private static String nodeIn(String id) {
+    return id.substring(0, id.indexOf('\n'));
   }
 
   private static String nameIn(String id) {

@@ -39,8 +39,8 @@ public final class NamedQueues {
   private final ConfiguredNames configuredByNodes;
   private final Loop loop;
   private final AdminExecutor adminExecutor;
-  private List<String> configured = List.of();
-  private @Nullable CompletableFuture<Void> recording;
+  private List<SubscriptionFilter> configured = List.of();
+  private @Nullable CompletableFuture<Void> updating;
 
   NamedQueues(
       Store store,
@@ -66,37 +66,43 @@ public final class NamedQueues {
   public synchronized CompletableFuture<Void> configure(
       List<SubscriptionFilter> queues, Set<String> shared) {
     configuredQueues.set(queues, shared);
-    List<CompletableFuture<?>> steps = new ArrayList<>();
-    for (SubscriptionFilter queue : queues) {
-      if (!store.durable().hasQueue(queue) || store.durable().isPaused(queue)) {
-        steps.add(submit(new Command.OpenQueue(queue, Integer.MAX_VALUE)));
-      }
-    }
-    if (recording == null && store.isShared()) {
+    if (updating == null && store.isShared()) {
       var unused =
           loop.eventLoop()
               .scheduleWithFixedDelay(
                   this::poll, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
-    configured = queues.stream().map(SubscriptionFilter::text).toList();
-    recording = record();
-    steps.add(recording);
-    return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
+    configured = List.copyOf(queues);
+    updating = update();
+    return updating;
   }
 
-  /// A queue also loses its last node when that node is removed from the cluster, and it can be
-  /// paused only when an upgrade is finalized.
+  /// Follows the other nodes. A queue can lose its last node when that node leaves the cluster, can
+  /// be paused only once an upgrade is finalized, and may be paused just as this node adds it.
   private synchronized void poll() {
-    if (recording != null && recording.isDone() && store.hasQuorum()) {
-      recording = record();
+    if (updating != null && updating.isDone() && store.hasQuorum()) {
+      updating = update();
     }
+  }
+
+  private CompletableFuture<Void> update() {
+    List<CompletableFuture<?>> steps = new ArrayList<>();
+    for (SubscriptionFilter queue : configured) {
+      if (!store.durable().hasQueue(queue) || store.durable().isPaused(queue)) {
+        steps.add(submit(new Command.OpenQueue(queue, Integer.MAX_VALUE)));
+      }
+    }
+    steps.add(record());
+    return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
   }
 
   /// Stores which queues this node configures, and pauses those that have lost their last node.
   private CompletableFuture<Void> record() {
     boolean canPause = store.format() >= ClusterFormats.NINTH;
     return configuredByNodes
-        .replace(configured, name -> !canPause && store.durable().hasQueue(Records.filter(name)))
+        .replace(
+            configured.stream().map(SubscriptionFilter::text).toList(),
+            name -> !canPause && store.durable().hasQueue(Records.filter(name)))
         .thenCompose(
             removed ->
                 CompletableFuture.allOf(
@@ -108,7 +114,7 @@ public final class NamedQueues {
 
   private CompletableFuture<Void> pauseIfUnused(String filter) {
     SubscriptionFilter queue = Records.filter(filter);
-    return configuredByNodes.contains(filter) || isConfigured(queue) || consumers(queue) > 0
+    return isConfigured(queue) || consumers(queue) > 0
         ? CompletableFuture.allOf()
         : submit(new Command.PauseQueue(queue));
   }
@@ -117,8 +123,17 @@ public final class NamedQueues {
     return adminExecutor.submit(command).thenAccept(Administration.Refused::throwIf);
   }
 
+  /// Whether any node configures this queue.
   public boolean isConfigured(SubscriptionFilter queue) {
-    return queue.equals(configuredQueues.withNameOf(queue));
+    return queue.equals(configuredQueues.withNameOf(queue)) || !configuringNodes(queue).isEmpty();
+  }
+
+  /// Returns the nodes of a cluster that configure this queue. That is unknown until an upgrade is
+  /// finalized.
+  public List<String> configuringNodes(SubscriptionFilter queue) {
+    return store.isShared() && store.format() >= ClusterFormats.NINTH
+        ? configuredByNodes.nodesOf(queue.text())
+        : List.of();
   }
 
   public CompletableFuture<List<KeptQueue>> list() {

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Manages the replay streams, which store messages so that clients can read them again with a
 /// `$replay` subscription. Keeps the streams in sync with the configuration, and deletes their old
@@ -37,6 +38,7 @@ public final class ReplayStreams {
   private final Store store;
   private final AdminExecutor adminExecutor;
   private final Loop loop;
+  private final StreamFilters storedFilters;
   private List<Wanted> configured = List.of();
   private long configuredBytes;
   private boolean hasBegun;
@@ -46,6 +48,7 @@ public final class ReplayStreams {
     this.store = store;
     this.adminExecutor = adminExecutor;
     this.loop = loop;
+    storedFilters = new StreamFilters(store);
   }
 
   /// Sets the configured streams: the topic filters whose messages are stored for replay. Completes
@@ -131,6 +134,7 @@ public final class ReplayStreams {
       return;
     }
     if (!configured.stream().allMatch(this::isStored)
+        || storedFilters.areReplaced(store.replayStreams().all(), this::filterOf)
         || (store.format() >= ClusterFormats.NINTH && removed().findAny().isPresent())) {
       submit(wantStreamsCommand(), () -> {});
       return;
@@ -149,6 +153,14 @@ public final class ReplayStreams {
     }
     removedNodes.forEach(node -> submit(new Command.WantReplayStreams(node, List.of()), () -> {}));
     trim(store.logTimeMillis());
+  }
+
+  private @Nullable String filterOf(String streamName) {
+    return configured.stream()
+        .filter(stream -> streamName.equals(Streams.REPLAY + stream.name))
+        .map(Wanted::filter)
+        .findFirst()
+        .orElse(null);
   }
 
   private boolean isStored(Wanted configuredStream) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state of the cluster, as one node sees it.
@@ -41,6 +42,15 @@ public record ClusterView(
 
   public boolean hasQuorum() {
     return leader != null;
+  }
+
+  /// Whether `node` is the leader, or the first running node of `configuring` while the leader is
+  /// not among them.
+  public boolean isInCharge(String node, Set<String> configuring, Predicate<String> isUp) {
+    if (leader == null || configuring.contains(leader)) {
+      return node.equals(leader);
+    }
+    return configuring.stream().filter(isUp).noneMatch(other -> other.compareTo(node) < 0);
   }
 
   /// Whether this node is unable to append its commands to the cluster's replicated log.

@@ -117,11 +117,6 @@ public final class BacklogsFeature implements Feature {
           .computeIfAbsent(subject(found.backlog()), unused -> new ArrayList<>())
           .add(found.backlog());
     }
-    // Other nodes still configure a stalled bridge, so do not suggest deleting its messages.
-    ofStalled.stream()
-        .map(Trouble::subject)
-        .filter(subject -> subject != null && subject.startsWith("bridge "))
-        .forEach(bySubject::remove);
     List<Trouble> result = new ArrayList<>(ofStalled);
     bySubject.entrySet().stream()
         .limit(LISTED_MAX)

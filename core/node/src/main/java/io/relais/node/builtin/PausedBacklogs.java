@@ -56,7 +56,7 @@ record PausedBacklogs(Administration broker, RunningConfiguration running) {
             .toList();
     if (chosen.isEmpty()) {
       throw ApiException.notFound(
-          "There is no paused backlog of the %s '%s'; see 'relais ctl backlogs'. To delete a backlog, first remove its entry from the configuration"
+          "There is no paused backlog of the %s '%s'; see 'relais ctl backlogs'. To delete a backlog, first remove its entry from the configuration. In a cluster, no node may have it, so start or remove the nodes that are down"
               .formatted(kind, name));
     }
     return chosen.stream().mapToLong(found -> found.discard().getAsLong()).sum();

@@ -10,7 +10,10 @@ import io.relais.rules.rule.Rule;
 import io.relais.storage.StreamState;
 import io.relais.storage.Streams;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// Finds the destinations of rules, and the bridges, that other nodes configure but the leader does
@@ -28,17 +31,23 @@ record StalledBacklogs(Administration broker, RunningConfiguration running) {
     if (!store.isShared() || running.rejectionReason() != null) {
       return List.of();
     }
-    List<Trouble> found = new ArrayList<>(ofRules(store.streams().all(), store.node()));
-    found.addAll(ofWebhooks(store.streams().all(), store.node(), store::isUp));
-    for (String bridge :
-        new BridgeBacklogs(broker).onlyOfOtherNodes(running.configuration().bridges().keySet())) {
-      found.add(
-          trouble("bridge " + bridge, "the bridge %s is stopped".formatted(bridge), store.node()));
-    }
+    String leader = store.node();
+    List<Trouble> found = new ArrayList<>(ofRules(store.streams().all(), leader, store::isUp));
+    found.addAll(ofWebhooks(store.streams().all(), leader, store::isUp));
+    new BridgeBacklogs(broker)
+        .onlyOfOtherNodes(running.configuration().bridges().keySet())
+        .forEach(
+            (bridge, nodes) ->
+                found.add(
+                    new Trouble(
+                        STALLED,
+                        "bridge " + bridge,
+                        "the bridge %s is stopped, %s. A new or paused bridge collects nothing until the leader has it"
+                            .formatted(bridge, cause(nodes, leader, store::isUp)))));
     return found;
   }
 
-  static List<Trouble> ofRules(List<StreamState> streams, String leader) {
+  static List<Trouble> ofRules(List<StreamState> streams, String leader, Predicate<String> isUp) {
     List<Trouble> found = new ArrayList<>();
     for (StreamState stream : streams) {
       if (!Streams.prefixOf(stream.name()).isEmpty()) {
@@ -51,13 +60,23 @@ record StalledBacklogs(Administration broker, RunningConfiguration running) {
               .filter(follower -> isTaskOf(leader, follower))
               .toList();
       if (!stalled.isEmpty()) {
-        String problem =
-            "the rule %s delivers nothing to %s, and %d messages are waiting"
+        Set<String> nodes = new TreeSet<>();
+        stream
+            .wanted()
+            .forEach(
+                (node, followers) -> {
+                  if (!Collections.disjoint(followers, stalled)) {
+                    nodes.add(node);
+                  }
+                });
+        String message =
+            "the rule %s delivers nothing to %s, and %d messages are waiting, %s"
                 .formatted(
                     stream.name(),
                     String.join(", ", stalled).replace("$", ""),
-                    stalled.stream().mapToLong(stream::waiting).max().orElse(0));
-        found.add(trouble(PausedBacklogs.RULE + " " + stream.name(), problem, leader));
+                    stalled.stream().mapToLong(stream::waiting).max().orElse(0),
+                    cause(nodes, leader, isUp));
+        found.add(new Trouble(STALLED, PausedBacklogs.RULE + " " + stream.name(), message));
       }
     }
     return found;
@@ -69,8 +88,13 @@ record StalledBacklogs(Administration broker, RunningConfiguration running) {
         .filter(stream -> !Streams.prefixOf(stream.name()).isEmpty())
         .filter(stream -> !stream.wanted().isEmpty())
         .filter(stream -> stream.wanted().keySet().stream().noneMatch(isUp))
-        .map(stream -> Streams.labelOf(stream.name()))
-        .map(webhook -> trouble(webhook, "the %s is stopped".formatted(webhook), leader))
+        .map(
+            stream -> {
+              String webhook = Streams.labelOf(stream.name());
+              String cause = cause(stream.wanted().keySet(), leader, isUp);
+              return new Trouble(
+                  STALLED, webhook, "the %s is stopped, %s".formatted(webhook, cause));
+            })
         .toList();
   }
 
@@ -79,11 +103,13 @@ record StalledBacklogs(Administration broker, RunningConfiguration running) {
     return !Rule.isHistory(follower) || follower.equals(Rule.historyOf(leader));
   }
 
-  private static Trouble trouble(String subject, String problem, String leader) {
-    return new Trouble(
-        STALLED,
-        subject,
-        "%s, because the leader %s lacks this entry, which other nodes have. Give all nodes the same configuration"
-            .formatted(problem, leader));
+  /// @param nodes the nodes that have the entry
+  private static String cause(Set<String> nodes, String leader, Predicate<String> isUp) {
+    String names = String.join(", ", new TreeSet<>(nodes));
+    return nodes.stream().anyMatch(isUp)
+        ? "because the leader %s lacks this entry, unlike %s. Give all nodes the same configuration"
+            .formatted(leader, names)
+        : "because only nodes that are down have this entry: %s. Start or remove them"
+            .formatted(names);
   }
 }

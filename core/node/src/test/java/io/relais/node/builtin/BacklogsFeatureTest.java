@@ -163,6 +163,9 @@ class BacklogsFeatureTest {
             "rule plant republish null 1",
             "stream log null null 1",
             "webhook office@acme null null 1");
+    submit(new Command.PutDocument("configured-bridges", "n2\ncloud", false, "{}"));
+    assertThat(listed()).as("n2 has the bridge").doesNotContain("bridge cloud null null 1");
+    submit(new Command.DropDocument("configured-bridges", "n2\ncloud"));
     for (PausedBacklogs.Found found : backlogs.find().join()) {
       assertThat(backlogs.discard(found.backlog().kind(), found.backlog().name(), null, null))
           .isOne();
@@ -278,7 +281,8 @@ class BacklogsFeatureTest {
         .map(Trouble::message)
         .singleElement()
         .asString()
-        .startsWith("the webhook w is stopped, because the leader n1 lacks");
+        .startsWith(
+            "the webhook w is stopped, because only nodes that are down have this entry: n2.");
 
     submit(new Command.WantFeatureStreams("$webhook/", "n2", List.of()));
     assertThat(StalledBacklogs.ofWebhooks(broker.store().streams().all(), "n1", "n1"::equals))
@@ -287,7 +291,7 @@ class BacklogsFeatureTest {
   }
 
   private List<String> stalled(String leader) {
-    return StalledBacklogs.ofRules(broker.store().streams().all(), leader).stream()
+    return StalledBacklogs.ofRules(broker.store().streams().all(), leader, _ -> true).stream()
         .map(Trouble::message)
         .toList();
   }

@@ -132,6 +132,10 @@ public interface History extends Sink {
   /// true. Call this before [#change].
   default void keepOldFormatWhile(BooleanSupplier condition) {}
 
+  /// Tells the history how much disk space it would free by writing its backlog. Otherwise, it
+  /// could wait forever for that space.
+  default void setBacklogBytes(LongSupplier bytes) {}
+
   /// Returns the expired data whose deletion is being delayed, as found by the last background
   /// maintenance run. Unlike [#pendingDeletions], this does not block.
   default List<PendingDeletion> knownPendingDeletions() {

@@ -1,7 +1,6 @@
 package io.relais.features.webhooks;
 
 import io.relais.cluster.Store;
-import io.relais.cluster.ordering.ClusterView;
 import io.relais.cluster.ordering.Lane;
 import io.relais.runtime.Clock;
 import io.relais.storage.ClusterFormats;
@@ -10,9 +9,7 @@ import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A webhook's [Backlog] in its stream of the store. In a cluster, only one node sends these
@@ -57,28 +54,12 @@ final class StreamBacklog implements Backlog {
       isOnDuty = false;
       return;
     }
-    isOnDuty = store.leads() || replacesLeader(stream);
+    isOnDuty = store.isInCharge(stream.wanted().keySet());
     if (streamSeenNanos == null) {
       streamSeenNanos = clock.nanos();
     } else if (clock.nanos() - streamSeenNanos >= OVERLAP.toNanos()) {
       isRecording = true;
     }
-  }
-
-  private boolean replacesLeader(StreamState stream) {
-    ClusterView cluster = store.cluster();
-    return cluster != null
-        && replacesLeader(store.node(), cluster.leader(), stream.wanted().keySet(), store::isUp);
-  }
-
-  /// Whether a node sends the messages because the leader's configuration lacks the webhook.
-  ///
-  /// @param configuring the nodes that configure the webhook
-  static boolean replacesLeader(
-      String node, @Nullable String leader, Set<String> configuring, Predicate<String> isUp) {
-    return leader != null
-        && !configuring.contains(leader)
-        && configuring.stream().filter(isUp).noneMatch(other -> other.compareTo(node) < 0);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.relais.features.webhooks;
 
 import io.relais.broker.administration.BacklogNames;
+import io.relais.broker.administration.StreamFilters;
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
 import io.relais.protocol.Mount;
@@ -42,6 +43,7 @@ final class WebhookStreams implements AutoCloseable {
 
   private final Store store;
   private final Lane lane;
+  private final StreamFilters storedFilters;
   private final Worker checks = Worker.platform("webhook-streams", this::poll);
   private Map<String, WebhookSettings> webhooks = Map.of(); // by stream name
   private Map<String, String> filters = Map.of(); // one per line, by stream name
@@ -52,6 +54,7 @@ final class WebhookStreams implements AutoCloseable {
   WebhookStreams(Store store) {
     this.store = store;
     lane = store.lane(Runnable::run);
+    storedFilters = new StreamFilters(store);
   }
 
   /// Returns the name of the stream for a webhook, see [BacklogNames].
@@ -148,7 +151,8 @@ final class WebhookStreams implements AutoCloseable {
     }
   }
 
-  /// Makes the request when an upgrade is finalized, or repeats it if it has had no effect.
+  /// Makes the request when an upgrade is finalized, or repeats it if it has had no effect, or
+  /// another node has replaced its topics.
   private synchronized Duration poll() {
     if (lastResponse.getCount() == 0 && store.format() >= ClusterFormats.NINTH) {
       Set<String> requested =
@@ -156,7 +160,9 @@ final class WebhookStreams implements AutoCloseable {
               .filter(stream -> stream.wanted().containsKey(store.requester()))
               .map(StreamState::name)
               .collect(Collectors.toSet());
-      if (!isLastRequestApplied || !requested.equals(filters.keySet())) {
+      if (!isLastRequestApplied
+          || !requested.equals(filters.keySet())
+          || storedFilters.areReplaced(streams(), filters::get)) {
         submit();
       }
     }

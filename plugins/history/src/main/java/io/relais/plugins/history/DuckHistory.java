@@ -54,12 +54,17 @@ import org.jspecify.annotations.Nullable;
 public final class DuckHistory implements History, Corrections {
   private static final long SPARE_BYTES_MIN = 128 << 20;
 
+  /// How much of [#SPARE_BYTES_MIN] the history's own backlog may occupy. A full backlog leaves a
+  /// fifth of the space free.
+  private static final long BACKLOG_BYTES_MAX = SPARE_BYTES_MIN / 5 * 4;
+
   /// @param retentions the retention policies, by rule name
   private record Current(HistorySettings limits, Map<String, RetentionPolicy> retentions) {}
 
   private final HistoryFile file;
   private final DuckQueries queries;
   private final LongSupplier spareBytes;
+  private volatile LongSupplier backlogBytes = () -> 0;
   private final long heapBytes;
   private final RetentionClock clock;
   private final Maintenance maintenance;
@@ -177,6 +182,11 @@ public final class DuckHistory implements History, Corrections {
   @Override
   public void keepOldFormatWhile(BooleanSupplier condition) {
     file.keepOldFormatWhile(condition);
+  }
+
+  @Override
+  public void setBacklogBytes(LongSupplier bytes) {
+    backlogBytes = bytes;
   }
 
   @Override
@@ -299,7 +309,8 @@ public final class DuckHistory implements History, Corrections {
 
   private void requireSpace() throws IOException {
     memory.requireRoom();
-    if (spareBytes.getAsLong() < SPARE_BYTES_MIN) {
+    long missingBytes = SPARE_BYTES_MIN - Math.max(0, spareBytes.getAsLong());
+    if (missingBytes > 0 && missingBytes > Math.min(BACKLOG_BYTES_MAX, backlogBytes.getAsLong())) {
       throw new IOException(
           "The disk is nearly full; the history resumes when "
               + (SPARE_BYTES_MIN >> 20)

@@ -563,4 +563,17 @@ class HistoryTest {
     assertThat(sql("SELECT v1, v2, v64 FROM d1, d2, d64")).isEqualTo("[[d1, 2.0, 64.0]]");
     assertThat(history.offset("d2", 7)).isEqualTo(3);
   }
+
+  @Test
+  void the_history_does_not_wait_for_the_space_that_its_own_backlog_occupies() throws IOException {
+    spareBytes = 40 << 20;
+    history.setBacklogBytes(() -> 80 << 20);
+    assertThatThrownBy(() -> write(point(0, "a", "t", 1))).hasMessageContaining("nearly full");
+
+    history.setBacklogBytes(() -> 160 << 20);
+    write(point(0, "a", "t", 1));
+
+    spareBytes = 20 << 20;
+    assertThatThrownBy(() -> write(point(1, "a", "t", 2))).hasMessageContaining("nearly full");
+  }
 }

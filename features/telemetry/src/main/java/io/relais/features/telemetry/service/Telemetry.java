@@ -141,6 +141,7 @@ public final class Telemetry implements AutoCloseable {
     throttle = new Throttle(heapBytes);
     history = settings.history().open(folder, store::spareBytes, heapBytes);
     history.keepOldFormatWhile(() -> store.format() < ClusterFormats.FIFTH);
+    history.setBacklogBytes(keeper::bytesOnlyForHistories);
     historyAddress = folder == null ? "memory" : "disk";
     Transfers transfers = store.transfers();
     lossCheck = new HistoryLossCheck(store, history, keeper.ownHistory(), clock);

@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.broker.administration.StreamFilters;
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.ClusterView;
 import io.relais.cluster.ordering.Lane;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ public final class StreamKeeper {
   private final String self;
   private final long startMillis;
   private final IdentityHashMap<Rule, String> filters = new IdentityHashMap<>();
+  private final StreamFilters storedFilters;
   private CountDownLatch lastResponse = new CountDownLatch(0);
 
   public StreamKeeper(Store store) {
@@ -49,6 +52,28 @@ public final class StreamKeeper {
     // The node name is left empty outside a cluster, because a single node can be renamed.
     this.self = store.requester();
     this.startMillis = store.logTimeMillis();
+    this.storedFilters = new StreamFilters(store);
+  }
+
+  /// Returns the size of the messages that only histories still need, and that this node's history
+  /// has not written. May be called from any thread.
+  public long bytesOnlyForHistories() {
+    return store.streams().all().stream()
+        .mapToLong(stream -> bytesOnlyForHistories(stream, ownHistory()))
+        .sum();
+  }
+
+  static long bytesOnlyForHistories(StreamState stream, String history) {
+    if (!stream.followers().containsKey(history)) {
+      return 0;
+    }
+    long forOthers =
+        stream.followers().keySet().stream()
+            .filter(follower -> !Rule.isHistory(follower))
+            .mapToLong(stream::waiting)
+            .max()
+            .orElse(0);
+    return stream.bytesOf(Math.max(0, stream.waiting(history) - forOthers));
   }
 
   /// Returns the name under which the store keeps the read offsets of this node's history.
@@ -164,6 +189,8 @@ public final class StreamKeeper {
     List<Command.WantedStream> desired = desired(settings.rules());
     if (!isRequested(desired, streams)) {
       submit(new Command.WantStreams(self, desired)); // the cluster's members or format changed
+    } else if (store.isShared() && storedFilters.areReplaced(streams, filtersOf(desired)::get)) {
+      submit(new Command.WantStreams(self, desired));
     }
     if (store.leads()) {
       Set<String> members = members();
@@ -172,6 +199,12 @@ public final class StreamKeeper {
       passOverAbsentNodes(streams, members);
       trim(streams, settings);
     }
+  }
+
+  private static Map<String, String> filtersOf(List<Command.WantedStream> requests) {
+    return requests.stream()
+        .filter(request -> !request.followers().isEmpty())
+        .collect(Collectors.toMap(Command.WantedStream::name, Command.WantedStream::filter));
   }
 
   private boolean isRequested(List<Command.WantedStream> desired, List<StreamState> streams) {

@@ -67,4 +67,27 @@ class AbsentHistoriesTest {
         .containsExactly("history of n3");
     assertThat(AbsentHistories.isReplaced(stream, "history of n3", Set.of("n4"))).isFalse();
   }
+
+  @Test
+  void a_history_frees_only_the_messages_that_no_sink_needs() {
+    Map<String, Position> followers =
+        Map.of("history of n1", at(20), "history of n2", at(0), "db", at(70));
+    var stream =
+        new StreamState(
+            7,
+            "r",
+            "#",
+            0,
+            100,
+            1_000,
+            0,
+            Map.of("n1", List.copyOf(followers.keySet())),
+            followers,
+            Map.of(),
+            OffsetRanges.NONE);
+
+    assertThat(StreamKeeper.bytesOnlyForHistories(stream, "history of n1")).isEqualTo(500);
+    assertThat(StreamKeeper.bytesOnlyForHistories(stream, "history of n3")).isZero();
+    assertThat(StreamKeeper.bytesOnlyForHistories(requestedBy(MEMBERS), "history of n3")).isZero();
+  }
 }

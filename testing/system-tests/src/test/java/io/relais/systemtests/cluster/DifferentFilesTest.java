@@ -1,0 +1,85 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.MqttSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Tests a cluster in which a follower's configuration differs from that of the other nodes.
+@Tag("cluster")
+class DifferentFilesTest {
+  private static final String[] ALL = {"n1", "n2", "n3"};
+
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+  private String leader;
+  private String follower;
+
+  @BeforeEach
+  void start() {
+    cluster.embed();
+    List<String> usual = settings("mill/#");
+    usual.add("queues.jobs.filter=mill/#");
+    cluster.start(usual, ALL);
+    for (Map.Entry<String, String> role : cluster.status("n1", "role").entrySet()) {
+      if (role.getValue().equals("leader")) {
+        leader = role.getKey();
+      } else {
+        follower = role.getKey();
+      }
+    }
+    cluster.stop(follower);
+    cluster.start(settings("other/#"), follower);
+  }
+
+  private List<String> settings(String filter) {
+    return new ArrayList<>(
+        List.of(
+            cluster.members(ALL),
+            "streams.log.filter=" + filter,
+            "telemetry.rules.plant.filter=" + filter,
+            "webhooks.0.name=hook",
+            "webhooks.0.url=http://127.0.0.1:1",
+            "webhooks.0.events=message.published",
+            "webhooks.0.topics=" + filter));
+  }
+
+  private long sum(String list, String field) {
+    return cluster.api(leader).get("/api/v1/" + list).is(200).get("items").values().stream()
+        .mapToLong(item -> item.get(field).asLong())
+        .sum();
+  }
+
+  @Test
+  void the_filters_of_the_leader_apply() {
+    MqttSocket device = cluster.connect(follower, "device", options -> options);
+
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> {
+              device.publish("mill/t", "1", 1);
+              assertThat(
+                      List.of(
+                          sum("streams", "messages"),
+                          sum("rules", "received"),
+                          sum("webhooks", "queuedEvents")))
+                  .doesNotContain(0L);
+            });
+  }
+
+  @Test
+  void a_queue_that_other_nodes_configure_cannot_be_deleted() {
+    Api.Answer answer = cluster.api(follower).send("DELETE", "/api/v1/queues/jobs", null);
+
+    assertThat(answer.is(409).body()).contains("The queue is configured", leader);
+  }
+}
