@@ -34,10 +34,16 @@ final class MysqlTable implements SqlTable {
   private static final int LOOKUP_KEYS = 500;
 
   private static final int DUPLICATE_KEY = 1062;
+  private static final int LOCK_WAIT_TIMEOUT = 1205;
 
-  /// Errors of a row whose SQLSTATE does not say so: too large, truncated, an incorrect value, a
-  /// view's check option, a trigger's signal, and a check constraint.
-  private static final Set<Integer> ROW_ERRORS = Set.of(1118, 1265, 1366, 1369, 1644, 3819);
+  /// Errors of a row whose SQLSTATE does not say so: too large, truncated, a missing value in a
+  /// table, an incorrect value, a view's check option, a missing value in a view, no partition, a
+  /// trigger's signal, and a check constraint.
+  private static final Set<Integer> ROW_ERRORS =
+      Set.of(1118, 1265, 1364, 1366, 1369, 1423, 1526, 1644, 3819);
+
+  /// Tells the columns that belong to one spelling of a name from those of the operator.
+  private static final String ADDED_COMMENT = "Relais has added this column";
 
   private static final String TEXT = "mediumtext CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
   private static final Map<String, Integer> INTEGER_BITS =
@@ -49,16 +55,19 @@ final class MysqlTable implements SqlTable {
   private record Row(long id, String key, String values) {}
 
   private final Connection connection;
+  private final String unquoted;
   private final String table; // quoted
   private final long packetBytes;
   private final Map<String, String> spellings = new HashMap<>(); // of columns, by folded name
-  private final Map<String, String> textTypes = new HashMap<>(); // by column
+  // the operator's columns that no tag or field has used in this write, by folded name
+  private final Map<String, String> unclaimed = new HashMap<>();
 
   /// @param packetBytes the size of the largest statement that the server accepts
   MysqlTable(Connection connection, String measurement, long packetBytes) {
     this.connection = connection;
     this.packetBytes = packetBytes;
-    table = quote(SqlNames.shortened(encoded(measurement), measurement));
+    unquoted = SqlNames.shortened(encoded(measurement), measurement);
+    table = quote(unquoted);
     for (String column : INNODB_COLUMNS) {
       spellings.put(folded(column), column);
     }
@@ -76,15 +85,20 @@ final class MysqlTable implements SqlTable {
 
   // ---- names
 
-  /// A name that the server would confuse with another column ends in a hash.
+  /// A column of the operator is used whatever its case. Otherwise, a name that the server would
+  /// confuse with another column ends in a hash.
   @Override
   public String identifier(String name) {
     String encoded = encoded(name);
     String plain = SqlNames.shortened(encoded, name);
     String distinct = SqlNames.hashed(encoded, name);
-    return !distinct.equals(spellings.get(folded(distinct))) && claim(plain)
-        ? plain
-        : claim(distinct) ? distinct : identifier(name + "_");
+    if (distinct.equals(spellings.get(folded(distinct)))) {
+      return distinct;
+    }
+    if (plain.equalsIgnoreCase(unclaimed.get(folded(plain)))) {
+      return requireNonNull(unclaimed.remove(folded(plain)));
+    }
+    return claim(plain) ? plain : claim(distinct) ? distinct : identifier(name + "_");
   }
 
   /// @return false if another spelling of this column name is in use
@@ -129,22 +143,30 @@ final class MysqlTable implements SqlTable {
   @Override
   public List<Column> columns() throws SQLException {
     List<Column> columns = new ArrayList<>();
-    INNODB_COLUMNS.forEach(column -> columns.add(new Column(column, Kind.SYSTEM, null, null)));
+    INNODB_COLUMNS.forEach(column -> columns.add(new Column(column, Kind.SYSTEM, null)));
+    var key = new MysqlKey(unquoted, table);
     try (Statement query = statement();
         ResultSet result = query.executeQuery("SHOW FULL COLUMNS FROM " + table)) {
       while (result.next()) {
-        columns.add(readColumn(result));
+        Column column = readColumn(result);
+        columns.add(column);
+        key.add(column.name(), result);
       }
     } catch (SQLException e) {
       if (e.getErrorCode() != NO_SUCH_TABLE) {
         throw e;
       }
     }
+    try (Statement query = statement()) {
+      key.check(query);
+    }
     return columns;
   }
 
   private Column readColumn(ResultSet row) throws SQLException {
-    String column = row.getString("Field");
+    String field = row.getString("Field");
+    boolean isKey = field.equalsIgnoreCase(TIME) || field.equalsIgnoreCase(POINT_ID);
+    String column = isKey ? field.toLowerCase(Locale.ROOT) : field;
     String type = row.getString("Type");
     String family = type.replaceFirst("(?s)\\W.*", "");
     Integer bits = INTEGER_BITS.get(family);
@@ -164,10 +186,10 @@ final class MysqlTable implements SqlTable {
               : Integers.signed(bits);
     }
     spellings.put(folded(column), column);
-    if (kind == Kind.TEXT) {
-      textTypes.put(column, type + " COLLATE " + row.getString("Collation"));
+    if (!isKey && !row.getString("Comment").startsWith("Relais ")) {
+      unclaimed.put(folded(column), column);
     }
-    return new Column(column, kind, range, kind == Kind.TEXT ? row.getString("Comment") : null);
+    return new Column(column, kind, range);
   }
 
   /// The time is a `datetime`, because a `timestamp` ends in 2038.
@@ -179,28 +201,25 @@ final class MysqlTable implements SqlTable {
   }
 
   @Override
-  public void rename(String column, String newName) throws SQLException {
-    execute(
-        "ALTER TABLE %s CHANGE %s %s %s"
-            .formatted(
-                table, quote(column), quote(newName), requireNonNull(textTypes.get(column))));
-  }
-
-  @Override
   public void add(List<Addition> added) throws SQLException {
-    execute(
-        added.stream()
-            .map(MysqlTable::definition)
-            .collect(joining(", ", "ALTER TABLE " + table + " ", "")));
+    execute("SET SESSION lock_wait_timeout = " + LOCK_TIMEOUT_SECONDS);
+    try {
+      execute(
+          added.stream()
+              .map(MysqlTable::definition)
+              .collect(joining(", ", "ALTER TABLE " + table + " ", "")));
+    } catch (SQLException e) {
+      throw e.getErrorCode() == LOCK_WAIT_TIMEOUT ? SqlTable.inUse(table, added, e) : e;
+    }
   }
 
   private static String definition(Addition addition) {
     Object sample = addition.sample();
-    return "ADD COLUMN %s %s%s"
+    return "ADD COLUMN %s %s COMMENT '%s'"
         .formatted(
             quote(addition.column()),
             sample instanceof String ? TEXT : sample instanceof Long ? "bigint" : "double",
-            addition.isRenamable() ? " COMMENT '" + RENAMABLE_COMMENT + "'" : "");
+            ADDED_COMMENT);
   }
 
   // ---- rows
@@ -284,7 +303,7 @@ final class MysqlTable implements SqlTable {
     return names.stream().map(name -> literal(values.get(name))).collect(joining(",", "(", ")"));
   }
 
-  private static String literal(@Nullable Object value) {
+  static String literal(@Nullable Object value) {
     return switch (value) {
       case null -> "NULL";
       case Instant time -> "'" + time.toString().replace('T', ' ').replace("Z", "'");

@@ -5,10 +5,9 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Properties;
 
-/// Writes time series points to PostgreSQL. Each part of a batch is one transaction.
+/// Writes time series points to PostgreSQL. The rows of each part of a batch are one transaction.
 final class PostgresDialect implements SqlSink.Dialect {
   private final PostgresSinkSettings destination;
 
@@ -18,7 +17,7 @@ final class PostgresDialect implements SqlSink.Dialect {
 
   @Override
   public SqlTable table(Connection open, String measurement) {
-    return new PostgresTable(open, destination.schema(), measurement);
+    return new PostgresTable(open, destination.schema(), measurement, destination.timeout());
   }
 
   @Override
@@ -44,13 +43,7 @@ final class PostgresDialect implements SqlSink.Dialect {
 
   @Override
   public void begin(Connection open) throws SQLException {
-    try (Statement statement = open.createStatement()) {
-      open.setAutoCommit(false);
-      // The server must time out too, or it would keep its locks after a network failure.
-      statement.execute(
-          "SET LOCAL statement_timeout = %1$s; SET LOCAL idle_in_transaction_session_timeout = %1$s"
-              .formatted(destination.timeout().toMillis()));
-    }
+    PostgresTable.begin(open, destination.timeout());
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,27 +15,41 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 import tools.jackson.databind.json.JsonMapper;
 
-/// An [SqlTable] in PostgreSQL, within one transaction.
+/// An [SqlTable] in PostgreSQL, within a transaction that [#begin] has started.
 ///
 /// Limits: 300 columns, so that any row fits into a PostgreSQL page.
 final class PostgresTable implements SqlTable {
   private static final int COLUMNS_MAX = 300;
   private static final Map<String, Integers> INTEGERS =
       Map.of("int2", Integers.signed(16), "int4", Integers.signed(32), "int8", Integers.signed(64));
+  private static final String LOCK_NOT_AVAILABLE = "55P03";
+  private static final String NO_MATCHING_KEY = "42P10";
 
   private static final String COLUMNS =
       """
-      SELECT attname, attnum, typcategory, typname, col_description(attrelid, attnum)
+      SELECT attname, attnum, typcategory, typname
       FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
       WHERE attrelid = to_regclass(?) AND NOT attisdropped
       """;
 
   private final Connection connection;
   private final String table; // quoted and schema-qualified
+  private final Duration timeout;
 
-  PostgresTable(Connection connection, String schema, String measurement) {
+  PostgresTable(Connection connection, String schema, String measurement, Duration timeout) {
     this.connection = connection;
+    this.timeout = timeout;
     table = quote(schema) + "." + quote(identifier(measurement));
+  }
+
+  static void begin(Connection connection, Duration timeout) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      // The server must time out too, or it would keep its locks after a network failure.
+      statement.execute(
+          "SET LOCAL statement_timeout = %1$s; SET LOCAL idle_in_transaction_session_timeout = %1$s"
+              .formatted(timeout.toMillis()));
+    }
   }
 
   @Override
@@ -69,8 +84,7 @@ final class PostgresTable implements SqlTable {
               new Column(
                   result.getString(1),
                   result.getInt(2) < 0 ? Kind.SYSTEM : kind,
-                  INTEGERS.get(result.getString(4)),
-                  result.getString(5)));
+                  INTEGERS.get(result.getString(4))));
         }
       }
     }
@@ -102,27 +116,24 @@ final class PostgresTable implements SqlTable {
     }
   }
 
-  @Override
-  public void rename(String column, String newName) throws SQLException {
-    execute("ALTER TABLE " + table + " RENAME " + quote(column) + " TO " + quote(newName));
-    execute("COMMENT ON COLUMN " + table + "." + quote(newName) + " IS NULL");
-  }
-
+  /// Commits, so that the table's readers do not wait while the rows are sent.
   @Override
   public void add(List<Addition> added) throws SQLException {
-    execute(
-        added.stream()
-            .map(
-                addition ->
-                    "ADD COLUMN " + quote(addition.column()) + " " + typeOf(addition.sample()))
-            .collect(Collectors.joining(", ", "ALTER TABLE " + table + " ", "")));
-    for (Addition addition : added) {
-      if (addition.isRenamable()) {
-        execute(
-            "COMMENT ON COLUMN %s.%s IS '%s'"
-                .formatted(table, quote(addition.column()), RENAMABLE_COMMENT));
-      }
+    // This lock blocks no reader or writer, so it may wait long enough to cancel an autovacuum.
+    execute("LOCK TABLE " + table + " IN SHARE UPDATE EXCLUSIVE MODE");
+    execute("SET LOCAL lock_timeout = '" + LOCK_TIMEOUT_SECONDS + "s'");
+    try {
+      execute(
+          added.stream()
+              .map(
+                  addition ->
+                      "ADD COLUMN " + quote(addition.column()) + " " + typeOf(addition.sample()))
+              .collect(Collectors.joining(", ", "ALTER TABLE " + table + " ", "")));
+    } catch (SQLException e) {
+      throw LOCK_NOT_AVAILABLE.equals(e.getSQLState()) ? SqlTable.inUse(table, added, e) : e;
     }
+    connection.commit();
+    begin(connection, timeout);
   }
 
   private static String typeOf(Object value) {
@@ -131,15 +142,20 @@ final class PostgresTable implements SqlTable {
 
   @Override
   public void insertRows(List<String> names, List<Map<String, Object>> rows) throws SQLException {
-    execute(
-        """
+    try {
+      execute(
+          """
         INSERT INTO %1$s (%2$s)
         SELECT %2$s FROM json_populate_recordset(NULL::%1$s, ?::json)
         ON CONFLICT (time, point_id) DO NOTHING
         """
-            .formatted(
-                table, names.stream().map(PostgresTable::quote).collect(Collectors.joining(", "))),
-        JsonMapper.shared().writeValueAsString(rows));
+              .formatted(
+                  table,
+                  names.stream().map(PostgresTable::quote).collect(Collectors.joining(", "))),
+          JsonMapper.shared().writeValueAsString(rows));
+    } catch (SQLException e) {
+      throw NO_MATCHING_KEY.equals(e.getSQLState()) ? SqlTable.lacksKey(table) : e;
+    }
   }
 
   /// The causes are invalid data, a constraint, a view's check option, a limit, a trigger, and

@@ -13,9 +13,8 @@ interface SqlTable {
   String TIME = "time";
   String POINT_ID = "point_id";
 
-  /// The SQL comment that marks a text column as renamable. If numbers later arrive for the same
-  /// field, the text column `x` is renamed to `x_text`, and the numbers go into a new column `x`.
-  String RENAMABLE_COMMENT = "Relais adds _text to this name if numbers arrive";
+  /// How long a change of the table may wait for its lock. The table's readers queue up behind it.
+  int LOCK_TIMEOUT_SECONDS = 1;
 
   enum Kind {
     NUMBER,
@@ -36,10 +35,10 @@ interface SqlTable {
   /// A column that the table needs.
   ///
   /// @param sample its first value: a `String`, a `Long` or a `Double`
-  record Addition(String column, Object sample, boolean isRenamable) {}
+  record Addition(String column, Object sample) {}
 
   /// @param range null unless the column has an integer type
-  record Column(String name, Kind kind, @Nullable Integers range, @Nullable String comment) {}
+  record Column(String name, Kind kind, @Nullable Integers range) {}
 
   /// Returns the table's name as it is written in SQL.
   String name();
@@ -54,9 +53,6 @@ interface SqlTable {
 
   void create() throws SQLException;
 
-  /// Renames a column that has the [#RENAMABLE_COMMENT], and removes the comment.
-  void rename(String column, String newName) throws SQLException;
-
   void add(List<Addition> added) throws SQLException;
 
   /// Inserts the rows that the table does not have yet.
@@ -66,4 +62,17 @@ interface SqlTable {
 
   /// Whether an error was caused by a row, and not by the server or the user's privileges.
   boolean concernsRow(SQLException failure);
+
+  static SQLException inUse(String table, List<Addition> added, SQLException lockTimeout) {
+    return new SQLException(
+        "cannot add the column %s to %s while another session, such as a dump, is using the table"
+            .formatted(added.getFirst().column(), table),
+        lockTimeout);
+  }
+
+  static SQLException lacksKey(String table) {
+    return new SQLException(
+        "the table %1$s has no unique key on time and point_id, which prevents duplicate rows; run: ALTER TABLE %1$s ADD UNIQUE (time, point_id)"
+            .formatted(table));
+  }
 }

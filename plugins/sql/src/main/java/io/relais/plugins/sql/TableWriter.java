@@ -2,7 +2,6 @@ package io.relais.plugins.sql;
 
 import static io.relais.plugins.sql.SqlNames.storable;
 import static io.relais.plugins.sql.SqlTable.POINT_ID;
-import static io.relais.plugins.sql.SqlTable.RENAMABLE_COMMENT;
 import static io.relais.plugins.sql.SqlTable.TIME;
 import static java.util.Objects.requireNonNullElse;
 
@@ -45,7 +44,6 @@ final class TableWriter {
   private final Map<String, Integers> integers = new HashMap<>();
   // the fields that have numeric values in the points being inserted
   private final Set<String> numbers = new HashSet<>();
-  private final Set<String> renamable = new HashSet<>();
   private final MessageDigest digest = Sha256.newDigest();
   private int width; // the number of columns, excluding system columns
   private String unplaced = ""; // the last column refused because the table is full
@@ -72,22 +70,18 @@ final class TableWriter {
       if (column.range() != null) {
         integers.put(column.name(), column.range());
       }
-      if (RENAMABLE_COMMENT.equals(column.comment())) {
-        renamable.add(column.name());
-      }
     }
   }
 
   Bisector.Stored insert(List<Point> points) throws SQLException {
-    preferNumbers(points);
+    noteNames(points);
     int incomplete = 0;
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Point point : points) {
       incomplete += addRow(rows, point) ? 0 : 1;
     }
     List<Addition> added = new ArrayList<>();
-    additions.forEach(
-        (column, sample) -> added.add(new Addition(column, sample, renamable.contains(column))));
+    additions.forEach((column, sample) -> added.add(new Addition(column, sample)));
     if (!added.isEmpty()) {
       table.add(added);
     }
@@ -98,26 +92,21 @@ final class TableWriter {
             .formatted(table.name(), unplaced, table.columnsMax()));
   }
 
-  /// Renames a field's text column from `x` to `x_text` when numbers arrive for the field, so that
-  /// the numbers get the column name `x` even if a string arrived first.
-  private void preferNumbers(List<Point> points) throws SQLException {
+  /// Decides what must not depend on the order of the points. A new column without a suffix goes to
+  /// a field's numbers rather than its strings, and a column goes to the name with its exact case.
+  private void noteNames(List<Point> points) {
+    Set<String> names = new HashSet<>();
     for (Point point : points) {
+      names.addAll(point.tags().keySet());
       for (Field field : point.fields()) {
-        if (field.text() != null
-            || point.tags().containsKey(field.name())
-            || !numbers.add(field.name())) {
-          continue;
-        }
-        String column = table.identifier(field.name());
-        String textColumn = table.identifier(field.name() + "_text");
-        if (renamable.contains(column) && !columns.containsKey(textColumn)) {
-          table.rename(column, textColumn);
-          renamable.remove(column);
-          columns.remove(column);
-          columns.put(textColumn, Kind.TEXT);
+        names.add(field.name());
+        if (field.text() == null && !point.tags().containsKey(field.name())) {
+          numbers.add(field.name());
         }
       }
     }
+    names.retainAll(columns.keySet());
+    names.forEach(name -> identifiers.put(name, table.identifier(name)));
   }
 
   /// @return whether the whole point was written
@@ -152,12 +141,7 @@ final class TableWriter {
   private boolean placeText(Map<String, Object> row, String name, String text) {
     String column = identifiers.computeIfAbsent(name, table::identifier);
     boolean isNew = !columns.containsKey(column);
-    boolean fits =
-        place(row, isNew && numbers.contains(name) ? name + "_text" : name, Kind.TEXT, text);
-    if (isNew && columns.containsKey(column)) {
-      renamable.add(column);
-    }
-    return fits;
+    return place(row, isNew && numbers.contains(name) ? name + "_text" : name, Kind.TEXT, text);
   }
 
   /// Puts a value into the column with the given name, and adds the column if needed. If the row

@@ -47,11 +47,6 @@ class TableWriterTest {
     }
 
     @Override
-    public void rename(String column, String newName) {
-      changes.add("rename " + column + " to " + newName);
-    }
-
-    @Override
     public void add(List<Addition> added) {
       added.forEach(addition -> changes.add("add " + addition.column()));
     }
@@ -74,7 +69,7 @@ class TableWriterTest {
   private final RecordingTable table = new RecordingTable();
 
   private static Column column(String name, Kind kind) {
-    return new Column(name, kind, null, null);
+    return new Column(name, kind, null);
   }
 
   private int countIncomplete(Field... fields) throws SQLException {
@@ -92,19 +87,19 @@ class TableWriterTest {
   }
 
   @Test
-  void numbers_take_over_the_name_of_a_renamable_text_column() throws SQLException {
+  void a_text_column_keeps_its_name_when_numbers_arrive() throws SQLException {
     table.create();
-    table.columns.add(new Column("a", Kind.TEXT, null, SqlTable.RENAMABLE_COMMENT));
+    table.columns.add(column("a", Kind.TEXT));
 
     assertThat(countIncomplete(Field.of("a", 2))).isZero();
 
-    assertThat(table.changes).containsExactly("rename a to a_text", "add a", "insert {a=2.0}");
+    assertThat(table.changes).containsExactly("add a_number", "insert {a_number=2.0}");
   }
 
   @Test
   void a_number_beyond_an_integer_column_gets_a_column_of_its_own() throws SQLException {
     table.create();
-    table.columns.add(new Column("a", Kind.NUMBER, Integers.signed(8), null));
+    table.columns.add(new Column("a", Kind.NUMBER, Integers.signed(8)));
 
     assertThat(countIncomplete(Field.of("a", 127))).isZero();
     assertThat(countIncomplete(Field.of("a", 128))).isZero();

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests the MySQL sink against a real MariaDB and a real MySQL, whose settings are as unhelpful as
@@ -39,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("servers")
 @ParameterizedClass
 @EnumSource(MysqlSinkTest.Product.class)
-class MysqlSinkTest {
+class MysqlSinkTest extends SqlSinkCases {
   private static final String PASSWORD = "secret-of-the-test";
   private static final String SETUP =
       """
@@ -116,14 +118,35 @@ class MysqlSinkTest {
         Writing.TIMEOUT, Stream.concat(keys, Stream.of(more)).toArray(String[]::new));
   }
 
-  /// @return the rows, each with `|` between its values
-  private List<String> query(String sql) throws SQLException {
+  @Override
+  Writing sink() {
+    return sink;
+  }
+
+  @Override
+  Connection connect() throws SQLException {
+    return DriverManager.getConnection(
+        server.url().replace("mysql:", "jdbc:mariadb:") + "/plant?sslMode=trust",
+        "owner",
+        PASSWORD);
+  }
+
+  @Override
+  String timeType() {
+    return "datetime(6)";
+  }
+
+  @Override
+  void createPartitioned(String table, String columns) throws SQLException {
+    query(
+        "CREATE TABLE %s (%s) PARTITION BY RANGE (year(time)) (PARTITION p VALUES LESS THAN (2030))"
+            .formatted(table, columns));
+  }
+
+  @Override
+  List<String> query(String sql) throws SQLException {
     List<String> rows = new ArrayList<>();
-    try (Connection connection =
-            DriverManager.getConnection(
-                server.url().replace("mysql:", "jdbc:mariadb:") + "/plant?sslMode=trust",
-                "owner",
-                PASSWORD);
+    try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       if (statement.execute(sql)) {
         for (ResultSet result = statement.getResultSet(); result.next(); ) {
@@ -172,12 +195,33 @@ class MysqlSinkTest {
   }
 
   @Test
-  void numbers_get_the_unsuffixed_column_even_if_a_string_arrived_first() throws Exception {
-    sink.write("late", point(0, "a", Field.of("t", "😀")));
-    sink.write("late", point(1000, "a", Field.of("t", 21.5)), point(2000, "a", Field.of("t", "x")));
+  void a_column_of_the_operator_is_used_whatever_its_case() throws Exception {
+    query(
+        "CREATE TABLE own (Time datetime(6), Point_ID bigint, Device varchar(9), Temp double, Hum double, UNIQUE (Point_ID, Time))");
 
-    assertThat(query("SELECT t, t_text FROM late ORDER BY time"))
-        .containsExactly("|😀", "21.5|", "|x");
+    sink.write("own", point(0, "a", Field.of("temp", 1)));
+    sink.write("own", point(1000, "b", Field.of("hum", 2), Field.of("Hum", 3)));
+
+    assertThat(query("SELECT * FROM own ORDER BY time"))
+        .map(row -> row.split("\\|", 3)[2])
+        .containsExactly("a|1||", "b||3|2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          seconds | time datetime, point_id bigint, PRIMARY KEY (time, point_id)            | microseconds
+          narrow  | time datetime(6), point_id int, PRIMARY KEY (time, point_id)            | 64-bit
+          counted | time datetime(6), point_id bigint, id int AUTO_INCREMENT, UNIQUE (id, time) | no unique key
+          indexed | time datetime(6), point_id bigint, INDEX (time, point_id)               | no unique key
+          """)
+  void a_table_that_cannot_be_filled_correctly_gets_nothing_until_it_is_repaired(
+      String table, String columns, String reason) throws Exception {
+    query("CREATE TABLE %s (%s)".formatted(table, columns));
+
+    assertThatItsAdviceRepairs(table, reason);
   }
 
   @Test

@@ -11,6 +11,8 @@ import io.relais.systemtests.clients.Certificates;
 import io.relais.testkit.PostgresProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the PostgreSQL sink against a real PostgreSQL.
 @Tag("servers")
-class PostgresSinkTest {
+class PostgresSinkTest extends SqlSinkCases {
   private static PostgresProcess postgres;
   private static Path caFile;
 
@@ -58,6 +60,34 @@ class PostgresSinkTest {
             "password=" + password);
     return Writing.configured(
         Writing.TIMEOUT, Stream.concat(keys, Stream.of(more)).toArray(String[]::new));
+  }
+
+  @Override
+  Writing sink() {
+    return sink;
+  }
+
+  @Override
+  Connection connect() throws SQLException {
+    return postgres.connect();
+  }
+
+  @Override
+  List<String> query(String sql) throws SQLException {
+    return postgres.query(sql);
+  }
+
+  @Override
+  String timeType() {
+    return "timestamptz";
+  }
+
+  @Override
+  void createPartitioned(String table, String columns) throws SQLException {
+    query("CREATE TABLE %s (%s) PARTITION BY RANGE (time)".formatted(table, columns));
+    query(
+        "CREATE TABLE %1$s_1 PARTITION OF %1$s FOR VALUES FROM (MINVALUE) TO ('2030-01-01')"
+            .formatted(table));
   }
 
   @Test
@@ -228,15 +258,6 @@ class PostgresSinkTest {
         .hasMessageNotContaining("hunter2");
     assertThatThrownBy(destination("missing", PostgresProcess.PASSWORD)::test)
         .hasMessageContaining("schema \"missing\" does not exist");
-  }
-
-  @Test
-  void numbers_get_the_unsuffixed_column_even_if_a_string_arrived_first() throws Exception {
-    sink.write("late", point(0, "a", Field.of("t", "starting")));
-    sink.write("late", point(1000, "a", Field.of("t", 21.5)));
-
-    assertThat(postgres.query("SELECT t, t_text FROM late ORDER BY time"))
-        .containsExactly("|starting", "21.5|");
   }
 
   @Test
