@@ -7,6 +7,7 @@ import io.relais.runtime.Interval;
 import io.relais.spi.Source;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,7 @@ final class GroupOffsets {
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final Source.Context context;
   private final Map<TopicPartition, Long> known = new HashMap<>();
+  private final Set<TopicPartition> committedOnce = new HashSet<>();
   private final Interval renewal;
 
   GroupOffsets(KafkaConsumer<byte[], byte[]> consumer, Source.Context context, Clock clock) {
@@ -68,12 +70,15 @@ final class GroupOffsets {
       known.put(partition, position);
     }
     consumer.commitSync(changed);
+    committedOnce.addAll(changed.keySet());
   }
 
   private void follow(TopicPartition partition, @Nullable OffsetAndMetadata stored) {
     Long ours = known.get(partition);
     if (stored == null) {
-      if (ours == null) {
+      // Kafka deletes the offsets with their topic, so our position may be that of an earlier
+      // topic.
+      if (ours == null || committedOnce.contains(partition)) {
         consumer.seekToBeginning(List.of(partition));
       }
     } else if (ours == null || ours != stored.offset()) {

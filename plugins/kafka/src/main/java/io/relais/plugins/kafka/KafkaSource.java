@@ -73,16 +73,16 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
       throws IOException, InterruptedException {
     assign(consumer, context);
     var offsets = new GroupOffsets(consumer, context, clock);
-    // If the topic did not exist when the source started, all of its records were written later, so
-    // none may be skipped.
-    boolean wasMissing = missing().equals(context.position());
-    if (!fromEarliest && !context.hasConnected() && !wasMissing) {
+    // If the topic was missing, or the group has lost its offsets because the topic was deleted,
+    // all
+    // records were written after the source started, so none may be skipped.
+    String position = context.position();
+    boolean isNew = !missing().equals(position) && !reading().equals(position);
+    if (!fromEarliest && !context.hasConnected() && isNew) {
       offsets.skipIfNew();
     }
     offsets.commit();
-    if (wasMissing) {
-      context.savePosition("");
-    }
+    context.savePosition(reading());
     context.onConnected();
     var check = new Interval(clock, CHECK);
     check.endAfter(CHECK);
@@ -130,6 +130,11 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
   /// exist yet.
   private String missing() {
     return "missing " + topic;
+  }
+
+  /// Returns the marker that is saved once the group has offsets.
+  private String reading() {
+    return "reading " + topic + " as " + group;
   }
 
   private void assign(KafkaConsumer<byte[], byte[]> consumer, Context context)

@@ -21,6 +21,7 @@ final class MissedEntries {
   private final String stream;
   private final String prefix;
   private final Source.Context context;
+  private final boolean hasReadBefore;
   private boolean canCount = true;
   // the number of entries that were read, were counted as missed, or were added before the source
   // started
@@ -34,9 +35,15 @@ final class MissedEntries {
     this.context = context;
     prefix = stream + "\n" + group + "\n";
     String saved = context.position();
-    if (saved != null && saved.startsWith(prefix)) {
+    hasReadBefore = saved != null && saved.startsWith(prefix);
+    if (saved != null && hasReadBefore) {
       accounted = Long.parseLong(saved.substring(prefix.length()));
     }
+  }
+
+  /// Whether the source had this consumer group in an earlier run, on any node.
+  boolean hasReadBefore() {
+    return hasReadBefore;
   }
 
   /// Sets the starting count for a new consumer group. A group that reads from the beginning is
@@ -80,6 +87,7 @@ final class MissedEntries {
   /// @param isAtEnd whether Redis had no further entries
   void afterRead(int entries, boolean isAtEnd) throws IOException, InterruptedException {
     if (!canCount) {
+      context.savePosition(prefix + Long.MAX_VALUE); // for hasReadBefore
       return;
     }
     long missed = Math.max(0, Math.max(removed, isAtEnd ? added - entries : 0) - accounted);

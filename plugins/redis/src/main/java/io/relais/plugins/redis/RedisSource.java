@@ -50,7 +50,7 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
       } else {
         // If the source has connected before, a missing group means that the stream was deleted and
         // recreated. The source has seen none of its entries, so read from the beginning.
-        boolean fromBeginning = fromEarliest || context.hasConnected();
+        boolean fromBeginning = fromEarliest || context.hasConnected() || missed.hasReadBefore();
         createGroup(redis, fromBeginning ? "0" : "$");
         missed.onNewGroup(fromBeginning);
       }

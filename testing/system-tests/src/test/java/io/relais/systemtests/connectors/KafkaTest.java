@@ -457,4 +457,58 @@ class KafkaTest {
       assertThat(api.post("/api/v1/sinks/wrong/test", "").body()).contains("responded with 401");
     }
   }
+
+  @Test
+  void a_source_misses_nothing_of_a_topic_that_was_created_again_while_relais_was_down(
+      @TempDir Path data) throws Exception {
+    String source = "type=kafka topic=reborn group=reborn url=" + server.url();
+    create("reborn", 1);
+    produce("reborn", Collections.nCopies(3, "old"));
+    Flows.runSource(data, source, "'connected':true");
+    try (Admin admin = Admin.create(client())) {
+      admin.deleteTopics(List.of("reborn")).all().get();
+      soon(
+          () ->
+              assertThat(
+                      admin
+                          .listConsumerGroupOffsets("reborn")
+                          .partitionsToOffsetAndMetadata()
+                          .get())
+                  .isEmpty());
+    }
+    create("reborn", 1);
+    produce("reborn", Collections.nCopies(5, "new"));
+
+    Flows.runSource(data, source, "'received':5,");
+  }
+
+  @Test
+  void a_running_source_starts_again_when_its_offsets_are_deleted() throws Exception {
+    create("forgotten", 1);
+    try (Admin admin = Admin.create(client());
+        var relais =
+            EmbeddedRelais.start(
+                keys(
+                    "telemetry.sources.s. type=kafka url=%s topic=forgotten group=forgotten to=a",
+                    server.url()))) {
+      Api api = Api.ready(relais);
+      awaitConnected(api, "sources", "s", true);
+      produce("forgotten", List.of("first"));
+      soon(
+          () ->
+              assertThat(
+                      admin
+                          .listConsumerGroupOffsets("forgotten")
+                          .partitionsToOffsetAndMetadata()
+                          .get()
+                          .values())
+                  .map(OffsetAndMetadata::offset)
+                  .containsExactly(1L));
+
+      // Kafka does this too when the topic is deleted, which the source may not notice otherwise.
+      admin.deleteConsumerGroups(List.of("forgotten")).all().get();
+
+      Flows.awaitState(api, "sources", "'received':2,");
+    }
+  }
 }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.StreamEntryID;
 
@@ -49,6 +50,7 @@ class RedisTest {
             folder,
             "user plant on >secret ~* +@all",
             "user usual on >secret ~*:good +@all -@dangerous",
+            "user blind on >secret ~* +@all -xinfo",
             "bind 127.0.0.1 127.0.0.2",
             "tls-port " + SECURE_PORT,
             "tls-cert-file " + files.certificate(),
@@ -259,5 +261,21 @@ class RedisTest {
 
       Flows.awaitState(Api.ready(relais), "sources", "'received':0,'sent':0,'rejected':1,");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "username=blind password=secret"})
+  void a_source_misses_nothing_of_a_stream_that_was_created_again_while_relais_was_down(
+      String login, @TempDir Path data) {
+    String stream = "reborn" + login.length();
+    String source = "type=redis stream=%s url=%s %s".formatted(stream, server.url(), login);
+    Flows.runSource(data, source, "'connected':true");
+    try (var redis = new Jedis("127.0.0.1", server.port())) {
+      redis.del(stream);
+      Flows.numbers(200)
+          .forEach(i -> redis.xadd(stream, StreamEntryID.NEW_ENTRY, Map.of("payload", "" + i)));
+    }
+
+    Flows.runSource(data, source, "'received':200,'sent':0,'rejected':0,");
   }
 }
