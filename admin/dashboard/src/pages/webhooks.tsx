@@ -113,7 +113,7 @@ export default function Webhooks() {
         <Dialog title={words.webhook} wide onClose={() => setQuery({ webhook: "" })}>
           <div class="stack">
             {open.lastError && (
-              <Notice tone={failing(open) ? "bad" : undefined}>
+              <Notice tone={open.problem ? "bad" : undefined}>
                 <Time of={open.lastErrorAt} />: <span lang="en">{visible(open.lastError)}</span>
               </Notice>
             )}
@@ -170,7 +170,7 @@ function Actions({ of, editor }: { of: Webhook; editor: Editor }) {
       {test.result}
       <FailureActions
         ask={dropped(of) > 0 && ((signal) => call("GET /webhooks/{name}/failures", { ...which, signal }))}
-        skip={failing(of) && of.queuedEvents > 0 && (() => call("POST /webhooks/{name}/skip", which))}
+        skip={!!of.problem && of.queuedEvents > 0 && (() => call("POST /webhooks/{name}/skip", which))}
       />
     </>
   );
@@ -180,14 +180,9 @@ function dropped(of: Webhook): number {
   return of.droppedQueueFull + of.droppedFailed + of.droppedRefused;
 }
 
-/** Its last error is not older than a minute: as often as the node tries again at most. */
-function failing(of: Webhook): boolean {
-  return !!of.lastErrorAt && Date.now() - Date.parse(of.lastErrorAt) < 90_000;
-}
-
 function HowIs({ of }: { of: Webhook }) {
   const words = t().system;
-  return failing(of) ? (
+  return of.problem ? (
     <State tone="bad">{words.webhookFails}</State>
   ) : dropped(of) > 0 ? (
     <State tone="warn">{words.webhookDropped}</State>

@@ -15,7 +15,7 @@ import { NEVER } from "./draft";
 import { RuleEditor } from "./editor";
 import { destinations, HowToBegin, REFRESH_MILLIS } from "./shared";
 
-/** For this long, an error counts as the state of a rule. */
+/** For this long, a dropped message counts as the state of a rule. */
 const RECENT_MILLIS = 90_000;
 
 export default function Rules() {
@@ -121,7 +121,10 @@ export default function Rules() {
 
 function RuleState({ of }: { of: TelemetryRule }) {
   const { states } = t().telemetry;
-  if (of.lastErrorAt && Date.now() - Date.parse(of.lastErrorAt) < RECENT_MILLIS) {
+  if (of.problem) {
+    return <State tone="bad">{states.failing}</State>;
+  }
+  if (of.lastDropAt && Date.now() - Date.parse(of.lastDropAt) < RECENT_MILLIS) {
     return <State tone="warn">{states.errors}</State>;
   }
   return of.received > 0 ? <State tone="good">{states.working}</State> : <State>{states.waiting}</State>;

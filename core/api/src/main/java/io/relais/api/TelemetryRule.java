@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 ///   there was none since the responding node started.
 /// @param lastErrorAt When the most recent error occurred. Null if there was none since the
 ///   responding node started.
+/// @param lastDropAt When the rule last could not read a message, or a destination rejected a
+///   point. Null if that has not happened since the responding node started.
+/// @param problem Why messages are waiting for a destination now. Null if all destinations work.
 /// @param republished The number of new MQTT messages that the rule has published since its
 ///   `republish` settings were added. Null if the rule has no `republish` settings.
 public record TelemetryRule(
@@ -47,4 +50,6 @@ public record TelemetryRule(
     Map<String, Long> failures,
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
+    @Nullable Instant lastDropAt,
+    @Nullable String problem,
     @JsonInclude(NON_NULL) @Nullable Long republished) {}

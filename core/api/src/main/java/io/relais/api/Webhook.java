@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lastError The webhook's most recent error on this node. Null if there was none.
 /// @param lastErrorAt When the webhook's most recent error on this node occurred. Null if there was
 ///   none.
+/// @param problem Why this node is not delivering the webhook's events now. Null if it works.
 /// @param node The name of the node that this status describes.
 public record Webhook(
     String name,
@@ -44,4 +45,5 @@ public record Webhook(
     long droppedRefused,
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
+    @Nullable String problem,
     String node) {}

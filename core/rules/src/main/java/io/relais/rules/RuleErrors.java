@@ -39,12 +39,14 @@ public final class RuleErrors {
   // sink.
   private final Map<String, Long> countedBelow = new HashMap<>();
   private @Nullable LastError last;
+  private @Nullable Instant lastDrop;
 
   public synchronized void onUnreadable(StreamBlock.Entry entry, Unreadable error) {
     if (count(entry, error)) {
       // Omit the detail, because it can quote the payload, and users with the viewer role can see
       // this error.
       last = LastError.now("A message could not be read (" + error.reason() + ")");
+      lastDrop = last.at();
     }
   }
 
@@ -97,6 +99,16 @@ public final class RuleErrors {
 
   public synchronized void onSinkError(String sink, String message) {
     last = LastError.now(sink + ": " + message);
+  }
+
+  public synchronized void onRejected(String sink, String reason) {
+    last = LastError.now(sink + ": " + reason);
+    lastDrop = last.at();
+  }
+
+  /// Returns when a message was last unreadable or a sink rejected a point, or null if never.
+  public synchronized @Nullable Instant lastDrop() {
+    return lastDrop;
   }
 
   /// Returns the number of unreadable messages by reason.

@@ -32,6 +32,7 @@ public sealed interface Answer {
   /// The sender's credentials are wrong, so no item is at fault.
   record Unauthorized(String reason) implements Failure {}
 
-  /// The server did not respond. The items may have arrived, so a retry can cause duplicates.
+  /// The server did not respond. The items may have arrived, so a retry can cause duplicates. The
+  /// next attempts have fewer items.
   record NoAnswer(String reason) implements Failure {}
 }

@@ -64,6 +64,7 @@ record WebhookEndpoints(Webhooks webhooks, String node, AuditLog audit, Clock cl
         state.droppedRefused(),
         state.lastError(),
         state.lastErrorMillis() == 0 ? null : Instant.ofEpochMilli(state.lastErrorMillis()),
+        webhook.problem(),
         node);
   }
 }

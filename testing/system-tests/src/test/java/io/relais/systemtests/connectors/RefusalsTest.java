@@ -152,4 +152,32 @@ class RefusalsTest {
 
     soon(() -> assertThat(api.get("/api/v1/alarms").body()).contains("webhook-failing", "401"));
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sinks", "webhooks"})
+  void a_backlog_drains_although_a_full_batch_never_gets_through(String list) {
+    status = _ -> 503;
+    Flows.publish(start(list), "p/good", 1, 0, 400);
+
+    status = numbers -> numbers.size() > 30 ? 504 : 204;
+
+    awaitDelivery(list, 400, 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sinks, rules, r", "webhooks, webhooks, s"})
+  void the_api_reports_a_problem_exactly_while_messages_wait(
+      String list, String shownIn, String name) {
+    status = _ -> 503;
+    start(list).publish("p/good", "0", 1);
+    soon(
+        () ->
+            assertThat(Flows.state(api, shownIn, name).path("problem").toString()).contains("503"));
+
+    status = _ -> 204;
+
+    awaitDelivery(list, 1, 0);
+    soon(() -> assertThat(Flows.state(api, shownIn, name).path("problem").isNull()).isTrue());
+    assertThat(Flows.state(api, shownIn, name).get("lastError").asString()).contains("503");
+  }
 }

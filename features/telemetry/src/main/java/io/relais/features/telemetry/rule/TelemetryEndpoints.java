@@ -115,6 +115,8 @@ public record TelemetryEndpoints(
         status.errors().counts(),
         error == null ? null : error.message(),
         error == null ? null : error.at(),
+        status.errors().lastDrop(),
+        telemetry.problem(name),
         status.rule().republish() == null ? null : status.republished());
   }
 

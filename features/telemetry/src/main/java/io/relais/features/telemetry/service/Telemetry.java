@@ -433,6 +433,17 @@ public final class Telemetry implements AutoCloseable {
         .toList();
   }
 
+  /// Returns why the messages of a rule are waiting, or null if all of its destinations work.
+  public @Nullable String problem(String rule) {
+    for (Follower follower : followers()) {
+      String problem = follower.problem(rule);
+      if (problem != null) {
+        return follower.task.name() + ": " + problem;
+      }
+    }
+    return null;
+  }
+
   /// Returns how often each limit has been hit.
   public List<LimitCount> limits() {
     List<LimitCount> all = new ArrayList<>();

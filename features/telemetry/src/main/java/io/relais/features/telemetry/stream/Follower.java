@@ -386,10 +386,14 @@ public final class Follower implements Worker.Task {
 
   /// @return null if the sink already has these messages, or if the store no longer has them
   private @Nullable Attempt attempt(Place place, Action.Send send) throws InterruptedException {
+    Action.Send sent = send;
     try {
-      return !skipsStored(place) && read(place, send.from(), send.below())
-          ? write(prepare(place, send))
-          : null;
+      if (skipsStored(place) || !read(place, send.from(), send.below())) {
+        return null;
+      }
+      Prepared prepared = prepare(place, send);
+      sent = prepared.send;
+      return write(prepared);
     } catch (IOException | RuntimeException e) {
       // ask the sink for its offset again, as it may have stored the batch despite the error
       place.hasSinkOffset = false;
@@ -397,7 +401,7 @@ public final class Follower implements Worker.Task {
           e instanceof Sink.TryLater later
               ? new Answer.NotNow(forOperators(e), later.pause())
               : new Answer.NoAnswer(forOperators(e));
-      return new Attempt(send, answer, () -> {});
+      return new Attempt(sent, answer, () -> {});
     }
   }
 
@@ -599,7 +603,7 @@ public final class Follower implements Worker.Task {
           if (reason != null) {
             lastError = new LastError(reason, clock.instant());
             lastRejection = lastError;
-            place.active.errors().onSinkError(task.name, reason);
+            place.active.errors().onRejected(task.name, reason);
             result.keepIn(failures);
           }
           place.upToMillis = batch.lastMillis();
@@ -727,6 +731,16 @@ public final class Follower implements Worker.Task {
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(upkeep.problem());
+  }
+
+  /// Returns why the messages of a rule are waiting for this sink, or null if they are not.
+  public @Nullable String problem(String rule) {
+    Place place = places.get(rule);
+    if (place == null) {
+      return null;
+    }
+    String reason = place.delivery.outage();
+    return reason == null ? upkeep.problem() : reason;
   }
 
   @Nullable LastError lastError() {
