@@ -32,7 +32,6 @@ public sealed interface Answer {
   /// The sender's credentials are wrong, so no item is at fault.
   record Unauthorized(String reason) implements Failure {}
 
-  /// The server did not respond. The items may have arrived, so a retry can cause duplicates. The
-  /// next attempts have fewer items.
+  /// The server did not respond. The items may have arrived, so a retry can cause duplicates.
   record NoAnswer(String reason) implements Failure {}
 }

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// A refusal can mean a bad item or a misconfigured server. So a refused item is given up only if
 /// the server accepts another item of the same attempt, or a later item. While the server refuses
 /// everything, the first few items are retried, and each later item is tried once. After a failure
-/// that is not a refusal, such as a timeout, all items wait. After a timeout, the next attempts are
-/// smaller; see [BatchLimit].
+/// that is not a refusal, such as a timeout, all items wait.
 ///
 /// Owner: one thread, or callers that hold the same lock. Any thread may call [#outage].
 public final class DeliveryMachine {
@@ -49,7 +48,6 @@ public final class DeliveryMachine {
   private final RandomGenerator random;
   private final Ranges unsent = new Ranges();
   private final TreeSet<Long> inFlight = new TreeSet<>(); // the first item of each attempt
-  private final BatchLimit batchLimit = new BatchLimit();
   private State state = State.FLOWING;
   private long end;
   // the sequence number after the last refused item; reset when delivery resumes
@@ -125,8 +123,7 @@ public final class DeliveryMachine {
   }
 
   private Send send(long from, long items, Purpose purpose) {
-    Send send = new Send(from, unsent.endOf(from), purpose).limit(items);
-    return purpose == Purpose.ISOLATE ? send : send.limit(batchLimit.items());
+    return new Send(from, unsent.endOf(from), purpose).limit(items);
   }
 
   /// Holds back later items while an item is being retried after a temporary failure. Otherwise,
@@ -199,9 +196,6 @@ public final class DeliveryMachine {
     if (send.purpose() != Purpose.REPEAT) {
       width = Math.min(WIDTH_MAX, 2 * width);
     }
-    if (send.purpose() != Purpose.ISOLATE) {
-      resize(send.below() - send.from(), answer);
-    }
     return switch (answer) {
       case Answer.Taken unused -> {
         overtakenBelow = Math.max(overtakenBelow, send.from());
@@ -218,14 +212,6 @@ public final class DeliveryMachine {
       case Answer.Unauthorized failure -> postpone(send, failure, Duration.ZERO);
       case Answer.NoAnswer failure -> postpone(send, failure, Duration.ZERO);
     };
-  }
-
-  private void resize(long items, Answer answer) {
-    if (answer instanceof Answer.NoAnswer) {
-      batchLimit.onNoAnswer(items);
-    } else if (!(answer instanceof Answer.NotNow || answer instanceof Answer.Unauthorized)) {
-      batchLimit.onAnswer(items);
-    }
   }
 
   /// Forgets the failures, and ends the pause.

@@ -144,7 +144,7 @@ class DeliveryMachineTest {
     assertThat(machine.problem()).isEqualTo("silent");
     expect(1, 2, ISOLATE, REFUSED);
     assertThat(machine.problem()).isNull();
-    assertThat(machine.nextToSkip()).isEqualTo(new Send(2, 3, NORMAL));
+    assertThat(machine.nextToSkip()).isEqualTo(new Send(2, 4, NORMAL));
   }
 
   @Test
@@ -160,20 +160,7 @@ class DeliveryMachineTest {
       assertThat(machine.next()).isEqualTo(Action.IDLE);
       machine.onAnswer(retry, Answer.TAKEN);
     }
-    expect(3, 5, NORMAL, Answer.TAKEN);
-  }
-
-  @Test
-  void attempts_shrink_only_without_a_response_and_then_grow() {
-    machine.onQueued(0, 1_000);
-    machine.onAnswer(send(100), new Answer.NotNow("busy", Duration.ZERO));
-    expectPause(1_000);
-    expect(0, 1_000, NORMAL, NO_RESPONSE);
-    expectPause(2_000);
-    expect(0, 250, NORMAL, NO_RESPONSE);
-    expectPause(4_000);
-    expect(0, 62, NORMAL, Answer.TAKEN);
-    expect(62, 186, NORMAL, Answer.TAKEN);
+    expect(3, 9, NORMAL, Answer.TAKEN);
   }
 
   @Test

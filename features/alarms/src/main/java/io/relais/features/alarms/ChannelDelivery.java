@@ -197,12 +197,7 @@ final class ChannelDelivery {
       return false;
     }
     machine.onSent(attempt.send);
-    // A message is never too long for its timeout, so an outage must not split it into many.
-    Answer answer =
-        response instanceof Answer.NoAnswer(String reason)
-            ? new Answer.NotNow(reason, Duration.ZERO)
-            : response;
-    if (machine.onAnswer(attempt.send, answer) == Verdict.KEEP) {
+    if (machine.onAnswer(attempt.send, response) == Verdict.KEEP) {
       return false;
     }
     numbered.subMap(attempt.send.from(), attempt.send.below()).clear();

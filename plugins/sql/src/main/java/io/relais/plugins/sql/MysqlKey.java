@@ -6,10 +6,12 @@ import static io.relais.plugins.sql.SqlTable.TIME;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /// Checks that a MySQL table stores `time` and `point_id` exactly, and detects a repeated point.
@@ -59,8 +61,9 @@ final class MysqlKey {
     if (!pointId.matches("bigint(\\(\\d+\\))?")) {
       throw wrongType(POINT_ID, pointId, "signed 64-bit integers", "bigint");
     }
-    boolean hasPrimaryKey = !primary.isEmpty() && stable.containsAll(primary);
-    if (!hasPrimaryKey && !hasUniqueKey(query) && !isView(query)) {
+    if (!identifiesPoint(primary)
+        && uniqueKeys(query).stream().noneMatch(this::identifiesPoint)
+        && !isView(query)) {
       throw SqlTable.lacksKey(table);
     }
   }
@@ -71,19 +74,22 @@ final class MysqlKey {
             .formatted(column, table, type, values, rightType));
   }
 
-  private boolean hasUniqueKey(Statement query) throws SQLException {
-    Map<String, Boolean> isStable = new HashMap<>(); // by key
+  private boolean identifiesPoint(Set<String> key) {
+    return key.contains(POINT_ID) && stable.containsAll(key);
+  }
+
+  private Collection<Set<String>> uniqueKeys(Statement query) throws SQLException {
+    Map<String, Set<String>> keys = new HashMap<>();
     try (ResultSet part =
         query.executeQuery("SHOW INDEX FROM " + table + " WHERE NOT Non_unique")) {
       while (part.next()) {
-        String column = part.getString("Column_name"); // null for an expression
-        isStable.merge(
-            part.getString("Key_name"),
-            column != null && stable.contains(column.toLowerCase(Locale.ROOT)),
-            Boolean::logicalAnd);
+        String column =
+            Objects.toString(part.getString("Column_name"), ""); // null for an expression
+        keys.computeIfAbsent(part.getString("Key_name"), unused -> new HashSet<>())
+            .add(column.toLowerCase(Locale.ROOT));
       }
     }
-    return isStable.containsValue(true);
+    return keys.values();
   }
 
   /// The server does not show the keys of a view's table.

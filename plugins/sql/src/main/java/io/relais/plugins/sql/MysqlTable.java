@@ -36,11 +36,9 @@ final class MysqlTable implements SqlTable {
   private static final int DUPLICATE_KEY = 1062;
   private static final int LOCK_WAIT_TIMEOUT = 1205;
 
-  /// Errors of a row whose SQLSTATE does not say so: too large, truncated, a missing value in a
-  /// table, an incorrect value, a view's check option, a missing value in a view, no partition, a
-  /// trigger's signal, and a check constraint.
-  private static final Set<Integer> ROW_ERRORS =
-      Set.of(1118, 1265, 1364, 1366, 1369, 1423, 1526, 1644, 3819);
+  /// Errors of a row whose SQLSTATE does not say so: too large, truncated, an incorrect value, a
+  /// view's check option, a trigger's signal, and a check constraint.
+  private static final Set<Integer> ROW_ERRORS = Set.of(1118, 1265, 1366, 1369, 1644, 3819);
 
   /// Tells the columns that belong to one spelling of a name from those of the operator.
   private static final String ADDED_COMMENT = "Relais has added this column";
@@ -59,8 +57,7 @@ final class MysqlTable implements SqlTable {
   private final String table; // quoted
   private final long packetBytes;
   private final Map<String, String> spellings = new HashMap<>(); // of columns, by folded name
-  // the operator's columns that no tag or field has used in this write, by folded name
-  private final Map<String, String> unclaimed = new HashMap<>();
+  private final Map<String, String> ofOperator = new HashMap<>(); // columns, by folded name
 
   /// @param packetBytes the size of the largest statement that the server accepts
   MysqlTable(Connection connection, String measurement, long packetBytes) {
@@ -95,8 +92,9 @@ final class MysqlTable implements SqlTable {
     if (distinct.equals(spellings.get(folded(distinct)))) {
       return distinct;
     }
-    if (plain.equalsIgnoreCase(unclaimed.get(folded(plain)))) {
-      return requireNonNull(unclaimed.remove(folded(plain)));
+    String existing = ofOperator.get(folded(plain));
+    if (existing != null && existing.equalsIgnoreCase(plain)) {
+      return existing;
     }
     return claim(plain) ? plain : claim(distinct) ? distinct : identifier(name + "_");
   }
@@ -187,7 +185,7 @@ final class MysqlTable implements SqlTable {
     }
     spellings.put(folded(column), column);
     if (!isKey && !row.getString("Comment").startsWith("Relais ")) {
-      unclaimed.put(folded(column), column);
+      ofOperator.put(folded(column), column);
     }
     return new Column(column, kind, range);
   }

@@ -74,7 +74,7 @@ final class TableWriter {
   }
 
   Bisector.Stored insert(List<Point> points) throws SQLException {
-    noteNames(points);
+    noteNumbers(points);
     int incomplete = 0;
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Point point : points) {
@@ -92,21 +92,15 @@ final class TableWriter {
             .formatted(table.name(), unplaced, table.columnsMax()));
   }
 
-  /// Decides what must not depend on the order of the points. A new column without a suffix goes to
-  /// a field's numbers rather than its strings, and a column goes to the name with its exact case.
-  private void noteNames(List<Point> points) {
-    Set<String> names = new HashSet<>();
+  /// A new column without a suffix goes to a field's numbers, even if a string precedes them.
+  private void noteNumbers(List<Point> points) {
     for (Point point : points) {
-      names.addAll(point.tags().keySet());
       for (Field field : point.fields()) {
-        names.add(field.name());
         if (field.text() == null && !point.tags().containsKey(field.name())) {
           numbers.add(field.name());
         }
       }
     }
-    names.retainAll(columns.keySet());
-    names.forEach(name -> identifiers.put(name, table.identifier(name)));
   }
 
   /// @return whether the whole point was written

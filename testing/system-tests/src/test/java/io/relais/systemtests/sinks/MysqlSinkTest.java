@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("servers")
 @ParameterizedClass
 @EnumSource(MysqlSinkTest.Product.class)
-class MysqlSinkTest extends SqlSinkCases {
+class MysqlSinkTest extends SqlSinkTest {
   private static final String PASSWORD = "secret-of-the-test";
   private static final String SETUP =
       """
@@ -137,13 +137,6 @@ class MysqlSinkTest extends SqlSinkCases {
   }
 
   @Override
-  void createPartitioned(String table, String columns) throws SQLException {
-    query(
-        "CREATE TABLE %s (%s) PARTITION BY RANGE (year(time)) (PARTITION p VALUES LESS THAN (2030))"
-            .formatted(table, columns));
-  }
-
-  @Override
   List<String> query(String sql) throws SQLException {
     List<String> rows = new ArrayList<>();
     try (Connection connection = connect();
@@ -199,12 +192,12 @@ class MysqlSinkTest extends SqlSinkCases {
     query(
         "CREATE TABLE own (Time datetime(6), Point_ID bigint, Device varchar(9), Temp double, Hum double, UNIQUE (Point_ID, Time))");
 
-    sink.write("own", point(0, "a", Field.of("temp", 1)));
-    sink.write("own", point(1000, "b", Field.of("hum", 2), Field.of("Hum", 3)));
+    sink.write("own", point(0, "a", Field.of("temp", 1)), point(1000, "b", Field.of("Temp", 2)));
+    sink.write("own", point(2000, "c", Field.of("hum", 3), Field.of("Hum", 4)));
+    sink.write("own", point(3000, "d", Field.of("temp", 5), Field.of("hum", 6)));
 
-    assertThat(query("SELECT * FROM own ORDER BY time"))
-        .map(row -> row.split("\\|", 3)[2])
-        .containsExactly("a|1||", "b||3|2");
+    assertThat(query("SELECT Device, Temp, Hum, Hum_number FROM own ORDER BY time"))
+        .containsExactly("a|1||", "b|2||", "c||3|4", "d|5|6|");
   }
 
   @ParameterizedTest
@@ -222,6 +215,14 @@ class MysqlSinkTest extends SqlSinkCases {
     query("CREATE TABLE %s (%s)".formatted(table, columns));
 
     assertThatItsAdviceRepairs(table, reason);
+  }
+
+  @Test
+  void a_key_without_the_point_id_does_not_count() throws Exception {
+    query("CREATE TABLE bytime (time datetime(6) PRIMARY KEY, point_id bigint)");
+
+    assertThatThrownBy(() -> sink.write("bytime", Writing.numbered("a", 3)))
+        .hasMessageContaining("no unique key");
   }
 
   @Test

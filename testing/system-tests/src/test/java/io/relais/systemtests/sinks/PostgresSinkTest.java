@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the PostgreSQL sink against a real PostgreSQL.
 @Tag("servers")
-class PostgresSinkTest extends SqlSinkCases {
+class PostgresSinkTest extends SqlSinkTest {
   private static PostgresProcess postgres;
   private static Path caFile;
 
@@ -82,12 +83,20 @@ class PostgresSinkTest extends SqlSinkCases {
     return "timestamptz";
   }
 
-  @Override
-  void createPartitioned(String table, String columns) throws SQLException {
-    query("CREATE TABLE %s (%s) PARTITION BY RANGE (time)".formatted(table, columns));
+  @Test
+  void a_point_without_a_required_column_or_a_partition_blocks_no_other() throws Exception {
     query(
-        "CREATE TABLE %1$s_1 PARTITION OF %1$s FOR VALUES FROM (MINVALUE) TO ('2030-01-01')"
-            .formatted(table));
+        "CREATE TABLE parted (time timestamptz, point_id bigint, t float8 NOT NULL, PRIMARY KEY (time, point_id)) PARTITION BY RANGE (time)");
+    query("CREATE TABLE parted_1 PARTITION OF parted FOR VALUES FROM (MINVALUE) TO ('2030-01-01')");
+
+    sink.write(
+        "parted",
+        point(Duration.ofDays(3_650).toNanos(), "a", Field.of("t", 1)),
+        point(0, "b", Field.of("other", 2)),
+        point(0, "c", Field.of("t", 3)));
+
+    assertThat(query("SELECT device FROM parted")).containsExactly("c");
+    assertThat(sink.rejected).isEqualTo(2);
   }
 
   @Test

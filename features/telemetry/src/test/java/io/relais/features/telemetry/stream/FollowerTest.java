@@ -361,8 +361,7 @@ class FollowerTest {
     runTwoMinutes();
     publish(0, 100);
     runTwoMinutes();
-    assertThat(accepted).isEqualTo(numbers(99));
-    assertStored(100, 99, 1);
+    assertStored(2, 1, 1);
   }
 
   @Test
@@ -373,11 +372,7 @@ class FollowerTest {
     publish(-1, 0);
     publish(2, 3);
     runTwoMinutes();
-    assertThat(accepted).as("smaller batches get through").containsExactly(0, 1);
-    int untilIsolated = 4;
-    assertThat(writes - untilIsolated)
-        .as("the shortest pauses allow no more")
-        .isLessThanOrEqualTo(15);
+    assertThat(writes).as("the shortest pauses allow no more").isLessThanOrEqualTo(15);
     assertThat(follower.failures.skip(5)).isTrue();
     runTwoMinutes();
     assertThat(follower.failures.skip(1)).isFalse();

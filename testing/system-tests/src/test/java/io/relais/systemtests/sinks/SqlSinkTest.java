@@ -9,12 +9,13 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The cases that every SQL dialect must handle alike.
-abstract class SqlSinkCases {
+@Tag("servers")
+abstract class SqlSinkTest {
   abstract Writing sink();
 
   /// Connects as the owner of the database.
@@ -25,36 +26,6 @@ abstract class SqlSinkCases {
 
   /// Returns the type of a `time` column that the sink can fill.
   abstract String timeType();
-
-  /// Creates a table that is partitioned by `time`, and has no partition from 2030 on.
-  abstract void createPartitioned(String table, String columns) throws SQLException;
-
-  private String keyColumns() {
-    return "time %s NOT NULL, point_id bigint NOT NULL".formatted(timeType());
-  }
-
-  @Test
-  void a_point_without_a_required_column_blocks_no_other() throws Exception {
-    query(
-        "CREATE TABLE required (%s, t double precision NOT NULL, PRIMARY KEY (time, point_id))"
-            .formatted(keyColumns()));
-
-    sink().write("required", point(0, "a", Field.of("other", 1)), point(0, "b", Field.of("t", 2)));
-
-    assertThat(query("SELECT device FROM required")).containsExactly("b");
-    assertThat(sink().rejected).isOne();
-  }
-
-  @Test
-  void a_time_beyond_the_last_partition_blocks_no_other_point() throws Exception {
-    createPartitioned("parted", keyColumns() + ", PRIMARY KEY (time, point_id)");
-    long tenYears = Duration.ofDays(3_650).toNanos();
-
-    sink().write("parted", point(tenYears, "a", Field.of("t", 1)), point(0, "b", Field.of("t", 2)));
-
-    assertThat(query("SELECT device FROM parted")).containsExactly("b");
-    assertThat(sink().rejected).isOne();
-  }
 
   @Test
   void a_number_leaves_a_text_column_with_its_constraint_and_view_alone() throws Exception {
@@ -92,7 +63,7 @@ abstract class SqlSinkCases {
   @Test
   void a_table_without_a_unique_key_gets_nothing_until_the_suggested_statement_has_run()
       throws Exception {
-    query("CREATE TABLE keyless (%s)".formatted(keyColumns()));
+    query("CREATE TABLE keyless (time %s, point_id bigint)".formatted(timeType()));
 
     assertThatItsAdviceRepairs("keyless", "no unique key");
   }
@@ -102,7 +73,7 @@ abstract class SqlSinkCases {
     assertThatThrownBy(() -> sink().write(table, Writing.numbered("a", 3)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(reason)
-        .satisfies(failure -> query(failure.getMessage().replaceFirst(".*; run: ", "")));
+        .satisfies(failure -> query(failure.toString().replaceFirst(".* run: ", "")));
 
     sink().write(table, Writing.numbered("a", 3));
     sink().write(table, Writing.numbered("a", 4));
