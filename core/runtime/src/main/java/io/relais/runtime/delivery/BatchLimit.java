@@ -1,46 +1,55 @@
 package io.relais.runtime.delivery;
 
-/// The largest number of items per attempt. It shrinks when an attempt gets no response, because
-/// the batch may have needed more than the timeout, and doubles when the server takes a full batch.
+import java.time.Duration;
+
+/// The largest number of items per attempt. It shrinks after a timeout, and then grows until an
+/// attempt takes half as long as that timeout.
 ///
-/// An attempt that is too large costs a whole timeout, and can cause duplicates. So each time that
-/// a larger batch fails again, the limit waits longer before it grows to that size.
+/// Senders do not know every server's timeouts, so any slow failure counts as one. A quick failure
+/// does not, because smaller batches would make a rate limit worse.
 ///
 /// Owner: the owner of the [DeliveryMachine].
 final class BatchLimit {
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
   private static final int SHRINK_FACTOR = 4;
-  private static final int DELAY_FACTOR = 4;
-  private static final int DELAY_MAX = 256;
+  private static final long UNLIMITED = Integer.MAX_VALUE;
 
-  private long items = Integer.MAX_VALUE;
-  private long failedItems = Long.MAX_VALUE; // the size of the last attempt that got no response
-  private int delay = 1; // how many full batches must be taken before `failedItems` is tried again
-  private int fullBatches; // taken since the limit has changed
-  private boolean hasGrown; // since the last failure
+  /// After this many full batches, the limit doubles anyway, because the time of an attempt may not
+  /// depend on its size.
+  private static final int BATCHES_PER_DOUBLING = 64;
+
+  private long items = UNLIMITED;
+  private long timeoutNanos;
+  private long lastAnswered; // the size of the last attempt if it got a response, or else 0
+  private int fullBatches;
 
   long items() {
     return items;
   }
 
-  void onNoAnswer(long sent) {
-    if (hasGrown) {
-      delay = Math.min(DELAY_MAX, DELAY_FACTOR * delay);
+  void onNoAnswer(long sent, Duration took) {
+    if (took.compareTo(TIMEOUT_MIN) < 0) {
+      return;
     }
-    hasGrown = false;
-    fullBatches = 0;
-    failedItems = sent;
-    items = Math.clamp(sent / SHRINK_FACTOR, 1, items);
+    // One failure does not count against a size that has just worked.
+    if (sent > lastAnswered) {
+      timeoutNanos = took.toNanos();
+      items = Math.clamp(sent / SHRINK_FACTOR, 1, items);
+      fullBatches = 0;
+    }
+    lastAnswered = 0;
   }
 
-  void onAnswer(long sent) {
-    if (sent >= failedItems) {
-      failedItems = Long.MAX_VALUE;
-      delay = 1;
+  void onAnswer(long sent, Duration took) {
+    lastAnswered = sent;
+    if (took.toNanos() > timeoutNanos) {
+      items = UNLIMITED; // the failure was not a timeout
+      return;
     }
-    if (sent >= items && (++fullBatches >= delay || 2 * items < failedItems)) {
-      items = Math.min(Integer.MAX_VALUE, 2 * items);
-      fullBatches = 0;
-      hasGrown = true;
+    double fitting = sent * (timeoutNanos / 2.0) / Math.max(1, took.toNanos());
+    if (sent >= items && ++fullBatches % BATCHES_PER_DOUBLING == 0) {
+      fitting = Math.max(fitting, 2.0 * items);
     }
+    items = Math.clamp((long) fitting, items, UNLIMITED);
   }
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// A refusal can mean a bad item or a misconfigured server. So a refused item is given up only if
 /// the server accepts another item of the same attempt, or a later item. While the server refuses
 /// everything, the first few items are retried, and each later item is tried once. After a failure
-/// that is not a refusal, such as a timeout, all items wait.
+/// that is not a refusal, such as a timeout, all items wait. After a timeout, the next attempts are
+/// smaller; see [#onTimed].
 ///
 /// Owner: one thread, or callers that hold the same lock. Any thread may call [#outage].
 public final class DeliveryMachine {
@@ -48,6 +49,7 @@ public final class DeliveryMachine {
   private final RandomGenerator random;
   private final Ranges unsent = new Ranges();
   private final TreeSet<Long> inFlight = new TreeSet<>(); // the first item of each attempt
+  private final BatchLimit batchLimit = new BatchLimit();
   private State state = State.FLOWING;
   private long end;
   // the sequence number after the last refused item; reset when delivery resumes
@@ -123,7 +125,7 @@ public final class DeliveryMachine {
   }
 
   private Send send(long from, long items, Purpose purpose) {
-    return new Send(from, unsent.endOf(from), purpose).limit(items);
+    return new Send(from, unsent.endOf(from), purpose).limit(Math.min(items, batchLimit.items()));
   }
 
   /// Holds back later items while an item is being retried after a temporary failure. Otherwise,
@@ -212,6 +214,17 @@ public final class DeliveryMachine {
       case Answer.Unauthorized failure -> postpone(send, failure, Duration.ZERO);
       case Answer.NoAnswer failure -> postpone(send, failure, Duration.ZERO);
     };
+  }
+
+  /// Reports how long an attempt took, so that the next ones fit into the server's timeout. A
+  /// sender whose attempts are always small need not call this.
+  public void onTimed(Send send, Answer answer, Duration took) {
+    long items = send.below() - send.from();
+    if (answer instanceof Answer.NoAnswer) {
+      batchLimit.onNoAnswer(items, took);
+    } else if (!(answer instanceof Answer.Failure)) {
+      batchLimit.onAnswer(items, took);
+    }
   }
 
   /// Forgets the failures, and ends the pause.

@@ -137,6 +137,7 @@ final class WebhookSender {
     }
     Map<Occurrence, String> refusals = new LinkedHashMap<>();
     Answer answer;
+    long startNanos = clock.nanos();
     try {
       batches.write(0, send.below(), events, service, refusals::put);
       answer = answer(events, refusals);
@@ -154,6 +155,7 @@ final class WebhookSender {
       answer = new Answer.NoAnswer(reason);
     }
     delivery.onSent(send);
+    delivery.onTimed(send, answer, Duration.ofNanos(clock.nanos() - startNanos));
     Verdict verdict = delivery.onAnswer(send, answer);
     switch (verdict) {
       case KEEP -> onFailure(send.purpose());

@@ -414,4 +414,29 @@ class WebhookSenderTest {
 
     assertThat(accepted).isEqualTo(numbers(3));
   }
+
+  @Test
+  void a_slow_service_gets_batches_that_fit_into_the_timeout() throws Exception {
+    status =
+        events -> {
+          clock.advance(Duration.ofMillis(Math.min(5_000, 60L * events.size())));
+          return 60 * events.size() > 5_000 ? 504 : 204;
+        };
+    offer(0, 400);
+
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(400));
+    assertThat(tally.retries).hasValue(1);
+  }
+
+  @Test
+  void a_service_that_often_fails_at_once_keeps_getting_full_batches() throws Exception {
+    status = _ -> requests.size() % 2 == 0 ? 204 : 503;
+    offer(0, 900);
+
+    runTwoMinutes();
+
+    assertThat(requests).hasSize(18).allSatisfy(events -> assertThat(events).hasSize(100));
+  }
 }

@@ -13,6 +13,7 @@ import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
@@ -27,15 +28,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests the HTTP sink and webhooks against a service that rejects requests.
 class RefusalsTest {
   private static final Pattern NUMBER = Pattern.compile("\"(?:value|payload)\":\"?(-?\\d+)");
+  private static final int NO_RESPONSE = 504;
 
   @AutoClose private final FakeHttpServer service = new FakeHttpServer().on("/", this::respond);
   private final String url = service.url();
   private final List<Integer> accepted = new CopyOnWriteArrayList<>();
   private volatile ToIntFunction<List<Integer>> status = _ -> 204;
+  private final CountDownLatch hasEnded = new CountDownLatch(1);
+  private String timeout = "30s";
   private EmbeddedRelais relais;
   private Api api;
 
-  private Response respond(Request request) {
+  private Response respond(Request request) throws InterruptedException {
     List<Integer> numbers =
         NUMBER
             .matcher(request.body())
@@ -45,12 +49,15 @@ class RefusalsTest {
     int statusCode = numbers.isEmpty() ? 204 : status.applyAsInt(numbers);
     if (statusCode == 204) {
       accepted.addAll(numbers);
+    } else if (statusCode == NO_RESPONSE) {
+      hasEnded.await();
     }
     return new Response(statusCode);
   }
 
   @AfterEach
   void stop() {
+    hasEnded.countDown();
     relais.close();
   }
 
@@ -61,8 +68,8 @@ class RefusalsTest {
       Flows.change(
           api,
           "telemetry.sinks.s",
-          "{'type': 'http', 'url': '%s', 'batch-points': 100, 'batch-time': '100ms'}"
-              .formatted(url));
+          "{'type': 'http', 'url': '%s', 'batch-points': 100, 'batch-time': '100ms', 'timeout': '%s'}"
+              .formatted(url, timeout));
       Flows.change(api, "telemetry.rules.r", "{'filter': 'p/{device}', 'to': ['s']}");
     } else {
       configureWebhook(url);
@@ -74,8 +81,8 @@ class RefusalsTest {
     Flows.change(
         api,
         "webhooks",
-        "[{'name': 's', 'url': '%s', 'events': ['message.published'], 'topics': ['p/#'], 'retry-wait': '50ms'}]"
-            .formatted(to));
+        "[{'name': 's', 'url': '%s', 'events': ['message.published'], 'topics': ['p/#'], 'retry-wait': '50ms', 'timeout': '%s'}]"
+            .formatted(to, timeout));
   }
 
   private void awaitDelivery(String list, int numbers, int dropped) {
@@ -155,13 +162,14 @@ class RefusalsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"sinks", "webhooks"})
-  void a_backlog_drains_although_a_full_batch_never_gets_through(String list) {
+  void a_backlog_drains_although_a_full_batch_exceeds_the_timeout(String list) {
     status = _ -> 503;
-    Flows.publish(start(list), "p/good", 1, 0, 400);
+    timeout = "1s";
+    Flows.publish(start(list), "p/good", 1, 0, 40);
 
-    status = numbers -> numbers.size() > 30 ? 504 : 204;
+    status = numbers -> numbers.size() > 30 ? NO_RESPONSE : 204;
 
-    awaitDelivery(list, 400, 0);
+    awaitDelivery(list, 40, 0);
   }
 
   @ParameterizedTest

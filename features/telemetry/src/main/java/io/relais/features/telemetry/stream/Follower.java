@@ -365,12 +365,13 @@ public final class Follower implements Worker.Task {
     boolean hasTried = false;
     place.triesAlone = false;
     while (place.next() instanceof Action.Send send) {
+      long attemptNanos = clock.nanos();
       Attempt attempt = attempt(place, send);
       if (attempt == null) {
         break;
       }
       hasTried = true;
-      onAnswer(place, attempt);
+      onAnswer(place, attempt, attemptNanos);
       boolean pageContinues =
           !place.page.isEmpty() && place.page.getFirst().offset() == place.offset;
       if (!pageContinues || worker.isStopped() || !task.isOnDuty.getAsBoolean()) {
@@ -417,8 +418,10 @@ public final class Follower implements Worker.Task {
     return true;
   }
 
-  private void onAnswer(Place place, Attempt attempt) throws InterruptedException {
+  private void onAnswer(Place place, Attempt attempt, long startNanos) throws InterruptedException {
     place.delivery.onSent(attempt.send);
+    place.delivery.onTimed(
+        attempt.send, attempt.answer, Duration.ofNanos(clock.nanos() - startNanos));
     switch (place.delivery.onAnswer(attempt.send, attempt.answer)) {
       case SETTLE -> place.commits.put(attempt.send.below(), attempt.commit);
       case SKIP -> skipFirst(place, ((Answer.Failure) attempt.answer).reason());
@@ -549,6 +552,7 @@ public final class Follower implements Worker.Task {
     long due = clock.nanos() + task.batchTime.toNanos();
     for (Iterator<Place> left = all.iterator(); left.hasNext() && !worker.isStopped(); ) {
       List<Prepared> group = new ArrayList<>();
+      long startNanos = clock.nanos();
       try {
         for (long bytes = 0; left.hasNext() && bytes < BATCH_BYTES; ) {
           Place place = left.next();
@@ -578,7 +582,7 @@ public final class Follower implements Worker.Task {
         return;
       }
       for (Prepared prepared : group) {
-        onAnswer(prepared.place, written(prepared));
+        onAnswer(prepared.place, written(prepared), startNanos);
       }
     }
   }

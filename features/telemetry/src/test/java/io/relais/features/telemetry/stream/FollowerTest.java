@@ -56,12 +56,18 @@ class FollowerTest {
   private IOException failure = new IOException("down");
   private long offsetOfSink;
   private int writes;
+  private int itemsInTime = Integer.MAX_VALUE; // how many a slow line takes in four seconds
   private boolean failsMaintenance;
 
   private final class Destination implements Sink {
     @Override
     public void write(Batch batch, Rejections rejections) throws IOException {
       writes++;
+      int items = batch.entries().size();
+      clock.advance(Duration.ofMillis(4_000L * Math.min(items, itemsInTime) / itemsInTime));
+      if (items > itemsInTime) {
+        throw failure;
+      }
       if (batch.entries().stream().mapToInt(Destination::number).anyMatch(failsAt)) {
         throw failure;
       }
@@ -436,5 +442,15 @@ class FollowerTest {
     follower.setRules(List.of());
 
     assertThat(follower.step()).isGreaterThan(withRules).isLessThan(Duration.ofMillis(500));
+  }
+
+  @Test
+  void a_backlog_drains_although_a_full_batch_exceeds_the_timeout() throws Exception {
+    itemsInTime = 40;
+    publish(0, 300);
+
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(300));
   }
 }
