@@ -437,8 +437,13 @@ public sealed interface Command {
   /// A node's request for a stream, a stored log of the messages that match `filter`.
   ///
   /// @param id the ID that the stream gets if it is new, a positive random number
+  /// @param filter replaces the stream's filter, unless it is [#SAME_FILTER]
   /// @param followers the names of the stream's readers, such as sinks
-  record WantedStream(String name, long id, String filter, List<String> followers) {}
+  record WantedStream(String name, long id, String filter, List<String> followers) {
+    /// Keeps the filter of an existing stream, and creates none. Needs [ClusterFormats#NINTH]. No
+    /// topic filter contains this character. The empty filter is that of a database.
+    public static final String SAME_FILTER = "\0";
+  }
 
   /// Records a message in the matching streams (the message logs for data rules and `$replay`
   /// subscriptions), without queueing or retaining it. [Append] records its message in the same

@@ -243,21 +243,25 @@ public final class Streams {
       }
       Command.WantedStream request = left.remove(stream.name);
       List<String> followers = request == null ? List.of() : request.followers();
-      if (stream.hasFollowers(node, followers)
-          && (request == null || request.filter().equals(stream.filter))) {
+      String filter = request == null || keepsFilter(request) ? stream.filter : request.filter();
+      if (stream.hasFollowers(node, followers) && filter.equals(stream.filter)) {
         continue;
       }
       List<String> before = stream.filters();
       stream.setFollowers(node, followers, progress.format() >= ClusterFormats.NINTH);
       onChanged(stream);
       if (request != null && stream.isRecording()) {
-        stream.filter = request.filter();
+        stream.filter = filter;
         assignTenant(stream);
       }
       resubscribe(stream, before);
     }
     left.values().forEach(request -> create(node, request));
     return Outcome.DONE;
+  }
+
+  private static boolean keepsFilter(Command.WantedStream request) {
+    return request.filter().equals(Command.WantedStream.SAME_FILTER);
   }
 
   private void resubscribe(StoredStream stream, List<String> before) {
@@ -275,6 +279,7 @@ public final class Streams {
   private void create(String node, Command.WantedStream request) {
     if (request.id() <= LIMIT_ID
         || byId.containsKey(request.id())
+        || keepsFilter(request)
         || request.followers().isEmpty()) {
       return;
     }

@@ -77,6 +77,22 @@ class StreamsTest {
   }
 
   @Test
+  void a_request_for_the_same_filter_adds_followers_but_creates_no_stream() {
+    String same = Command.WantedStream.SAME_FILTER;
+
+    batch(
+        want("n1", wanted("a", "db")),
+        want(
+            "n2",
+            new Command.WantedStream("a", 1, same, List.of("web")),
+            new Command.WantedStream("b", 2, same, List.of("web"))),
+        message("a/0", 1));
+
+    assertThat(stream("a").waiting("web")).isOne();
+    assertThat(state.streams().get("b")).isNull();
+  }
+
+  @Test
   void a_message_stays_until_all_followers_have_passed_it() {
     batch(want("n1", wanted("a", "fast", "slow")), message("a/0", 1));
     batch(message("a/1", 1));

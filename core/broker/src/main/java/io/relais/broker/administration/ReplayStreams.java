@@ -116,7 +116,8 @@ public final class ReplayStreams {
                       new Command.WantedStream(
                           stream.name(), stream.id(), stream.filter(), List.of(Streams.REPLAY))));
     }
-    return new Command.WantReplayStreams(store.requester(), streams);
+    return new Command.WantReplayStreams(
+        store.requester(), storedFilters.deferToLeader(store.replayStreams(), streams));
   }
 
   /// The streams that this node still requests, although they are no longer configured.

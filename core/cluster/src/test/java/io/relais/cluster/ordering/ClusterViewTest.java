@@ -6,12 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
   private static final Set<String> CONFIGURING = Set.of("n2", "n3");
 
-  private static List<String> inCharge(String leader, String... up) {
+  private static List<String> inCharge(@Nullable String leader, String... up) {
     var view =
         new ClusterView(
             leader,

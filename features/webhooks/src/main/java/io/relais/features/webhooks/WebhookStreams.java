@@ -189,7 +189,8 @@ final class WebhookStreams implements AutoCloseable {
     var response = new CountDownLatch(1);
     lastResponse = response;
     lane.submit(
-        new Command.WantFeatureStreams(PREFIX, store.requester(), streams),
+        new Command.WantFeatureStreams(
+            PREFIX, store.requester(), storedFilters.deferToLeader(store.streams(), streams)),
         outcome -> {
           isLastRequestApplied = !(outcome instanceof Outcome.Refused);
           response.countDown();

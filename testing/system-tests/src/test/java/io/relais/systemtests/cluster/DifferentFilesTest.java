@@ -20,8 +20,8 @@ class DifferentFilesTest {
   private static final String[] ALL = {"n1", "n2", "n3"};
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
-  private String leader;
-  private String follower;
+  private String leader = "";
+  private String follower = "";
 
   @BeforeEach
   void start() {
@@ -59,21 +59,34 @@ class DifferentFilesTest {
   }
 
   @Test
-  void the_filters_of_the_leader_apply() {
+  void a_follower_does_not_replace_the_filters_of_the_leader() {
+    cluster.connect(follower, "device", options -> options).publish("mill/t", "1", 1);
+
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(recorded()).containsOnly(1L));
+  }
+
+  @Test
+  void a_new_leader_applies_its_filters() {
+    for (String node : ALL) {
+      if (!node.equals(follower)) {
+        cluster.stop(node);
+        cluster.start(settings("other/#"), node);
+      }
+    }
     MqttSocket device = cluster.connect(follower, "device", options -> options);
 
     await()
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
-              device.publish("mill/t", "1", 1);
-              assertThat(
-                      List.of(
-                          sum("streams", "messages"),
-                          sum("rules", "received"),
-                          sum("webhooks", "queuedEvents")))
-                  .doesNotContain(0L);
+              device.publish("other/t", "1", 1);
+              assertThat(recorded()).doesNotContain(0L);
             });
+  }
+
+  private List<Long> recorded() {
+    return List.of(
+        sum("streams", "messages"), sum("rules", "received"), sum("webhooks", "queuedEvents"));
   }
 
   @Test

@@ -118,12 +118,16 @@ public final class StreamKeeper {
     if (store.leads()) {
       submit(new Command.TrimStreams(settings.backlogBytes(), 0));
     }
-    submit(new Command.WantStreams(self, desired(settings.rules())));
+    request(desired(settings.rules()));
     if (!lastResponse.await(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       LOG.warn("The data rules will take effect when the store responds again");
     } else if (store.leads()) {
       releasePaused(store.streams().all(), members());
     }
+  }
+
+  private void request(List<Command.WantedStream> desired) {
+    submit(new Command.WantStreams(self, storedFilters.deferToLeader(store.streams(), desired)));
   }
 
   private String filterOf(Rule rule) {
@@ -188,9 +192,9 @@ public final class StreamKeeper {
     }
     List<Command.WantedStream> desired = desired(settings.rules());
     if (!isRequested(desired, streams)) {
-      submit(new Command.WantStreams(self, desired)); // the cluster's members or format changed
+      request(desired); // the cluster's members or format changed
     } else if (store.isShared() && storedFilters.areReplaced(streams, filtersOf(desired)::get)) {
-      submit(new Command.WantStreams(self, desired));
+      request(desired);
     }
     if (store.leads()) {
       Set<String> members = members();
