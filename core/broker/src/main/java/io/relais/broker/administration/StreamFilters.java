@@ -1,18 +1,23 @@
 package io.relais.broker.administration;
 
 import io.relais.cluster.Store;
-import io.relais.cluster.ordering.ClusterView;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.StreamState;
 import io.relais.storage.Streams;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whose filter a stream has if the nodes' configurations differ: that of the
-/// [Store#isInCharge] node. The store keeps the filter of the last request, so the other nodes
-/// leave the leader's filter alone, and the node in charge restores its filter if necessary.
+/// [Store#isInCharge] node. The store keeps the filter of the last request, so the other nodes set
+/// it only when it is edited, and the node in charge restores its filter if it does not get the
+/// same edit.
 ///
 /// Owner: one thread, or callers that hold the same lock.
 public final class StreamFilters {
@@ -20,6 +25,7 @@ public final class StreamFilters {
   private static final long DELAY_MILLIS = 2_000;
 
   private final Store store;
+  private Map<String, String> lastFilters = Map.of(); // of this node, by the name of the stream
   private long agreedMillis;
 
   public StreamFilters(Store store) {
@@ -27,27 +33,35 @@ public final class StreamFilters {
     agreedMillis = store.logTimeMillis();
   }
 
-  /// Returns this node's requests, without the filters of the streams that the leader requests.
-  public List<Command.WantedStream> deferToLeader(
-      Streams streams, List<Command.WantedStream> requests) {
-    ClusterView cluster = store.cluster();
-    String leader = cluster == null ? null : cluster.leader();
-    if (leader == null || leader.equals(store.node()) || store.format() < ClusterFormats.NINTH) {
-      return requests;
+  /// Returns the requests to submit, without the filters that this node must leave alone.
+  public List<Command.WantedStream> defer(Streams streams, List<Command.WantedStream> requests) {
+    List<Command.WantedStream> result = new ArrayList<>();
+    Map<String, String> filters = new HashMap<>();
+    for (Command.WantedStream request : requests) {
+      filters.put(request.name(), request.filter());
+      result.add(
+          maySetFilter(streams.get(request.name()), request.filter())
+              ? request
+              : new Command.WantedStream(
+                  request.name(),
+                  request.id(),
+                  Command.WantedStream.SAME_FILTER,
+                  request.followers()));
     }
-    return requests.stream()
-        .map(
-            request -> {
-              StreamState stream = streams.get(request.name());
-              return stream == null || !stream.wanted().containsKey(leader)
-                  ? request
-                  : new Command.WantedStream(
-                      request.name(),
-                      request.id(),
-                      Command.WantedStream.SAME_FILTER,
-                      request.followers());
-            })
-        .toList();
+    lastFilters = filters;
+    return result;
+  }
+
+  private boolean maySetFilter(@Nullable StreamState stream, String filter) {
+    if (stream == null || store.format() < ClusterFormats.NINTH || !store.hasQuorum()) {
+      return true;
+    }
+    Set<String> configuring = new HashSet<>(stream.wanted().keySet());
+    configuring.add(store.requester());
+    // The node that gets an API request applies the change before the other nodes learn of it.
+    boolean isEdit =
+        stream.filter().equals(lastFilters.get(stream.name())) && !stream.filter().equals(filter);
+    return isEdit || store.isInCharge(configuring);
   }
 
   /// Whether this node must request its streams again. Call this at least once per second.

@@ -190,7 +190,7 @@ final class WebhookStreams implements AutoCloseable {
     lastResponse = response;
     lane.submit(
         new Command.WantFeatureStreams(
-            PREFIX, store.requester(), storedFilters.deferToLeader(store.streams(), streams)),
+            PREFIX, store.requester(), storedFilters.defer(store.streams(), streams)),
         outcome -> {
           isLastRequestApplied = !(outcome instanceof Outcome.Refused);
           response.countDown();

@@ -84,6 +84,28 @@ class DifferentFilesTest {
             });
   }
 
+  @Test
+  void a_filter_that_is_changed_through_a_follower_applies_at_once() {
+    Api api = cluster.api(follower);
+    MqttSocket device = cluster.connect(follower, "device", options -> options);
+
+    for (int round = 0; round < 10; round++) {
+      String change =
+          "{'changes': {'streams.moving': {'filter': 't%1$d'}, 'telemetry.rules.moving': {'filter': 't%1$d'}}}"
+              .formatted(round);
+      api.send("PATCH", "/api/v1/configuration", Api.json(change)).is(200);
+      String topic = "t" + round;
+      device.publish(topic, "1", 1);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> cluster.api(leader).get("/api/v1/rules").body().contains('"' + topic + '"'));
+    }
+
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(recorded()).containsExactly(10L, 10L, 0L));
+  }
+
   private List<Long> recorded() {
     return List.of(
         sum("streams", "messages"), sum("rules", "received"), sum("webhooks", "queuedEvents"));
