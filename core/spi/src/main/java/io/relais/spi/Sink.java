@@ -134,9 +134,9 @@ public interface Sink extends AutoCloseable {
   }
 
   /// Signals that the destination has asked for a delay before the next attempt, for example with
-  /// the HTTP header `Retry-After`. Apart from the delay, Relais handles it like any other
-  /// [IOException]. The delay applies to [Sink#write] and [Sink#offset], but not to
-  /// [Sink#maintain].
+  /// the HTTP header `Retry-After`. Relais handles it like any other [IOException], except that it
+  /// waits, and does not make the next batch smaller. The delay applies to [Sink#write] and
+  /// [Sink#offset], but not to [Sink#maintain].
   final class TryLater extends IOException {
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 

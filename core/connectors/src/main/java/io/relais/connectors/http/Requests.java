@@ -58,7 +58,9 @@ public final class Requests implements HttpSender {
 
     @Override
     public IOException failure(String message) {
-      return pause.isPositive() ? new Sink.TryLater(message, pause) : new IOException(message);
+      // Other failures may be timeouts, after which the batches get smaller.
+      boolean isBusy = pause.isPositive() || status == 429 || status == 503;
+      return isBusy ? new Sink.TryLater(message, pause) : new IOException(message);
     }
 
     @Override

@@ -45,7 +45,11 @@ class RequestsTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "0", "-5", "soon", "NaN", "Sun, 01 Mar 2020 09:00:00 GMT"})
   void an_unusable_retry_after_header_keeps_the_default_backoff(String retryAfter) {
-    assertThatThrownBy(() -> outcome(429, retryAfter)).isExactlyInstanceOf(IOException.class);
+    assertThatThrownBy(() -> outcome(504, retryAfter)).isExactlyInstanceOf(IOException.class);
+    assertThatThrownBy(() -> outcome(429, retryAfter))
+        .isInstanceOfSatisfying(
+            Sink.TryLater.class,
+            later -> assertThat(later.pause()).isLessThanOrEqualTo(Duration.ZERO));
   }
 
   @ParameterizedTest

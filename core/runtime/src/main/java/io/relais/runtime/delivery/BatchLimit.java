@@ -14,9 +14,9 @@ final class BatchLimit {
   private static final int SHRINK_FACTOR = 4;
   private static final long UNLIMITED = Integer.MAX_VALUE;
 
-  /// After this many full batches, the limit doubles anyway, because the time of an attempt may not
-  /// depend on its size.
-  private static final int BATCHES_PER_DOUBLING = 64;
+  /// After this many full batches, the limit doubles with each one, because the time of an attempt
+  /// may not depend on its size.
+  private static final int BATCHES_UNTIL_DOUBLING = 64;
 
   private long items = UNLIMITED;
   private long timeoutNanos;
@@ -47,7 +47,7 @@ final class BatchLimit {
       return;
     }
     double fitting = sent * (timeoutNanos / 2.0) / Math.max(1, took.toNanos());
-    if (sent >= items && ++fullBatches % BATCHES_PER_DOUBLING == 0) {
+    if (sent >= items && ++fullBatches >= BATCHES_UNTIL_DOUBLING) {
       fitting = Math.max(fitting, 2.0 * items);
     }
     items = Math.clamp((long) fitting, items, UNLIMITED);

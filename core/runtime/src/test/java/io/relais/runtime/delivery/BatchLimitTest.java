@@ -65,7 +65,7 @@ class BatchLimitTest {
   void batches_grow_although_every_response_is_slow() {
     attempt(50, _ -> Long.MAX_VALUE);
 
-    attempt(1_000, _ -> 20_000);
+    attempt(80, _ -> 20_000);
 
     assertThat(attempt(1, _ -> 20_000)).isEqualTo(BATCH);
   }

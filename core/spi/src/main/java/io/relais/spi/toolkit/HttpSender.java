@@ -54,8 +54,8 @@ public interface HttpSender extends AutoCloseable {
     /// Creates the exception that a sink should throw for an unsuccessful response.
     ///
     /// @param message The message for operators, usually from [HttpSender#describe].
-    /// @return A [io.relais.spi.Sink.TryLater] if the `Retry-After` header requests a delay,
-    ///   otherwise a plain `IOException`.
+    /// @return A [io.relais.spi.Sink.TryLater] for 429, 503 or a `Retry-After` delay, otherwise a
+    ///   plain `IOException`.
     IOException failure(String message);
 
     /// Converts this response to the result of a [Bisector.Attempt].

@@ -72,7 +72,7 @@ interface SqlTable {
 
   static SQLException lacksKey(String table) {
     return new SQLException(
-        "the table %1$s has no unique key on time and point_id; delete any rows that repeat both, and run: ALTER TABLE %1$s ADD UNIQUE (time, point_id)"
+        "the table %1$s has no unique key on time and point_id; delete any rows that repeat both, drop any unique key that different points can violate, and run: ALTER TABLE %1$s ADD UNIQUE (time, point_id)"
             .formatted(table));
   }
 }
