@@ -87,27 +87,27 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.22.Final</netty.version>
-    <jackson.version>3.2.4</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <ratis.version>3.3.0</ratis.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <ratis.version>3.3.1</ratis.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
     <jsonata.version>0.9.10</jsonata.version>
     <json-schema.version>3.0.9</json-schema.version>
-    <msgpack.version>0.9.12</msgpack.version>
+    <msgpack.version>0.9.15</msgpack.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <wire.version>7.2.2</wire.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <mariadb.version>3.5.11</mariadb.version>
+    <mariadb.version>4.0.0</mariadb.version>
     <unboundid.version>7.0.7</unboundid.version>
     <kafka.version>4.4.0</kafka.version>
-    <amqp-client.version>5.37.1</amqp-client.version>
-    <jedis.version>7.5.3</jedis.version>
+    <amqp-client.version>5.39.0</amqp-client.version>
+    <jedis.version>8.0.2</jedis.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <password4j.version>1.8.4</password4j.version>
-    <re2j.version>1.8</re2j.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <re2j.version>1.9</re2j.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <acme4j.version>4.0.0</acme4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hivemq-client.version>1.4.2</hivemq-client.version>
@@ -118,18 +118,18 @@
     <!-- The oldest one that the starter supports. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <japicmp.version>0.27.0</japicmp.version>
-    <micrometer.version>1.17.4</micrometer.version>
-    <playwright.version>1.62.0</playwright.version>
+    <japicmp.version>1.1.0</japicmp.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <playwright.version>1.66.1</playwright.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <fabric8.version>7.8.0</fabric8.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <fabric8.version>8.0.0</fabric8.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <jmh.version>1.37</jmh.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>1.36.1</google-java-format.version>
   </properties>
@@ -609,12 +609,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <!-- Adds the descriptor to the finished jar, because that of relais-embedded is made of many modules. -->
@@ -656,7 +656,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -673,7 +673,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -683,16 +683,37 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Relais needs Maven 3.10 or newer. ./mvnw downloads it.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -1035,7 +1056,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <includes>

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>com.hivemq</groupId>
       <artifactId>hivemq-mqtt-client</artifactId>
-      <version>1.3.17</version>
+      <version>1.4.2</version>
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>

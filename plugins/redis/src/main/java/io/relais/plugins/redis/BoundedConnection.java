@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.PushConsumerChain;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.util.RedisInputStream;
 
@@ -30,22 +31,24 @@ final class BoundedConnection extends Connection {
   }
 
   @Override
-  protected @Nullable Object protocolRead(RedisInputStream in) {
+  protected @Nullable Object protocolRead(RedisInputStream in, PushConsumerChain pushes) {
     try {
       // `listBytesMax` is still 0 during the login, which runs in the superclass constructor.
-      return listBytesMax > 0 && in.peek((byte) '*') ? list(in) : super.protocolRead(in);
+      return listBytesMax > 0 && in.peek((byte) '*')
+          ? list(in, pushes)
+          : super.protocolRead(in, pushes);
     } catch (IOException e) {
       throw new JedisConnectionException(e);
     }
   }
 
-  private @Nullable Object list(RedisInputStream in) throws IOException {
+  private @Nullable Object list(RedisInputStream in, PushConsumerChain pushes) throws IOException {
     int count = length(in);
     List<@Nullable Object> all = new ArrayList<>();
     long bytes = 0;
     for (int i = 0; i < count; i++) {
       if (!in.peek((byte) '$')) {
-        all.add(protocolRead(in));
+        all.add(protocolRead(in, pushes));
         continue;
       }
       int length = length(in);

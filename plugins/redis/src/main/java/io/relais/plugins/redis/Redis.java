@@ -155,6 +155,7 @@ public final class Redis {
     String database = remote.url().path();
     var config =
         DefaultJedisClientConfig.builder()
+            .serverDefaultProtocol() // RESP2, in which the responses to raw commands are read
             .timeoutMillis(remote.timeoutMillis())
             .blockingSocketTimeoutMillis(remote.timeoutMillis())
             .database(database.isEmpty() ? 0 : Integer.parseInt(database))
