@@ -16,6 +16,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
+      - uses: actions/setup-node@v5
+        with: { node-version: "26" }
       - run: ./relais package --small=amd64 --fast
       # The scanner recognizes the format by the file's name.
       - run: tar -xzOf target/packages/relais-*-small-linux-amd64.tar.gz relais/sbom.json >relais.cdx.json

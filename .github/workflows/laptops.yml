@@ -18,6 +18,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
+      - uses: actions/setup-node@v5
+        with: { node-version: "26" }
       - run: ./relais package --windows --maven --fast --output handover
       - name: Make data and a backup for the other systems
         run: |
@@ -45,6 +47,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
+      - uses: actions/setup-node@v5
+        with: { node-version: "26" }
       - uses: actions/download-artifact@v4
         with: { name: handover, path: Mes données }
       - if: matrix.from == 'zip'
@@ -71,6 +75,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
+      - uses: actions/setup-node@v5
+        with: { node-version: "26" }
       - uses: actions/download-artifact@v4
         with: { name: handover, path: Mes données }
       - run: java "$FIRST_DAY" sh relais 'Mes données/day'

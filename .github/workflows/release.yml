@@ -31,6 +31,8 @@ jobs:
             { echo "The tag $GITHUB_REF_NAME is not v and the version in pom.xml"; exit 1; }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
+      - uses: actions/setup-node@v5
+        with: { node-version: "26" }
       - run: ./relais package --all
       - uses: actions/upload-artifact@v4
         with: { name: packages, path: target/packages, compression-level: 0, if-no-files-found: error }

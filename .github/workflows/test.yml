@@ -19,6 +19,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
+      - uses: actions/setup-node@v5
+        with: { node-version: "26" }
       - run: ./relais test
       - if: failure()
         uses: actions/upload-artifact@v4
@@ -49,6 +51,8 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
+      - uses: actions/setup-node@v5
+        with: { node-version: "26" }
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
       - run: ./relais test --suite ${{ matrix.suite }}

@@ -1,5 +1,5 @@
 # Builds the image on a machine that has only Docker. The compose files use it.
-FROM debian:13-slim AS build
+FROM node:26-trixie-slim AS build
 RUN apt-get update && apt-get install -y --no-install-recommends \
   binutils ca-certificates curl git libatomic1 openjdk-25-jdk-headless unzip
 COPY . /source

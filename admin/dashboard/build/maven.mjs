@@ -1,16 +1,16 @@
 // What Maven runs: fetches the libraries and builds, but only if something changed since the last time. Says one line when
 // it builds and nothing when it does not; what npm has to say is in target/build.log, and is shown where it fails.
 //
-// node build/maven.mjs TOOLS OUT     TOOLS: the folder that Maven unpacked npm into; OUT: the folder to build into
+// node build/maven.mjs OUT     OUT: the folder to build into
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { manualSources, REPOSITORY } from "./manual-sources.mjs";
+import manifest from "../package.json" with { type: "json" };
 
-const [tools, out] = process.argv.slice(2);
-const npm = join(tools, "npm/package/bin/npm-cli.js");
+const [out] = process.argv.slice(2);
 const root = fileURLToPath(new URL("..", import.meta.url));
 const stamp = join(root, "target/web.stamp");
 const log = join(root, "target/build.log");
@@ -70,7 +70,7 @@ function run(...words) {
   };
   delete env["NODE_OPTIONS"];
   delete env["NODE_ENV"]; // "production" would leave out what builds
-  const ran = spawnSync(process.execPath, [npm, ...words], { cwd: root, env, stdio: ["ignore", to, to] });
+  const ran = spawnSync(`npm ${words.join(" ")}`, { shell: true, cwd: root, env, stdio: ["ignore", to, to] });
   closeSync(to);
   if (ran.error || ran.status !== 0) {
     const said = readFileSync(log, "utf8").trimEnd().split("\n").slice(-60).join("\n");
@@ -80,6 +80,11 @@ function run(...words) {
   }
 }
 
+const nodeMin = Number(manifest.engines.node.replace(">=", ""));
+if (Number.parseInt(process.versions.node) < nodeMin) {
+  console.error(`The dashboard needs Node.js ${nodeMin} or newer, but ${process.execPath} is ${process.versions.node}.`);
+  process.exit(1);
+}
 const built = hash();
 if (existsSync(stamp) && readFileSync(stamp, "utf8") === built && existsSync(join(out, "files.txt"))) {
   process.exit(0);

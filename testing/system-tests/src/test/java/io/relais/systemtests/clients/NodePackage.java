@@ -3,11 +3,9 @@ package io.relais.systemtests.clients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,43 +15,22 @@ import java.util.stream.Stream;
 /// @param interpreter the `node` executable that runs the package
 /// @param home the directory of the installed copy
 public record NodePackage(Path interpreter, Path home) {
-  private static final String NPM = "npm/package/bin/npm-cli.js";
   private static final String LOCK = "package-lock.json";
 
   public static NodePackage install(String name) {
-    Path tools = toolsOfTheDashboard();
-    Path fetched = tools.resolve("node/package/bin/node");
     var installed =
         new NodePackage(
-            Files.exists(fetched) ? fetched : Tool.require("node", "nodejs"),
+            Tool.require("node", "nodejs"),
             Path.of("target", name + System.getProperty("relais.test.fork", "")).toAbsolutePath());
     try {
-      installed.fill(Path.of("src", "test", name), tools.resolve(NPM));
+      installed.fill(Path.of("src", "test", name));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return installed;
   }
 
-  /// Returns the directory into which the dashboard build downloaded npm and, on supported
-  /// platforms, Node.js, so that neither has to be installed. If there are several versions,
-  /// returns the most recently modified.
-  private static Path toolsOfTheDashboard() {
-    Path target = Path.of("../../admin/dashboard", "target").toAbsolutePath();
-    try (Stream<Path> folders = Files.list(target)) {
-      return folders
-          .filter(folder -> Files.exists(folder.resolve(NPM)))
-          .max(Comparator.comparingLong(folder -> folder.toFile().lastModified()))
-          .orElseThrow(() -> new NoSuchFileException(target + "/*/" + NPM));
-    } catch (IOException e) {
-      throw new AssertionError(
-          "This test needs the npm that the dashboard is built with; build that first:"
-              + " ./mvnw -pl admin/dashboard process-classes",
-          e);
-    }
-  }
-
-  private void fill(Path sources, Path npm) throws IOException {
+  private void fill(Path sources) throws IOException {
     // npm writes this file last. If the file is missing, the installation never ran or was
     // interrupted, so it runs now.
     Path done = home.resolve("node_modules/.package-lock.json");
@@ -72,8 +49,7 @@ public record NodePackage(Path interpreter, Path home) {
     Tool.Outcome outcome =
         Tool.run(
             List.of(
-                interpreter.toString(),
-                npm.toString(),
+                Tool.require("npm", "npm").toString(),
                 "ci",
                 "--ignore-scripts",
                 "--no-audit",
