@@ -172,6 +172,7 @@ class UpgradeTest {
     await().atMost(TIMEOUT).until(() -> !bridges().contains("$bridge/removed"));
     assertThat(bridges()).contains("$bridge/third");
 
+    cluster.stop("n3");
     cluster.ctl("n1", "remove", "n3");
     awaitPausedQueues("removed", "third");
     await().atMost(TIMEOUT).until(() -> !bridges().contains("$bridge/third"));
