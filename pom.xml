@@ -91,7 +91,8 @@
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <ratis.version>3.3.1</ratis.version>
-    <duckdb.version>2.0.1.0</duckdb.version>
+    <!-- 2.0.1.0 fails valid queries with "Unimplemented type for cast (INT64 -> INT64)"; see DatabaseTest. -->
+    <duckdb.version>2.0.0.1</duckdb.version>
     <jsonata.version>0.9.10</jsonata.version>
     <json-schema.version>3.0.9</json-schema.version>
     <msgpack.version>0.9.15</msgpack.version>
@@ -873,7 +874,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ArrayRecordComponent:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InlineMeSuggester:OFF</arg>
+                <!-- InvalidParam takes the names of settings for misspelled parameters. MixedMutabilityReturnType wants Guava. -->
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ArrayRecordComponent:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InlineMeSuggester:OFF -Xep:IfChainToSwitch:OFF -Xep:RefactorSwitch:OFF -Xep:InvalidParam:OFF -Xep:MixedMutabilityReturnType:OFF</arg>
                 <!-- If Maven runs on another Java, the compiler is a process of its own. Otherwise .mvn/jvm.config has these options. -->
                 <arg>-J-XX:+UseSerialGC</arg>
                 <!-- The compiler ends before optimized code would pay off. -->

@@ -5,6 +5,7 @@
 open module io.relais.embedded {
   requires transitive relais.api;
   requires transitive io.relais.spi;
+  requires com.google.re2j;
   requires com.nimbusds.jose.jwt;
   requires com.ongres.saslprep;
   requires java.logging;
@@ -16,7 +17,6 @@ open module io.relais.embedded {
   requires org.jspecify;
   requires org.slf4j;
   requires password4j;
-  requires re2j;
   requires tools.jackson.dataformat.yaml;
   requires static jakarta.mail;
   requires static jdk.jfr;

@@ -1,5 +1,7 @@
 package io.relais.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.gson.JsonObject;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
@@ -239,7 +241,8 @@ final class Tab implements AutoCloseable {
 
   /// @param script a JavaScript function that returns an array of numbers
   List<Double> all(String script, Object argument) {
-    return ((List<?>) page.evaluate(script, argument)).stream().map(Tab::number).toList();
+    return ((List<?>) requireNonNull(page.evaluate(script, argument)))
+        .stream().map(Tab::number).toList();
   }
 
   // ---- measurements

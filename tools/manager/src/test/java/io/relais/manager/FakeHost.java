@@ -607,4 +607,8 @@ public final class FakeHost implements Host {
       secureApi.close();
     }
   }
+
+  synchronized void receiveMessage() {
+    messages++;
+  }
 }

@@ -170,7 +170,7 @@ final class FakeNodes {
 
   /// Stores one more message on each node that is serving.
   synchronized void acknowledgeMessage() {
-    assertThat(serving()).isNotEmpty().allSatisfy(host -> host.messages++);
+    assertThat(serving()).isNotEmpty().allSatisfy(FakeHost::receiveMessage);
   }
 
   private String state(FakeHost host) {

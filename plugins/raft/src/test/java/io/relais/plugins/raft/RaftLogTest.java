@@ -481,7 +481,7 @@ class RaftLogTest {
     logs.clear();
     election = Duration.ofSeconds(5); // longer than the pauses of a busy machine
     List<String> both = List.of("n1", "n2");
-    both.forEach(node -> open(node, both));
+    both.forEach(node -> open(node, ALL));
     add("a");
     String leader = leader();
     String slow = leader.equals("n1") ? "n2" : "n1";
@@ -613,7 +613,8 @@ class RaftLogTest {
         () ->
             CompletableFuture.runAsync(
                 () -> leading.setMembers(voters), task -> new Thread(task).start());
-    assertThatThrownBy(CompletableFuture.anyOf(change.get(), change.get())::join)
+    CompletableFuture<Void> first = change.get();
+    assertThatThrownBy(CompletableFuture.anyOf(first, change.get())::join)
         .hasRootCauseInstanceOf(ReconfigurationInProgressException.class);
   }
 

@@ -1,6 +1,7 @@
 package io.relais.systemtests.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -175,7 +176,7 @@ class EveryPageTest {
               .filter(table => table.scrollWidth > table.clientWidth)
               .map(table => `${table.ariaLabel} needs ${table.scrollWidth} of ${table.clientWidth} px`)
             """);
-    return ((List<?>) found).stream().map(text -> page.url() + " " + text).toList();
+    return ((List<?>) requireNonNull(found)).stream().map(text -> page.url() + " " + text).toList();
   }
 
   private static List<String> clippedColumnTitles(Page page) {
@@ -186,7 +187,7 @@ class EveryPageTest {
               .filter(title => title.scrollWidth > title.clientWidth)
               .map(title => `${title.textContent} needs ${title.scrollWidth} of ${title.clientWidth} px`)
             """);
-    return ((List<?>) found).stream().map(text -> page.url() + " " + text).toList();
+    return ((List<?>) requireNonNull(found)).stream().map(text -> page.url() + " " + text).toList();
   }
 
   /// Returns the page's accessibility violations in both the light and the dark theme.
@@ -222,7 +223,7 @@ class EveryPageTest {
             }
             """,
             rules);
-    return ((List<?>) found).stream().map(text -> page.url() + " " + text).toList();
+    return ((List<?>) requireNonNull(found)).stream().map(text -> page.url() + " " + text).toList();
   }
 
   @ParameterizedTest
@@ -323,7 +324,7 @@ class EveryPageTest {
                           text: document.body.innerText,
                         })
                         """);
-    String text = String.valueOf(seen.get("text"));
+    String text = String.valueOf(requireNonNull(seen).get("text"));
     if (seen.get("wide") instanceof Integer wide && wide > 0) {
       problems.add(path + " is wider than the window by " + seen.get("wide"));
     }

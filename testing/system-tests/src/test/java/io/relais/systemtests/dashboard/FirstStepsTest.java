@@ -2,6 +2,7 @@ package io.relais.systemtests.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -303,7 +304,7 @@ class FirstStepsTest {
 
       Path mosquittoOutput = run(relais, folder, "sh", "exec " + subscribe);
       awaitCount(api, "subscriptions", 1);
-      Path pythonOutput = run(relais, folder, "/usr/bin/python3", python);
+      Path pythonOutput = run(relais, folder, "/usr/bin/python3", requireNonNull(python));
       awaitCount(api, "subscriptions", 2);
       run(relais, folder, "sh", "exec " + publish);
 

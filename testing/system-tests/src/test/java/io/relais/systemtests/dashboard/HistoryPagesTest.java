@@ -1,6 +1,7 @@
 package io.relais.systemtests.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -227,7 +228,7 @@ class HistoryPagesTest {
 
       curve.locator(".u-over").hover();
       assertThat(page.locator(".chart-time")).hasCount(2);
-      BoundingBox plot = curve.locator(".u-over").boundingBox();
+      BoundingBox plot = requireNonNull(curve.locator(".u-over").boundingBox());
       page.mouse().down();
       page.mouse().move(plot.x + plot.width * 0.72, plot.y + plot.height / 2);
       page.mouse().up();

@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
 import static io.relais.systemtests.telemetry.Asking.soon;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.FrameLocator;
@@ -154,7 +155,7 @@ class HomePagesTest {
         Instant.parse(api.get("/api/v1/retained").content().findValue("storedAt").asString());
     try (Visitor visitor = phone().signedIn()) {
       Locator row = visitor.switchTo("/topics").page().locator(".topic-rows").getByText("probe");
-      assertThat(row.boundingBox().y).isLessThan(400);
+      assertThat(requireNonNull(row.boundingBox()).y).isLessThan(400);
 
       row.click();
 

@@ -1,5 +1,6 @@
 package io.relais.systemtests.dashboard;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.ProtocolVersion;
@@ -112,7 +113,7 @@ class HostileNamesTest {
                   .evaluate(
                       "document.querySelectorAll('main img, main b').length + (window.broken ??"
                           + " 0)");
-          if (((Number) wider).intValue() > 0) {
+          if (((Number) requireNonNull(wider)).intValue() > 0) {
             problems.add(path + " is wider than " + width + " by " + wider);
           }
           if (!Integer.valueOf(0).equals(injected)) {

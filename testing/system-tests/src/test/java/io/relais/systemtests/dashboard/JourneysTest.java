@@ -1,6 +1,7 @@
 package io.relais.systemtests.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.util.Objects.requireNonNull;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -79,7 +80,7 @@ class JourneysTest {
 
       Locator rows = page.getByRole(AriaRole.TREEGRID).or(page.getByRole(AriaRole.TREE));
       rows.getByText("state", exact()).click();
-      Assertions.assertThat(rows.boundingBox().y).isLessThan(250);
+      Assertions.assertThat(requireNonNull(rows.boundingBox()).y).isLessThan(250);
       assertThat(page.locator(".topics-panel")).containsText("21.5");
       boiler.publish("plant/boiler/state", "{\"temperature\": 42.25, \"running\": false}", 0);
       assertThat(page.locator(".topics-panel .chart"))
@@ -193,7 +194,7 @@ class JourneysTest {
           .isEqualTo("{\"v\": 21.5}");
       assertThat(page.locator(".ws-topic").first()).containsText("plant/boiler");
       org.assertj.core.api.Assertions.assertThat(
-              page.locator(".ws-payload").first().boundingBox().width)
+              requireNonNull(page.locator(".ws-payload").first().boundingBox()).width)
           .isGreaterThan(400);
       visitor.switchTo("/");
       visitor.switchTo("/websocket"); // visiting another page must not lose any state

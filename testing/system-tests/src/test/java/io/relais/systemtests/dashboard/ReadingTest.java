@@ -1,6 +1,7 @@
 package io.relais.systemtests.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -67,7 +68,7 @@ class ReadingTest {
       chart.locator(".u-over").hover();
       assertThat(page.locator(".chart-time")).hasCount(4);
       assertThat(last.evaluate("chart => chart.offsetHeight")).isEqualTo(height);
-      BoundingBox plot = chart.locator(".u-over").boundingBox();
+      BoundingBox plot = requireNonNull(chart.locator(".u-over").boundingBox());
 
       page.mouse().down();
       page.mouse()

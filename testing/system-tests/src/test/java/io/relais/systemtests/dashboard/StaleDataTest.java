@@ -1,6 +1,7 @@
 package io.relais.systemtests.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -120,7 +121,7 @@ class StaleDataTest {
     page.waitForCondition(
         () -> {
           page.evaluate("document.dispatchEvent(new Event('visibilitychange'))");
-          return state.textContent().contains(text);
+          return requireNonNull(state.textContent()).contains(text);
         });
   }
 
