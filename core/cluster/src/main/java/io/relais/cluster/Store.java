@@ -28,6 +28,7 @@ import io.relais.storage.DurableSubscriptions;
 import io.relais.storage.Effects;
 import io.relais.storage.SessionRights;
 import io.relais.storage.SessionUser;
+import io.relais.storage.SetAsideLists;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.Streams;
@@ -411,6 +412,12 @@ public final class Store implements AutoCloseable {
   /// subscription. May be called from any thread.
   public Streams replayStreams() {
     return local.state.replayStreams();
+  }
+
+  /// Returns the messages that sinks, bridges and webhooks have set aside. May be called from any
+  /// thread.
+  public SetAsideLists setAside() {
+    return local.state.setAside();
   }
 
   public StateSizes sizes() {

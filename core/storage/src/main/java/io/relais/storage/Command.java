@@ -459,6 +459,47 @@ public sealed interface Command {
       long stream, String follower, long offset, long unread, long written, long rejected)
       implements Command {}
 
+  /// Adds messages to the [SetAsideList] of a destination. It is refused if that list is full.
+  ///
+  /// @param followed moves the reader of the stream that the messages come from, or is null.
+  ///   Messages that the reader has already passed are ignored, so a second attempt adds nothing
+  record SetAside(
+      String destination,
+      String mountPoint,
+      List<SetAsideMessage> messages,
+      @Nullable Followed followed)
+      implements Command {}
+
+  /// Asks the node that serves a sink or webhook to retry the set-aside messages in a range of IDs.
+  /// The outcome says whether the destination has any. It is refused while a request for other
+  /// messages is not finished.
+  record RetrySetAside(String destination, long from, long below) implements Command {}
+
+  /// Records the results of a retry of set-aside messages.
+  ///
+  /// @param request the number of the operator's request that the retry was for, or -1. If that is
+  ///   still the latest request, it continues at the ID `triedBelow`
+  /// @param delivered the IDs of the messages to remove
+  record SettleSetAside(
+      String destination,
+      long request,
+      long triedBelow,
+      long[] delivered,
+      List<SetAsideMessage.Refusal> refused,
+      @Nullable Written written)
+      implements Command {}
+
+  /// Points to add to the `written` counter of a stream's reader.
+  record Written(long stream, String follower, long points) {}
+
+  /// Moves the first set-aside messages in a range of IDs to the end of a bridge's queue. The
+  /// outcome is [Outcome.Discarded] with their number, or `Found(false)` if there is no session.
+  record RequeueSetAside(String destination, String clientId, long from, long below)
+      implements Command {}
+
+  /// Deletes the first set-aside messages in a range of IDs. The outcome is [Outcome.Discarded].
+  record DiscardSetAside(String destination, long from, long below) implements Command {}
+
   /// Publishes the messages that a data rule has derived from a stored message, and advances the
   /// rule's read offset in its message log. Nothing happens unless that offset is still `from`, so
   /// a second attempt publishes nothing. It is refused if a queue is full, so that the messages

@@ -77,6 +77,11 @@ public final class CommandCodec {
   private static final int PAUSE_QUEUE = 57;
   private static final int RETURN_SHARED = 58;
   private static final int DROP_GROUP = 60;
+  private static final int SET_ASIDE = 61;
+  private static final int RETRY_SET_ASIDE = 62;
+  private static final int SETTLE_SET_ASIDE = 63;
+  private static final int REQUEUE_SET_ASIDE = 64;
+  private static final int DISCARD_SET_ASIDE = 65;
 
   // The flags of an encoded APPEND command. Most messages have a publisher and none of the other
   // optional fields.
@@ -238,6 +243,18 @@ public final class CommandCodec {
         to.variable(c.arrivalMillis());
       }
       case Command.Followed c -> followed(to.u1(FOLLOWED), c);
+      case Command.SetAside c -> setAside(to.u1(SET_ASIDE), c);
+      case Command.RetrySetAside c ->
+          to.u1(RETRY_SET_ASIDE).sized(c.destination()).u8(c.from()).u8(c.below());
+      case Command.SettleSetAside c -> settleSetAside(to.u1(SETTLE_SET_ASIDE), c);
+      case Command.RequeueSetAside c ->
+          to.u1(REQUEUE_SET_ASIDE)
+              .sized(c.destination())
+              .sized(c.clientId())
+              .u8(c.from())
+              .u8(c.below());
+      case Command.DiscardSetAside c ->
+          to.u1(DISCARD_SET_ASIDE).sized(c.destination()).u8(c.from()).u8(c.below());
       case Command.Republish c -> {
         followed(to.u1(REPUBLISH).variable(c.from()), c.followed());
         list(to, c.messages(), Records::writeMessage);
@@ -353,6 +370,12 @@ public final class CommandCodec {
       case PAUSE_QUEUE -> new Command.PauseQueue(filterOf(Kind.QUEUE, from));
       case RECORD_MESSAGE -> new Command.RecordMessage(Records.readMessage(from), from.variable());
       case FOLLOWED -> followed(from);
+      case SET_ASIDE -> setAside(from);
+      case RETRY_SET_ASIDE -> new Command.RetrySetAside(from.string(), from.u8(), from.u8());
+      case SETTLE_SET_ASIDE -> settleSetAside(from);
+      case REQUEUE_SET_ASIDE ->
+          new Command.RequeueSetAside(from.string(), from.string(), from.u8(), from.u8());
+      case DISCARD_SET_ASIDE -> new Command.DiscardSetAside(from.string(), from.u8(), from.u8());
       case REPUBLISH ->
           new Command.Republish(from.variable(), followed(from), list(from, Records::readMessage));
       case ADD_TO_STREAM -> new Command.AddToStream(from.u8(), Records.readMessage(from));
@@ -519,6 +542,48 @@ public final class CommandCodec {
         from.variable(),
         from.variable(),
         from.variable());
+  }
+
+  private static void setAside(ByteWriter to, Command.SetAside c) {
+    to.sized(c.destination()).sized(c.mountPoint());
+    list(to, c.messages(), (out, message) -> message.write(out));
+    to.u1(c.followed() == null ? 0 : 1);
+    if (c.followed() != null) {
+      followed(to, c.followed());
+    }
+  }
+
+  private static Command.SetAside setAside(ByteReader from) {
+    return new Command.SetAside(
+        from.string(),
+        from.string(),
+        list(from, reader -> SetAsideMessage.read(0, reader)),
+        from.u1() == 0 ? null : followed(from));
+  }
+
+  private static void settleSetAside(ByteWriter to, Command.SettleSetAside c) {
+    numbers(to.sized(c.destination()).u8(c.request()).u8(c.triedBelow()), c.delivered());
+    list(
+        to,
+        c.refused(),
+        (out, refusal) -> out.u8(refusal.id()).sized(refusal.reason()).sized(refusal.retryState()));
+    Command.Written written = c.written();
+    to.u1(written == null ? 0 : 1);
+    if (written != null) {
+      to.u8(written.stream()).sized(written.follower()).variable(written.points());
+    }
+  }
+
+  private static Command.SettleSetAside settleSetAside(ByteReader from) {
+    return new Command.SettleSetAside(
+        from.string(),
+        from.u8(),
+        from.u8(),
+        numbers(from),
+        list(
+            from,
+            reader -> new SetAsideMessage.Refusal(reader.u8(), reader.string(), reader.sized())),
+        from.u1() == 0 ? null : new Command.Written(from.u8(), from.string(), from.variable()));
   }
 
   private static Command.Parting parting(int ordinal) {

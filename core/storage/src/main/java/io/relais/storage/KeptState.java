@@ -42,6 +42,13 @@ public interface KeptState {
   /// @param afterId the last ID of the previous page, or 0 for the first page
   List<DelayedMessage> readDelayed(long afterId, int limit);
 
+  /// Reads a page of the messages that a destination has set aside, in the order of their IDs. A
+  /// page of large messages can end before the limit.
+  List<SetAsideMessage> readSetAside(String destination, long from, long below, int limit);
+
+  /// Returns a message without its retain flag if its topic now has another retained value.
+  Message unlessOutdated(Message message);
+
   /// The queues of `$queue` filters, sorted by filter.
   List<KeptQueue> namedQueues();
 

@@ -1,5 +1,6 @@
 package io.relais.storage;
 
+import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.Writes;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +47,8 @@ public final class Keys {
   public static final char BLOCK =
       // stream (message log) ID, end offset, time stored, size -> block of consecutive messages
       'v';
+  public static final char SET_ASIDE_LIST = 'Z'; // destination -> IDs, count, bytes
+  public static final char SET_ASIDE = 'z'; // destination, ID -> reason, origin, message
 
   private Keys() {}
 
@@ -71,6 +74,15 @@ public final class Keys {
 
   public static ByteWriter subscription(ByteWriter key, String clientId, String filter) {
     return start(key, SUBSCRIPTION).sized(clientId).bytes(filter.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public static ByteWriter setAside(ByteWriter key, String destination, long id) {
+    return start(key, SET_ASIDE).sized(destination).u8(id);
+  }
+
+  /// Extracts the ID from the key of a [#SET_ASIDE] record.
+  public static long setAsideId(byte[] key) {
+    return new ByteReader(key, key.length - Long.BYTES).u8();
   }
 
   /// Builds the key of a retained message. Each `/` is replaced with a zero byte, which no topic

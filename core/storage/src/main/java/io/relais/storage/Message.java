@@ -72,6 +72,11 @@ public final class Message {
     return new Message(topic, topicBytes, payload, properties, qos, retain, atMillis, publisher);
   }
 
+  Message withoutRetain() {
+    return new Message(
+        topic, topicBytes, payload, properties, qos, false, expiresAtMillis, publisher);
+  }
+
   /// Returns this message with a different payload array that has the same contents, so that
   /// several messages can share one array.
   public Message withPayload(byte[] equal) {

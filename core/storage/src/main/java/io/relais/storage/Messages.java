@@ -508,6 +508,12 @@ final class Messages {
     return new Outcome.Found(true);
   }
 
+  /// Returns a message to the end of a queue that it has left. The message was accepted before, so
+  /// it may exceed the limits.
+  void queueAgain(StoredSession session, Message message, int[] ids) {
+    enqueue(session, message, 0, Math.max(1, message.qos()), message.retain(), ids);
+  }
+
   // ---- acknowledgements
 
   /// The client has sent PUBREL, so its packet ID is free for a new message.

@@ -60,8 +60,8 @@ public final class MountUsage {
     return refusedMessages.get();
   }
 
-  /// Returns the size of the tenant's wills and webhook backlogs, and of its retained, delayed and
-  /// queued messages. A queued message counts once for each queue that contains it.
+  /// Returns the size of the tenant's wills and webhook backlogs, and of its retained, delayed,
+  /// set-aside and queued messages. A queued message counts once for each queue that contains it.
   public long bytes() {
     return bytes.get();
   }

@@ -106,7 +106,7 @@ public sealed interface Outcome {
   /// @param messages the number of messages that were waiting in the queue
   record QueueDropped(int messages) implements Outcome {}
 
-  /// @param messages the number of messages that were waiting in the backlog
+  /// @param messages the number of messages that were removed from a backlog or a [SetAsideList]
   record Discarded(long messages) implements Outcome {}
 
   /// @param sessions the number of sessions that belonged to a user, and no longer do

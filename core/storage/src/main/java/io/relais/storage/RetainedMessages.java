@@ -304,6 +304,18 @@ public final class RetainedMessages {
     return new Page(found, null);
   }
 
+  /// See [KeptState#unlessOutdated].
+  Message unlessOutdated(Message message) {
+    if (!message.retain()) {
+      return message;
+    }
+    batch.makeChangesVisible();
+    Keys.retained(batch.key, message.topicBytes());
+    byte[] stored = batch.get();
+    byte[] current = stored == null ? new byte[0] : decode(stored).message.payload();
+    return Arrays.equals(current, message.payload()) ? message : message.withoutRetain();
+  }
+
   /// Reads a page of the retained messages that match a filter.
   State.RetainedPage read(String filter, @Nullable String after, int limit) {
     return withoutDetails(match(filter, after, limit));

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// durable as the underlying key-value store ([Tables]) allows.
 ///
 /// Owner: the applier. Any thread may call [#hasSession], [#clientIds], [#durable], [#users],
-/// [#documents], [#births], [#streams], [#replayStreams] and [#sizes]. Limits: [StoreLimits], set
-/// by a command.
+/// [#documents], [#births], [#streams], [#replayStreams], [#setAside] and [#sizes]. Limits:
+/// [StoreLimits], set by a command.
 public final class State implements KeptState, AutoCloseable {
   private final Tables tables;
   private final Batch batch;
@@ -44,6 +44,7 @@ public final class State implements KeptState, AutoCloseable {
   private final QueueLimits queueLimits;
   private final Admission admission;
   private final Messages messages;
+  private final SetAsideLists setAside;
   private final DelayedMessages delayed;
   private final SharedQueues sharedQueues;
   private final Subscriptions subscriptions;
@@ -94,6 +95,7 @@ public final class State implements KeptState, AutoCloseable {
             willTopics,
             effects,
             this::relieveMemory);
+    setAside = new SetAsideLists(batch, usage, streams, sessions, messages);
     delayed = new DelayedMessages(batch, progress, usage, schedule, sessions, messages);
     sharedQueues =
         new SharedQueues(
@@ -166,6 +168,7 @@ public final class State implements KeptState, AutoCloseable {
     exclusive.restore(from);
     streams.restore(from);
     replayStreams.restore(from);
+    setAside.restore(from);
     Map<Long, Queue> found = queues.restore(from, meta.queuedMessages());
     sessions.restore(from, found);
     willTopics.restore(from, sessions);
@@ -286,6 +289,11 @@ public final class State implements KeptState, AutoCloseable {
         yield Outcome.DONE;
       }
       case Command.Followed c -> streams.onFollowed(c);
+      case Command.SetAside c -> setAside.add(c);
+      case Command.RetrySetAside c -> setAside.requestRetry(c);
+      case Command.SettleSetAside c -> setAside.settle(c);
+      case Command.RequeueSetAside c -> setAside.requeue(c);
+      case Command.DiscardSetAside c -> setAside.discard(c);
       case Command.Republish c -> messages.republish(c);
       case Command.AddToStream c -> streams.add(c);
       case Command.KeepBirth c -> {
@@ -618,6 +626,10 @@ public final class State implements KeptState, AutoCloseable {
     return replayStreams;
   }
 
+  public SetAsideLists setAside() {
+    return setAside;
+  }
+
   public StateSizes sizes() {
     return sizes;
   }
@@ -681,6 +693,17 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   @Override
+  public List<SetAsideMessage> readSetAside(String destination, long from, long below, int limit) {
+    batch.makeChangesVisible();
+    return setAside.read(destination, from, below, limit);
+  }
+
+  @Override
+  public Message unlessOutdated(Message message) {
+    return retained.unlessOutdated(message);
+  }
+
+  @Override
   public List<KeptQueue> namedQueues() {
     return sharedQueues.named();
   }
@@ -718,6 +741,7 @@ public final class State implements KeptState, AutoCloseable {
       sharedQueues.countFor(added);
       retained.countFor(added);
       delayed.countFor(added);
+      setAside.countFor(added);
     }
   }
 

@@ -61,7 +61,7 @@ public final class StateSizes {
     return bytes;
   }
 
-  /// [#bytes], plus the backlogs of data rules.
+  /// [#bytes], plus the backlogs and the set-aside messages.
   public long heldBytes() {
     return heldBytes;
   }

@@ -149,6 +149,10 @@ public final class StoredStream {
     followers.onFollowed(c, next);
   }
 
+  void onWritten(Command.Written written) {
+    followers.onWritten(written);
+  }
+
   /// Deletes blocks of messages, except those that the current batch of commands has added. A block
   /// is deleted if no reader of the stream needs it, if it is too old, or if the stream is larger
   /// than `bytesMax`.

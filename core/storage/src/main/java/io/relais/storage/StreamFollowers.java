@@ -94,6 +94,20 @@ final class StreamFollowers {
     }
   }
 
+  void onWritten(Command.Written written) {
+    positions = new TreeMap<>(positions);
+    positions.computeIfPresent(
+        written.follower(),
+        (name, at) ->
+            new Position(
+                at.start(),
+                at.offset(),
+                at.lost(),
+                at.unread(),
+                at.written() + written.points(),
+                at.rejected()));
+  }
+
   /// Counts the messages below `first` as lost for the followers that still needed them.
   void onDeletedBelow(long first, long next) {
     positions = new TreeMap<>(positions);

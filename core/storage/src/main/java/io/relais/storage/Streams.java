@@ -432,9 +432,22 @@ public final class Streams {
   }
 
   boolean isAt(long id, String follower, long offset) {
+    return offsetOf(id, follower) == offset;
+  }
+
+  /// @return -1 if there is no such reader
+  long offsetOf(long id, String follower) {
     StoredStream stream = byId.get(id);
     StreamState.Position at = stream == null ? null : stream.state().followers().get(follower);
-    return at != null && at.offset() == offset;
+    return at == null ? -1 : at.offset();
+  }
+
+  void onWritten(Command.Written written) {
+    StoredStream stream = byId.get(written.stream());
+    if (stream != null) {
+      stream.onWritten(written);
+      changed.add(stream);
+    }
   }
 
   /// Advances the offset of one of a stream's readers. The stream must exist. Unlike [#onFollowed],

@@ -43,6 +43,7 @@ final class Usage {
   private boolean limited; // whether a command has ever set the limits
   private long messageBytes;
   private long backlogBytes;
+  private long setAsideBytes;
   private volatile long diskCapacityBytes = Long.MAX_VALUE;
   private long inheritedBytes; // see InheritedBytes
   private long heapBytes;
@@ -124,9 +125,13 @@ final class Usage {
     backlogBytes = bytes;
   }
 
-  /// The size of all messages, wills and backlogs.
+  void addSetAside(long deltaBytes) {
+    setAsideBytes += deltaBytes;
+  }
+
+  /// The size of all messages, wills, backlogs and set-aside messages.
   long heldBytes() {
-    return messageBytes + backlogBytes;
+    return messageBytes + backlogBytes + setAsideBytes;
   }
 
   /// How many more bytes the store can hold: the smaller of what `limits.store-bytes` and the disk

@@ -111,7 +111,31 @@ class CommandCodecTest {
         new Command.ReleaseSession("c"),
         new Command.ReleaseSessionsOf(List.of("u", "v")),
         new Command.Append(MESSAGE, "c", 9, 0, List.of(), 0, true),
-        new Command.SetDiskCapacity(300));
+        new Command.SetDiskCapacity(300),
+        new Command.SetAside("bridge/b", "", List.of(), null),
+        new Command.SetAside(
+            "sink/s",
+            "acme/",
+            List.of(
+                new SetAsideMessage(
+                    0,
+                    5,
+                    "why",
+                    new SetAsideMessage.Origin("r", 7, 3, 2),
+                    MESSAGE,
+                    new byte[] {1})),
+            new Command.Followed(7, "s", 4, 3, 2, 1)),
+        new Command.RetrySetAside("sink/s", 1, 9),
+        new Command.SettleSetAside("webhook/w", -1, 4, new long[0], List.of(), null),
+        new Command.SettleSetAside(
+            "sink/s",
+            2,
+            4,
+            new long[] {1, 2},
+            List.of(new SetAsideMessage.Refusal(3, "why", new byte[] {1})),
+            new Command.Written(7, "s", 2)),
+        new Command.RequeueSetAside("bridge/b", "$bridge/b", 1, 9),
+        new Command.DiscardSetAside("sink/s", 1, 9));
   }
 
   @Test

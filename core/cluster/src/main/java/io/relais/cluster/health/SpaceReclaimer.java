@@ -1,5 +1,6 @@
 package io.relais.cluster.health;
 
+import io.relais.storage.SetAsideList;
 import io.relais.storage.State;
 import io.relais.storage.StreamState;
 import io.relais.storage.table.Tables;
@@ -46,6 +47,7 @@ public final class SpaceReclaimer {
     return state.sizes().bytes()
         + state.sizes().heapBytes()
         + state.sizes().queuedMessages() * QUEUE_ENTRY_BYTES
+        + state.setAside().all().stream().mapToLong(SetAsideList::bytes).sum()
         + Stream.concat(state.streams().all().stream(), state.replayStreams().all().stream())
             .mapToLong(StreamState::bytes)
             .sum();

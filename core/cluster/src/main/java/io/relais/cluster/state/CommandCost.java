@@ -2,6 +2,7 @@ package io.relais.cluster.state;
 
 import io.relais.storage.Command;
 import io.relais.storage.Message;
+import io.relais.storage.SetAsideMessage;
 import java.util.List;
 
 /// How the store treats a command before it applies it. [#of] has no default case, so a new command
@@ -52,8 +53,22 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
       case Command.QueueFor c -> ofMessages(c.message().heapBytes());
       case Command.Delay c -> ofMessages(c.message().heapBytes());
       case Command.PutBack c -> new CommandCost(bytesOf(c.messages()), OnFullDisk.ACCEPTED, false);
-      case Command.KeepBirth c -> ofWill((long) c.certificate().bytes() + c.metrics().length());
-      case Command.Claim c -> c.will() == null ? SMALL : ofWill(c.will().message().heapBytes());
+      case Command.SetAside c ->
+          usingReserve(c.messages().stream().mapToLong(SetAsideMessage::bytes).sum());
+      case Command.SettleSetAside c ->
+          new CommandCost(
+              c.refused().stream()
+                  .mapToLong(refusal -> refusal.reason().length() + refusal.retryState().length)
+                  .sum(),
+              OnFullDisk.ACCEPTED,
+              false);
+      case Command.RequeueSetAside unused -> usingReserve(0);
+      case Command.RetrySetAside unused -> SMALL;
+      case Command.DiscardSetAside unused -> SMALL;
+      case Command.KeepBirth c ->
+          usingReserve((long) c.certificate().bytes() + c.metrics().length());
+      case Command.Claim c ->
+          c.will() == null ? SMALL : usingReserve(c.will().message().heapBytes());
       case Command.ClaimAs c -> of(c.claim());
       case Command.BeginBatch unused -> SMALL;
       case Command.NodeUp unused -> SMALL;
@@ -101,7 +116,7 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
     return bytes == 0 ? SMALL : new CommandCost(bytes, OnFullDisk.REFUSED, false);
   }
 
-  private static CommandCost ofWill(long bytes) {
+  private static CommandCost usingReserve(long bytes) {
     return new CommandCost(bytes, OnFullDisk.USES_HALF_OF_RESERVE, false);
   }
 

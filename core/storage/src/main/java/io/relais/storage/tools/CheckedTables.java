@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: one thread, while nothing is written.
 final class CheckedTables {
   // the first key byte of each table, in key order
-  private static final String TABLES = "abcdefghijklmnopqrstuvwxy";
+  private static final String TABLES = "Zabcdefghijklmnopqrstuvwxyz";
 
   private final Tables tables;
   private final StoreCheck.Findings found;
@@ -98,9 +98,11 @@ final class CheckedTables {
           Keys.NODE,
           Keys.USER,
           Keys.GROUP,
+          Keys.SET_ASIDE_LIST,
           Keys.EXCLUSIVE ->
           "%s '%s'".formatted(label, text(at));
       case Keys.RETAINED -> "%s of '%s'".formatted(label, RetainedMessages.topic(at));
+      case Keys.SET_ASIDE -> at.length > Long.BYTES ? label + " " + Keys.setAsideId(at) : label;
       case Keys.SUBSCRIPTION -> subscriptionName(label, at);
       default -> {
         var name = new StringBuilder(label);

@@ -90,6 +90,7 @@ final class RecordCheck {
     tables.each(Keys.DELAYED, "delayed message", this::delayed);
     tables.each(Keys.DUE, "due", this::due);
     new StreamCheck(tables).run();
+    new SetAsideCheck(tables).run();
     tables.attempt("the references to messages", this::references);
     sums();
   }

@@ -14,6 +14,8 @@ import io.relais.storage.Queue;
 import io.relais.storage.Queues;
 import io.relais.storage.Records;
 import io.relais.storage.RetainedMessages;
+import io.relais.storage.SetAsideList;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.SharedQueue;
 import io.relais.storage.StoredSession;
 import io.relais.storage.StreamBlock;
@@ -98,6 +100,7 @@ public final class StoreReader {
     each(Keys.RETAINED, this::retained);
     each(Keys.DELAYED, this::delayed);
     each(Keys.STREAM, this::stream);
+    each(Keys.SET_ASIDE_LIST, this::setAside);
     each(
         Keys.EXCLUSIVE,
         (at, value) -> {
@@ -161,6 +164,19 @@ public final class StoreReader {
         stream.next(),
         stream.gaps(),
         followers);
+  }
+
+  private void setAside(byte[] at, byte[] value) {
+    SetAsideList list = SetAsideList.read(text(at), new ByteReader(value));
+    byte[] from = Keys.setAside(key, list.destination(), list.first()).copy();
+    try (Cursor cursor =
+        tables.cursor(from, Keys.setAside(key, list.destination(), list.next()).copy())) {
+      for (; cursor.isValid(); cursor.next()) {
+        SetAsideMessage message =
+            SetAsideMessage.read(Keys.setAsideId(cursor.key()), new ByteReader(cursor.value()));
+        items.accept(new StoredItem.SetAside(list.destination(), list.mountPoint(), message));
+      }
+    }
   }
 
   private void each(char table, BiConsumer<byte[], byte[]> record) {

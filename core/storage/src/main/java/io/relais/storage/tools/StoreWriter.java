@@ -39,6 +39,7 @@ public final class StoreWriter {
   private final Tables tables;
   private final Writes writes = new Writes();
   private final StreamWriter streams = new StreamWriter(writes);
+  private final SetAsideWriter setAside = new SetAsideWriter(writes);
   private final Set<ByteBuffer> pending = new HashSet<>(); // keys in `writes`
   private final Set<Long> queues = new HashSet<>();
   private final ByteWriter key = new ByteWriter(256);
@@ -99,6 +100,7 @@ public final class StoreWriter {
       case StoredItem.Stream s -> beginStream(streams.begin(s));
       case StoredItem.Backlog b -> beginStream(streams.begin(b));
       case StoredItem.Recorded r -> streams.add(r);
+      case StoredItem.SetAside s -> setAside.add(s);
       case StoredItem.Exclusive e -> {
         new ExclusiveHolder(e.clientId(), e.node(), e.incarnation()).write(value.clear());
         putOnce(Keys.text(key, Keys.EXCLUSIVE, e.filter()), "exclusive filter " + e.filter());
@@ -396,6 +398,7 @@ public final class StoreWriter {
     }
     endQueue();
     streams.end();
+    setAside.end();
     flush(false);
     countReferences();
     // Write the metadata in two batches. The second batch records that the first one was synced. A

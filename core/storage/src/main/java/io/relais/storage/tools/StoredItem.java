@@ -6,6 +6,7 @@ import io.relais.storage.Message;
 import io.relais.storage.OffsetRanges;
 import io.relais.storage.SessionRights;
 import io.relais.storage.SessionUser;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.StoredSubscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -200,6 +201,10 @@ public sealed interface StoredItem {
   ///
   /// @param arrivalMillis the arrival time, by the system clock
   record Recorded(long storedAtMillis, long arrivalMillis, Message message) implements StoredItem {}
+
+  /// A message that a sink, bridge or webhook has set aside, see [io.relais.storage.SetAsideList].
+  record SetAside(String destination, String mountPoint, SetAsideMessage message)
+      implements StoredItem {}
 
   record Delayed(long number, long dueAtMillis, Message message) implements StoredItem {}
 

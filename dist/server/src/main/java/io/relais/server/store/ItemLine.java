@@ -11,6 +11,7 @@ import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.SessionRights;
 import io.relais.storage.SessionUser;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.StoredSubscription;
 import io.relais.storage.tools.InvalidItemException;
 import io.relais.storage.tools.StoredItem;
@@ -112,6 +113,7 @@ public final class ItemLine {
             .put("arrivalMillis", r.arrivalMillis());
         message(to, r.message());
       }
+      case StoredItem.SetAside s -> setAside(to, s);
       case StoredItem.Exclusive e -> {
         to.put("type", "exclusive").put("filter", e.filter()).put("clientId", e.clientId());
         if (e.node() != null) {
@@ -120,6 +122,18 @@ public final class ItemLine {
       }
     }
     return JSON.writeValueAsString(to);
+  }
+
+  private static void setAside(ObjectNode to, StoredItem.SetAside s) {
+    SetAsideMessage message = s.message();
+    SetAsideMessage.Origin origin = message.origin();
+    to.put("type", "set-aside").put("destination", s.destination()).put("id", message.id());
+    to.put("mountPoint", s.mountPoint()).put("atMillis", message.atMillis());
+    to.put("reason", message.reason()).put("origin", origin.name());
+    to.put("stream", origin.stream()).put("offset", origin.offset());
+    to.put("arrivalMillis", origin.arrivalMillis());
+    to.put("retryState", Base64.getEncoder().encodeToString(message.retryState()));
+    message(to, message.message());
   }
 
   private static void message(ObjectNode to, Message message) {
@@ -299,6 +313,7 @@ public final class ItemLine {
           case "recorded" ->
               new StoredItem.Recorded(
                   from.number("storedAtMillis", 0), from.number("arrivalMillis", 0), message(from));
+          case "set-aside" -> setAside(from);
           case "exclusive" ->
               new StoredItem.Exclusive(
                   from.text("filter"),
@@ -307,7 +322,7 @@ public final class ItemLine {
                   from.numberOr("incarnation", 0));
           default ->
               throw new InvalidItemException(
-                  "the type is '%s'; it must be one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, backlog, recorded, will-topic"
+                  "the type is '%s'; it must be one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, backlog, recorded, set-aside, will-topic"
                       .formatted(type));
         };
     from.end();
@@ -478,6 +493,23 @@ public final class ItemLine {
         isShared ? from.number("message", 1) : 0,
         isShared ? null : message(from),
         from.numberOr("expiryNumber", 0));
+  }
+
+  private static StoredItem setAside(Fields from) throws InvalidItemException {
+    return new StoredItem.SetAside(
+        from.text("destination"),
+        from.text("mountPoint"),
+        new SetAsideMessage(
+            from.number("id", 1),
+            from.number("atMillis", 0),
+            from.text("reason"),
+            new SetAsideMessage.Origin(
+                from.text("origin"),
+                from.number("stream", 0),
+                from.number("offset", 0),
+                from.number("arrivalMillis", 0)),
+            message(from),
+            base64(from.text("retryState"), "retryState")));
   }
 
   private static Message message(Fields from) throws InvalidItemException {
