@@ -127,7 +127,7 @@ public final class Connectors implements AutoCloseable {
   }
 
   /// Returns the backlog names of the running bridges, by bridge name.
-  private Map<String, String> backlogNames() {
+  public Map<String, String> backlogNames() {
     Map<String, String> names = new HashMap<>();
     running.forEach(
         (id, thread) -> {

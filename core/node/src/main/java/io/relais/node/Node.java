@@ -25,6 +25,7 @@ import io.relais.node.builtin.Isolation;
 import io.relais.node.builtin.PermissionsFeature;
 import io.relais.node.builtin.ReloadFeature;
 import io.relais.node.builtin.SecretsFeature;
+import io.relais.node.builtin.SetAsideFeature;
 import io.relais.node.builtin.TenantsFeature;
 import io.relais.node.config.ClusterConfiguration;
 import io.relais.node.config.Configuration;
@@ -281,6 +282,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     context.require(unused -> new TenantsFeature(context, tenantMembers, controls().rules()));
     context.require(PermissionsFeature::new);
     context.require(BacklogsFeature::new);
+    context.require(SetAsideFeature::new);
     for (FeatureFactory<?> factory : factories) {
       context.require(factory);
     }

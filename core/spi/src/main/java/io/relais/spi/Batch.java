@@ -55,6 +55,13 @@ public interface Batch {
     return false;
   }
 
+  /// Returns whether this batch repeats messages that were set aside after the destination had
+  /// refused them. They are older than the messages of earlier batches, so do not discard them as
+  /// duplicates because of their offsets. An entry has only the points that have not arrived yet.
+  default boolean isSetAside() {
+    return false;
+  }
+
   /// Returns the ID of the stream that this batch was read from. A stream is the log of the
   /// messages that one [data rule][Batch] has recorded. If a rule is deleted and created again, its
   /// stream gets a new ID.

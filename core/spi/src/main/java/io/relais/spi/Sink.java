@@ -49,8 +49,8 @@ import java.util.List;
 ///   `sink-failing` alarm with the exception's message.
 /// - Any other exception, or a timeout, also counts as a [plugin failure][Plugin]. Relais closes
 ///   the sink, and retries in the same way with a new sink.
-/// - Data that the destination will never accept must be reported to [Rejections]. If the sink
-///   throws instead, Relais keeps retrying, and the rule's later messages wait.
+/// - Data that the destination refuses must be reported to [Rejections]. If the sink throws
+///   instead, Relais keeps retrying, and the rule's later messages wait.
 public interface Sink extends AutoCloseable {
   /// The settings of a sink, which operators write as an entry of `telemetry.sinks` in the
   /// configuration. Relais itself handles the entry's `type`, `batch-points` and `batch-time`, so
@@ -93,8 +93,8 @@ public interface Sink extends AutoCloseable {
     }
   }
 
-  /// Collects the points of a batch that the destination will never accept, or has stored only in
-  /// part. Relais counts them as rejected, and raises the `points-rejected` alarm.
+  /// Collects the points of a batch that the destination has refused, or has stored only in part.
+  /// Relais counts them as rejected, and raises the `points-rejected` alarm.
   ///
   /// Relais passes an instance to [Sink#write]. The instance is not thread-safe, and is valid only
   /// during that call. If the call throws, Relais discards what was reported.
@@ -110,11 +110,12 @@ public interface Sink extends AutoCloseable {
     /// Reports that the destination refused a message, or one of its points. Each call adds one to
     /// the count of rejected points.
     ///
-    /// If the destination accepted other points of the batch, Relais drops the refused ones. If the
-    /// destination refused the whole batch, the cause may lie with the destination rather than the
-    /// data, for example a missing permission. Relais then keeps the batch, retries it, and also
-    /// sends later messages. It drops the refused messages only after the destination has accepted
-    /// a later message, which shows that the destination works.
+    /// If the destination accepted other points of the batch, Relais sets the refused message aside
+    /// in its store, and passes it to the sink again [later][Batch#isSetAside]. If the destination
+    /// refused the whole batch, the cause may lie with the destination rather than the data, for
+    /// example a missing permission. Relais then keeps the batch, retries it, and also sends later
+    /// messages. It sets the refused messages aside only after the destination has accepted a later
+    /// message, which shows that the destination works.
     ///
     /// @param message An entry of the current batch.
     /// @param reason A short sentence for operators, without secrets.
@@ -123,7 +124,7 @@ public interface Sink extends AutoCloseable {
     }
 
     /// Reports that the destination refused a point, with the same effect as
-    /// [#refuse(Batch.Entry,String)].
+    /// [#refuse(Batch.Entry,String)], except that a retry omits the message's other points.
     ///
     /// @param point An element of the current batch's [Batch#points]. It must be the same object,
     ///   not an equal copy.
@@ -164,7 +165,7 @@ public interface Sink extends AutoCloseable {
   ///
   /// @param batch The messages and points to write. The batch can be empty, for example if none of
   ///   its messages could be parsed.
-  /// @param rejections Receives the points that the destination will never accept.
+  /// @param rejections Receives the points that the destination has refused.
   /// @throws IOException If another attempt may succeed. Relais passes the same points again, but
   ///   the batches can be smaller or include later points. Operators see the exception's message.
   ///   Throw a [TryLater] to request a delay.

@@ -25,6 +25,7 @@ import io.relais.storage.DelayedMessage;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.OwnMatch;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.State.RetainedPage;
 import java.util.List;
 import java.util.Objects;
@@ -287,5 +288,11 @@ public final class Messages {
   /// Messages that will be published later, in the order in which they were received.
   public CompletableFuture<List<DelayedMessage>> delayed(long afterId, int limit) {
     return adminExecutor.queryState(state -> state.readDelayed(afterId, limit));
+  }
+
+  /// See [io.relais.storage.KeptState#readSetAside].
+  public CompletableFuture<List<SetAsideMessage>> setAside(
+      String destination, long from, long below, int limit) {
+    return adminExecutor.queryState(state -> state.readSetAside(destination, from, below, limit));
   }
 }

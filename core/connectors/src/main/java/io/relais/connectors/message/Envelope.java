@@ -3,6 +3,7 @@ package io.relais.connectors.message;
 import io.relais.spi.Batch;
 import io.relais.spi.Message;
 import io.relais.spi.Message.UserProperty;
+import io.relais.spi.Point;
 import io.relais.spi.toolkit.SinkRecord;
 import io.relais.spi.toolkit.Template;
 import java.util.List;
@@ -14,6 +15,7 @@ public record Envelope(
     String rule,
     Batch.Entry origin,
     Message message,
+    @Nullable Point point,
     String id,
     List<UserProperty> headers,
     @Nullable String contentType,

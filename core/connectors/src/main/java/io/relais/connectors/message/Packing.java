@@ -3,6 +3,7 @@ package io.relais.connectors.message;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.formats.PayloadText;
+import io.relais.rules.sink.StreamBatch;
 import io.relais.spi.Batch;
 import io.relais.spi.Message;
 import io.relais.spi.Message.UserProperty;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -39,12 +41,13 @@ public enum Packing {
                     rule,
                     entry,
                     message,
+                    null,
                     id,
                     headers(id, entry, message),
                     message.contentType(),
                     message.payload()));
         case MESSAGE ->
-            all.add(asJson(rule, entry, message, id, json -> write(json, entry, message)));
+            all.add(asJson(rule, entry, message, null, id, json -> write(json, entry, message)));
         case POINT -> {
           for (int i = 0; i < entry.points().size(); i++) {
             Point point = entry.points().get(i);
@@ -53,7 +56,10 @@ public enum Packing {
                     rule,
                     entry,
                     message,
-                    id + "-" + i,
+                    point,
+                    id
+                        + "-"
+                        + (entry instanceof StreamBatch.Recorded known ? known.positionOf(i) : i),
                     json -> PointJson.write(point, json.writeStringProperty("measurement", rule))));
           }
         }
@@ -101,6 +107,7 @@ public enum Packing {
       String rule,
       Batch.Entry origin,
       Message message,
+      @Nullable Point point,
       String id,
       Consumer<JsonGenerator> content) {
     var body = new ByteArrayOutputStream();
@@ -109,7 +116,7 @@ public enum Packing {
       json.writeEndObject();
     }
     return new Envelope(
-        rule, origin, message, id, headers(id, origin, message), JSON, body.toByteArray());
+        rule, origin, message, point, id, headers(id, origin, message), JSON, body.toByteArray());
   }
 
   private static void write(JsonGenerator json, Batch.Entry entry, Message message) {

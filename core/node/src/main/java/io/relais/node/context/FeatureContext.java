@@ -24,6 +24,7 @@ import io.relais.rest.Operations;
 import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,19 @@ public final class FeatureContext {
 
   public List<LimitCount> registeredLimits() {
     return features.limits();
+  }
+
+  /// Returns what [#setsAside] has registered, by kind.
+  public Map<String, Supplier<Collection<String>>> registeredDestinations() {
+    return features.destinations;
+  }
+
+  /// Registers the destinations of one kind, such as `sink`, whose set-aside messages the feature
+  /// can retry.
+  ///
+  /// @param names supplies the stored name of each configured destination. It must not block
+  public void setsAside(String kind, Supplier<Collection<String>> names) {
+    features.destinations.put(kind, names);
   }
 
   /// @param routes adds endpoints to the REST API, if the node serves the API

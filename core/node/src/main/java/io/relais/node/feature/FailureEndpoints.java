@@ -36,7 +36,7 @@ public record FailureEndpoints(
         .handler(call -> toApi(failures(call).last()));
   }
 
-  /// Adds the endpoint that lists failures, and the endpoint that drops an undeliverable message
+  /// Adds the endpoint that lists failures, and the endpoint that skips an undeliverable message
   /// that is holding up later ones.
   public void addTo(Operations operations, AuditLog audit) {
     addListTo(operations);
@@ -44,8 +44,8 @@ public record FailureEndpoints(
         .post(
             "/api/v1/%ss/{name}/skip".formatted(kind),
             Role.OPERATOR,
-            "Drop the message that is blocking a %s, if it fails again".formatted(kind))
-        .query("count", Integer.class, "How many such messages to drop. Default: 1")
+            "Set aside the message that is blocking a %s, if it fails again".formatted(kind))
+        .query("count", Integer.class, "How many such messages to skip. Default: 1")
         .gives(Skipping.class)
         .of(scope)
         .handler(call -> skip(call, audit));

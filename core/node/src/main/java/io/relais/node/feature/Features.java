@@ -8,7 +8,10 @@ import io.relais.rest.Operations;
 import io.relais.runtime.Closeables;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,6 +26,7 @@ public final class Features {
   public final List<Consumer<Operations>> routes = new CopyOnWriteArrayList<>();
   public final List<AlarmSource> alarms = new CopyOnWriteArrayList<>();
   public final List<Supplier<List<LimitCount>>> limits = new CopyOnWriteArrayList<>();
+  public final Map<String, Supplier<Collection<String>>> destinations = new ConcurrentHashMap<>();
   public final List<Consumer<Meters>> metrics = new CopyOnWriteArrayList<>();
 
   public final List<Declarable> declarable = new CopyOnWriteArrayList<>();

@@ -20,11 +20,15 @@ public record Arrival(Message message, long nanos, UnaryOperator<String> births)
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   public static Arrival of(StreamBlock.Entry entry, long stream, Births births) {
+    return of(entry, topic -> births.at(topic, stream, entry.offset()));
+  }
+
+  public static Arrival of(StreamBlock.Entry entry, UnaryOperator<String> births) {
     // Use the message's offset (its sequence number among the rule's stored messages) as the
     // sub-millisecond part, so that messages from the same millisecond get different times. Unlike
     // a clock, the offset gives the same time on every retry and on every node.
     long nanos = entry.arrivalMillis() * NANOS_PER_MILLI + entry.offset() % NANOS_PER_MILLI;
-    return new Arrival(entry.message(), nanos, topic -> births.at(topic, stream, entry.offset()));
+    return new Arrival(entry.message(), nanos, births);
   }
 
   public static Arrival now(Message message, UnaryOperator<String> births) {

@@ -20,7 +20,8 @@ public record StreamBatch(
     long lastMillis,
     List<Point> points,
     List<Batch.Entry> entries,
-    boolean isOfDatabase)
+    boolean isOfDatabase,
+    boolean isSetAside)
     implements Batch {
 
   /// Creates a batch for a data rule that gets its points from MQTT messages, not from InfluxDB
@@ -43,6 +44,7 @@ public record StreamBatch(
         lastMillis,
         points,
         entries,
+        false,
         false);
   }
 
@@ -50,9 +52,20 @@ public record StreamBatch(
   ///
   /// @param filter the data rule's topic filter, which gives names to the levels of the topic
   /// @param arrivalLogMillis the arrival time on the store's clock, which governs expiry
+  /// @param positions the position of each point among all points of the message, or an empty list
+  ///   if no point is omitted
   public record Recorded(
-      StreamBlock.Entry stored, NamedFilter filter, List<Point> points, long arrivalLogMillis)
+      StreamBlock.Entry stored,
+      NamedFilter filter,
+      List<Point> points,
+      long arrivalLogMillis,
+      List<Integer> positions)
       implements Batch.Entry {
+    /// Returns the position within the message of the element of [#points] at this index.
+    public int positionOf(int index) {
+      return positions.isEmpty() ? index : positions.get(index);
+    }
+
     @Override
     public long offset() {
       return stored.offset();

@@ -1,6 +1,7 @@
 package io.relais.spi.toolkit;
 
 import io.relais.spi.Batch;
+import io.relais.spi.Point;
 import io.relais.spi.Sink;
 import java.io.IOException;
 
@@ -41,6 +42,13 @@ public enum RecordFormat {
         batch.nextOffset(),
         Toolkit.get().records(batch, this),
         sender,
-        (record, reason) -> rejections.refuse(record.origin(), reason));
+        (record, reason) -> {
+          Point point = record.point();
+          if (point == null) {
+            rejections.refuse(record.origin(), reason);
+          } else {
+            rejections.refuse(point, reason);
+          }
+        });
   }
 }

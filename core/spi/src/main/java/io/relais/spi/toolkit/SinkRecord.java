@@ -2,6 +2,7 @@ package io.relais.spi.toolkit;
 
 import io.relais.spi.Batch;
 import io.relais.spi.Message;
+import io.relais.spi.Point;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,12 @@ public interface SinkRecord {
   /// Returns the MQTT message that this record was created from, which is the message of the
   /// [#origin].
   Message message();
+
+  /// Returns the point that this record was created from, or null unless the format is
+  /// [RecordFormat#POINT].
+  default @Nullable Point point() {
+    return null;
+  }
 
   /// Returns the headers of this record, such as `relais-id`. Send all of them to the destination.
   /// If a [io.relais.spi.Source] later reads the record back, Relais uses the headers to keep it

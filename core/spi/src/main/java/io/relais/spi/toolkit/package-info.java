@@ -28,8 +28,8 @@
 /// }
 /// ```
 ///
-/// This sink posts points as JSON, and drops only the points that the server refuses. Create its
-/// components with [Toolkit#http] and [Bisector#ofPoints].
+/// This sink posts points as JSON, and Relais sets aside the points that the server refuses. Create
+/// its components with [Toolkit#http] and [Bisector#ofPoints].
 ///
 /// Use a [Bisector] if the destination accepts or refuses a request as a whole, and [Receipts] if
 /// it acknowledges each item. [ConnectionKeys] provides the standard login and TLS settings. The

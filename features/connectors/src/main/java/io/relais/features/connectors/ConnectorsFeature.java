@@ -3,6 +3,7 @@ package io.relais.features.connectors;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorStatus;
 import io.relais.connectors.Connectors;
+import io.relais.connectors.aside.Destination;
 import io.relais.connectors.message.SourceConnector;
 import io.relais.connectors.message.SourcePublisher;
 import io.relais.node.FeatureFactory;
@@ -51,6 +52,7 @@ public final class ConnectorsFeature implements Feature, EntryTester {
         ConnectorHealth.ALARMS,
         () -> ConnectorHealth.troubles(connectors.all(), context.clock().instant()));
     context.metrics(this::measure);
+    context.setsAside(Destination.BRIDGE, () -> connectors.backlogNames().values());
   }
 
   private void open() {

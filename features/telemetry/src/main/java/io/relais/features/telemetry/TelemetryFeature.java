@@ -5,6 +5,7 @@ import io.relais.api.Explanation;
 import io.relais.api.HistoryStatus;
 import io.relais.broker.settings.BrokerSettings;
 import io.relais.cluster.Store;
+import io.relais.connectors.aside.Destination;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.alarm.EndedAlarms;
 import io.relais.features.telemetry.alarm.RuleConditions;
@@ -134,6 +135,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
     context.broker().documentChanges().follow(DeviceRuleStore.COLLECTION, this::refresh);
     context.broker().documentChanges().follow(DeviceRuleStore.SINK_TAGS, this::refresh);
     context.limits(telemetry::limits);
+    context.setsAside(Destination.SINK, () -> context.configuration().telemetry().sinks().keySet());
     alarms.add(new RuleConditions(this::rules, telemetry::isNormal, telemetry::hasEnded));
     context.routes(this::addTo);
     context.declares(boards.declarable());

@@ -1,6 +1,9 @@
 package io.relais.features.webhooks;
 
+import io.relais.connectors.aside.SetAsideStore;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.StreamBlock;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,11 @@ interface Backlog {
 
         @Override
         public void finishBelow(long stream, long offset) {}
+
+        @Override
+        public void setAside(List<SetAsideMessage> events) throws IOException {
+          throw new IOException(events.getFirst().reason());
+        }
       };
 
   /// The name of the stream, or an empty string if there is none.
@@ -57,6 +65,19 @@ interface Backlog {
 
   /// Lets the store delete the messages below an offset.
   void finishBelow(long stream, long offset);
+
+  /// Returns when the store has set the events aside.
+  void setAside(List<SetAsideMessage> events) throws IOException, InterruptedException;
+
+  /// Returns the webhook's set-aside events, or null if there is no store.
+  default @Nullable SetAsideStore setAsideEvents() {
+    return null;
+  }
+
+  /// Whether this node is the one that retries the set-aside events.
+  default boolean retriesSetAside() {
+    return false;
+  }
 
   /// Stops using the store, which is about to close. The messages stay there.
   default void close() {}

@@ -1,9 +1,12 @@
 package io.relais.features.webhooks;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.formats.PayloadText;
 import io.relais.node.config.WebhookEvent;
 import io.relais.protocol.Topics;
 import io.relais.storage.Message;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.StreamBlock;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -62,6 +65,21 @@ final class Occurrence {
         entry.message(),
         entry.arrivalMillis(),
         new Position(stream, entry.offset()));
+  }
+
+  static Occurrence ofSetAside(SetAsideMessage stored, WebhookScope scope) {
+    return new Occurrence(
+        requireNonNullElse(WebhookEvent.of(stored.origin().name()), WebhookEvent.MESSAGE_PUBLISHED),
+        List.of(),
+        scope,
+        stored.message(),
+        stored.origin().arrivalMillis(),
+        new Position(0, stored.id()));
+  }
+
+  SetAsideMessage toSetAside(long nowMillis, String reason) {
+    var origin = new SetAsideMessage.Origin(event.label(), 0, 0, atMillis);
+    return new SetAsideMessage(0, nowMillis, reason, origin, message, SetAsideMessage.NO_STATE);
   }
 
   boolean isStored() {

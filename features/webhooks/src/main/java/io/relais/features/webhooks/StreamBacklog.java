@@ -2,11 +2,14 @@ package io.relais.features.webhooks;
 
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
+import io.relais.connectors.aside.SetAsideStore;
 import io.relais.runtime.Clock;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -27,6 +30,8 @@ final class StreamBacklog implements Backlog {
   private final String name;
   private final Clock clock;
   private final Lane lane;
+  private final String mountPoint;
+  private final SetAsideStore setAside;
   private volatile boolean isRecording;
   private volatile boolean isOnDuty;
   private volatile boolean isClosed;
@@ -34,11 +39,13 @@ final class StreamBacklog implements Backlog {
 
   /// @param name the name of the stream
   /// @param isRequested whether the node requests the stream before the webhook starts
-  StreamBacklog(Store store, String name, boolean isRequested, Clock clock) {
+  StreamBacklog(Store store, String name, WebhookScope scope, boolean isRequested, Clock clock) {
     this.store = store;
     this.name = name;
     this.clock = clock;
     lane = store.lane(Runnable::run);
+    mountPoint = scope.mount() == null ? "" : scope.mount().prefix();
+    setAside = new SetAsideStore(store, lane, WebhookStreams.destinationOf(name));
     isRecording = isRequested && store.format() >= ClusterFormats.NINTH;
   }
 
@@ -107,6 +114,25 @@ final class StreamBacklog implements Backlog {
           new Command.Followed(stream, WebhookStreams.FOLLOWER, offset, 0, 0, 0), unused -> {});
       lane.flush();
     }
+  }
+
+  @Override
+  public void setAside(List<SetAsideMessage> events) throws IOException, InterruptedException {
+    if (isClosed) {
+      throw new IOException("the node is stopping");
+    }
+    setAside.add(events, mountPoint, null);
+  }
+
+  @Override
+  public SetAsideStore setAsideEvents() {
+    return setAside;
+  }
+
+  @Override
+  public boolean retriesSetAside() {
+    StreamState stream = store.streams().get(name);
+    return !isClosed && (stream == null || stream.wanted().isEmpty() ? store.leads() : isOnDuty);
   }
 
   @Override

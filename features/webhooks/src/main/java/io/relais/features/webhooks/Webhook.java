@@ -1,11 +1,11 @@
 package io.relais.features.webhooks;
 
 import io.relais.broker.routing.Tap;
+import io.relais.connectors.aside.SetAsideStore;
 import io.relais.formats.tls.ClientTls;
 import io.relais.node.config.WebhookEvent;
 import io.relais.rules.Failures;
 import io.relais.rules.LastError;
-import io.relais.rules.RuleErrors;
 import io.relais.runtime.Clock;
 import io.relais.runtime.OutageLog;
 import io.relais.runtime.Worker;
@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class Webhook implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
 
-  /// How often an idle webhook checks whether its node has become the one that sends the backlog.
+  /// How often an idle webhook checks whether its node has become the one that sends the backlog,
+  /// and whether an operator has requested a retry.
   private static final Duration DUTY_POLL = Duration.ofSeconds(1);
 
   /// Collects the messages that match a filter, on the node to which their publisher is connected.
@@ -70,6 +71,7 @@ public final class Webhook implements AutoCloseable {
   private volatile WebhookSettings settings;
   private volatile WebhookSender sender;
   private WebhookClient client;
+  private @Nullable EventRetries retries;
   private long reportedQueueFull; // this and the next field: guarded by this object's lock
   private long reportedGivenUp;
   private long announcedBelow; // owned by the applier
@@ -89,7 +91,7 @@ public final class Webhook implements AutoCloseable {
     if (settings.ca() != null) {
       var unused = new ClientTls(settings.ca(), null, null).trust();
     }
-    tally = new WebhookSender.Tally(clock);
+    tally = new WebhookSender.Tally(backlog, clock);
     String unknownTenant = settings.scope().problem();
     if (unknownTenant != null) {
       tally.lastError = new LastError(unknownTenant, Instant.ofEpochMilli(clock.millis()));
@@ -185,9 +187,10 @@ public final class Webhook implements AutoCloseable {
       backlog.refresh();
       Duration pause = sender.step();
       outage.update(problem());
-      return latestSettings.topics().isEmpty() || pause.compareTo(DUTY_POLL) < 0
-          ? pause
-          : DUTY_POLL;
+      if (retries != null && backlog.retriesSetAside() && !sender.isPaused() && retries.step()) {
+        return Duration.ZERO;
+      }
+      return pause.compareTo(DUTY_POLL) < 0 ? pause : DUTY_POLL;
     }
 
     @Override
@@ -199,6 +202,11 @@ public final class Webhook implements AutoCloseable {
   private void open(WebhookSettings newSettings) {
     client = new WebhookClient(newSettings);
     sender = new WebhookSender(newSettings, queue, tally, client::post, clock);
+    SetAsideStore setAside = backlog.setAsideEvents();
+    retries =
+        setAside == null
+            ? null
+            : new EventRetries(newSettings, setAside, client::post, tally.sent, clock);
   }
 
   // ---- may be called from any thread
@@ -235,12 +243,10 @@ public final class Webhook implements AutoCloseable {
   /// Reports the events that were dropped since the last call.
   synchronized void reportDrops(DropAlarm alarm) {
     long full = queueFull.get();
-    long givenUp = tally.failed.get() + tally.refused.get();
+    long givenUp = tally.givenUp.dropped();
     alarm.onDropped(
         settings.name(), full - reportedQueueFull, "its queue is full (queue-events, or 64 MiB)");
-    List<RuleErrors.Unread> last = tally.failures.last();
-    alarm.onDropped(
-        settings.name(), givenUp - reportedGivenUp, last.isEmpty() ? "" : last.getFirst().detail());
+    alarm.onDropped(settings.name(), givenUp - reportedGivenUp, tally.givenUp.dropReason());
     reportedQueueFull = full;
     reportedGivenUp = givenUp;
   }

@@ -39,13 +39,15 @@ final class WebhookSender {
   /// thread.
   static final class Tally {
     final Failures failures;
+    final GivenUpEvents givenUp;
     final AtomicLong sent = new AtomicLong();
     final AtomicLong retries = new AtomicLong();
     final AtomicLong failed = new AtomicLong();
     final AtomicLong refused = new AtomicLong();
     volatile @Nullable LastError lastError;
 
-    Tally(Clock clock) {
+    Tally(Backlog backlog, Clock clock) {
+      givenUp = new GivenUpEvents(backlog, clock);
       failures = new Failures(clock);
     }
   }
@@ -56,7 +58,7 @@ final class WebhookSender {
   private final Bisector.Attempt<Occurrence> service;
   private final Clock clock;
   private final DeliveryMachine delivery;
-  private final Interval dropLog;
+  private final Interval givenUpLog;
   private final Bisector<Occurrence> batches =
       new Bisector<>(Requests.BODY_BYTES, event -> event.message.bytes(), event -> event);
   private volatile boolean isStopping;
@@ -81,7 +83,7 @@ final class WebhookSender {
     // Tell `delivery` the next sequence number that the queue will assign. The newest events may
     // already have been delivered, and it must not treat their numbers as waiting.
     delivery.onQueued(queue.end(), queue.end());
-    dropLog = new Interval(clock, Duration.ofMinutes(1));
+    givenUpLog = new Interval(clock, Duration.ofMinutes(1));
     batchDueNanos = clock.nanos();
   }
 
@@ -90,6 +92,9 @@ final class WebhookSender {
   /// @return the delay before the next step. The caller should cut the delay short when a new event
   ///   arrives
   Duration step() throws InterruptedException {
+    if (!commit()) {
+      return PAUSE_MAX;
+    }
     long now = clock.nanos();
     if (queue.isEmpty()) {
       batchDueNanos = now + settings.batchTime().toNanos();
@@ -118,11 +123,22 @@ final class WebhookSender {
           yield PAUSE_MAX;
         }
         send(batch.limit(events.size()), events.stream().filter(Occurrence::isInScope).toList());
-        queue.commit();
+        commit();
         tally.failures.setWaiting(delivery.problem() != null);
         yield Duration.ZERO;
       }
     };
+  }
+
+  /// Lets the store delete the finished messages, once those that were given up are set aside.
+  ///
+  /// @return false if they cannot be set aside now
+  private boolean commit() throws InterruptedException {
+    boolean isSafe = tally.givenUp.setAside();
+    if (isSafe) {
+      queue.commit();
+    }
+    return isSafe;
   }
 
   private void send(Action.Send send, List<Occurrence> events) throws InterruptedException {
@@ -146,10 +162,9 @@ final class WebhookSender {
     } catch (IOException e) {
       answer = new Answer.NoAnswer(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      LOG.error("The webhook {} has failed because of an internal error", settings.name(), e);
-      String reason = "An internal error occurred; see the log";
+      String reason = reportInternalError(settings.name(), e);
       if (!events.getFirst().isStored()) {
-        drop(send.from(), reason, tally.failed);
+        giveUp(send.from(), reason, tally.failed);
         return;
       }
       answer = new Answer.NoAnswer(reason);
@@ -162,13 +177,19 @@ final class WebhookSender {
       case SKIP -> onSkipped(events.getFirst(), ((Answer.Failure) answer).reason());
       case SETTLE -> {
         tally.sent.addAndGet((long) events.size() - refusals.size());
-        refusals.forEach((event, reason) -> onDropped(event, reason, tally.refused));
+        refusals.forEach((event, reason) -> onGivenUp(event, reason, tally.refused));
       }
     }
     if (verdict != Verdict.KEEP) {
       queue.remove(send.from(), send.below());
       attempts = 0;
     }
+  }
+
+  /// @return the reason for operators
+  static String reportInternalError(String webhook, RuntimeException error) {
+    LOG.error("The webhook {} has failed because of an internal error", webhook, error);
+    return "An internal error occurred; see the log";
   }
 
   private static Answer answer(List<Occurrence> events, Map<Occurrence, String> refusals) {
@@ -191,29 +212,31 @@ final class WebhookSender {
     boolean isRefused = delivery.state() == DeliveryMachine.State.REFUSED;
     if (++attempts == settings.attempts()) {
       String reason = "%s, after %d attempts".formatted(problem, attempts);
-      boolean hasDropped = true;
-      while (hasDropped && queue.first() < attemptedBelow) {
-        hasDropped = drop(queue.first(), reason, isRefused ? tally.refused : tally.failed);
+      boolean hasGivenUp = true;
+      while (hasGivenUp && queue.first() < attemptedBelow) {
+        hasGivenUp = giveUp(queue.first(), reason, isRefused ? tally.refused : tally.failed);
       }
       attempts = 0;
       delivery.resume();
     }
-    // Drop the oldest events in memory while the service refuses them and the queue is nearly full.
+    // Give up on the oldest events in memory while the service refuses them and the queue is nearly
+    // full.
     // Otherwise, a new event that the service would accept could never be queued.
     while (isRefused
         && queue.firstInMemory() < queue.end()
         && queue.isNearlyFull(settings.queueEvents())) {
-      drop(queue.firstInMemory(), problem, tally.refused);
+      giveUp(queue.firstInMemory(), problem, tally.refused);
     }
   }
 
   /// @return false if the event stays, because it is a stored message that is not available
-  private boolean drop(long number, String reason, AtomicLong counter) throws InterruptedException {
+  private boolean giveUp(long number, String reason, AtomicLong counter)
+      throws InterruptedException {
     List<Occurrence> found = queue.range(number, number + 1, settings.scope());
     for (Occurrence event : found) {
       remove(number, number + 1);
       if (event.isInScope()) {
-        onDropped(event, reason, counter);
+        onGivenUp(event, reason, counter);
       }
     }
     return !found.isEmpty();
@@ -227,19 +250,26 @@ final class WebhookSender {
     }
   }
 
-  private void onDropped(Occurrence event, String reason, AtomicLong counter) {
+  private void onGivenUp(Occurrence event, String reason, AtomicLong counter) {
     tally.failures.onRefused(event.message.topic(), event.message.payload(), reason);
+    tally.givenUp.add(event, reason);
     tally.lastError = new LastError(reason, clock.instant());
     counter.incrementAndGet();
-    if (dropLog.tryStart()) {
-      LOG.warn("The webhook {} is dropping events: {}", settings.name(), reason);
+    if (givenUpLog.tryStart()) {
+      LOG.warn("The webhook {} is setting events aside: {}", settings.name(), reason);
     }
   }
 
   private void onSkipped(Occurrence event, String reason) {
     tally.failures.takeSkip();
     tally.failures.onSkipped(event.message.topic(), event.message.payload(), reason);
+    tally.givenUp.add(event, reason);
     tally.failed.incrementAndGet();
+  }
+
+  /// Whether the service is down, or has asked for a pause.
+  boolean isPaused() {
+    return delivery.state() == DeliveryMachine.State.PAUSED;
   }
 
   /// Stops waiting for batches to fill.
@@ -248,6 +278,7 @@ final class WebhookSender {
   }
 
   @Nullable String problem() {
-    return delivery.outage();
+    String problem = tally.givenUp.problem();
+    return problem == null ? delivery.outage() : problem;
   }
 }

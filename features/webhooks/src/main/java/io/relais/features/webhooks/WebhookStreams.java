@@ -4,6 +4,7 @@ import io.relais.broker.administration.BacklogNames;
 import io.relais.broker.administration.StreamFilters;
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
+import io.relais.connectors.aside.Destination;
 import io.relais.protocol.Mount;
 import io.relais.runtime.Worker;
 import io.relais.storage.ClusterFormats;
@@ -21,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +47,7 @@ final class WebhookStreams implements AutoCloseable {
   private final Lane lane;
   private final StreamFilters storedFilters;
   private final Worker checks = Worker.platform("webhook-streams", this::poll);
-  private Map<String, WebhookSettings> webhooks = Map.of(); // by stream name
+  private volatile Map<String, WebhookSettings> webhooks = Map.of(); // by stream name
   private Map<String, String> filters = Map.of(); // one per line, by stream name
   private CountDownLatch lastResponse = new CountDownLatch(0);
   private volatile boolean isLastRequestApplied;
@@ -79,6 +81,20 @@ final class WebhookStreams implements AutoCloseable {
       }
     }
     return BacklogNames.choose(name, fingerprint, stored);
+  }
+
+  static Destination destinationOf(String stream) {
+    return new Destination(Destination.WEBHOOK, stream.substring(PREFIX.length()));
+  }
+
+  /// Returns the [Destination#name] of this node's webhooks, and of those that other nodes run.
+  List<String> destinations() {
+    return Stream.concat(
+            webhooks.keySet().stream(),
+            streams().stream().filter(stream -> stream.isActive(FOLLOWER)).map(StreamState::name))
+        .distinct()
+        .map(stream -> destinationOf(stream).name())
+        .toList();
   }
 
   static boolean hasMessagesOf(StreamState stream, String webhook) {

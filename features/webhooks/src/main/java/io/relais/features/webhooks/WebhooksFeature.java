@@ -1,6 +1,7 @@
 package io.relais.features.webhooks;
 
 import io.relais.cluster.Store;
+import io.relais.connectors.aside.Destination;
 import io.relais.node.FeatureFactory;
 import io.relais.node.FileCheck;
 import io.relais.node.config.Configuration;
@@ -72,6 +73,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
             ::addTo);
     context.alarms(List.of(FAILING, DropAlarm.KIND), this::troubles);
     context.metrics(this::measure);
+    context.setsAside(Destination.WEBHOOK, streams::destinations);
   }
 
   @Override
@@ -91,7 +93,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
             settings -> {
               String stream = streams.choose(settings);
               byStream.put(stream, settings);
-              return new StreamBacklog(store, stream, isComplete, clock);
+              return new StreamBacklog(store, stream, settings.scope(), isComplete, clock);
             },
             clock);
     return () -> {
@@ -152,7 +154,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
     for (Webhook webhook : webhooks.all()) {
       Meters meters = all.of("webhook", webhook.settings().name());
       WebhookState state = webhook.state();
-      String dropped = "Events that a webhook has dropped";
+      String dropped = "Events that a webhook has dropped or set aside";
       meters.counter("events.sent", "Events that a webhook has sent", state.sent());
       meters.counter("events.dropped", dropped, state.droppedQueueFull(), "reason", "queue-full");
       meters.counter("events.dropped", dropped, state.droppedFailed(), "reason", "failed");

@@ -1,7 +1,9 @@
 package io.relais.features.webhooks;
 
 import io.relais.storage.Message;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.StreamBlock;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class FakeBacklog implements Backlog {
   private static final int PAGE_MESSAGES = 7;
 
+  final List<SetAsideMessage> setAside = new ArrayList<>();
+  boolean hasRoom = true;
   long finishedBelow;
   boolean isOnDuty = true;
   boolean isReadable = true;
@@ -41,6 +45,14 @@ final class FakeBacklog implements Backlog {
                 new StreamBlock.Entry(
                     offset, 0, Message.of(topics.get((int) offset), new byte[0], 1, false)))
         .toList();
+  }
+
+  @Override
+  public void setAside(List<SetAsideMessage> events) throws IOException {
+    if (!hasRoom) {
+      throw new IOException("no room");
+    }
+    setAside.addAll(events);
   }
 
   @Override

@@ -27,7 +27,7 @@ class WebhookSenderTest {
   private final ManualClock clock = new ManualClock();
   private final FakeBacklog backlog = new FakeBacklog();
   private EventQueue queue = new EventQueue(backlog);
-  private final WebhookSender.Tally tally = new WebhookSender.Tally(clock);
+  private final WebhookSender.Tally tally = new WebhookSender.Tally(backlog, clock);
   private final List<List<Integer>> requests = new ArrayList<>();
   private final List<Integer> accepted = new ArrayList<>();
   private ToIntFunction<List<Integer>> status =

@@ -167,6 +167,7 @@ final class BridgeConnection {
             Math.min(bridge.window(), thread.broker().settings().limits().maxInflight()),
             line.link().limit(Property.RECEIVE_MAXIMUM, bridge.window()));
     try (MqttLink remote = line.link();
+        var givenUp = new GivenUpMessages(thread, clock);
         MqttLink local =
             connectLocal(quirks.usesLargeWindow ? Outflow.LARGE_WINDOW_MESSAGES : windowOut)) {
       links = List.of(remote, local);
@@ -174,11 +175,23 @@ final class BridgeConnection {
           new Running(
               line,
               local,
-              new Outflow(local, remote, bridge, windowOut, quirks, Outflow.Counters.of(thread)),
+              new Outflow(
+                  local, remote, bridge, windowOut, quirks, Outflow.Counters.of(thread), givenUp),
               new Inflow(remote, local, windowIn, thread, clock));
-      running.run();
-      local.disconnect();
+      try {
+        running.run();
+      } catch (IOException e) {
+        disconnect(local, givenUp);
+        throw e;
+      }
+      disconnect(local, givenUp);
     }
+  }
+
+  private static void disconnect(MqttLink local, GivenUpMessages givenUp)
+      throws InterruptedException {
+    givenUp.flush();
+    local.disconnect();
   }
 
   /// The phase in which the connections to both brokers are open.
@@ -245,7 +258,6 @@ final class BridgeConnection {
         remote.disconnect();
       } catch (IOException e) {
         if (!shouldReconnectNow()) {
-          local.disconnect();
           throw e;
         }
       }

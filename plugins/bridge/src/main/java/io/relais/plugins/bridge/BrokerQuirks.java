@@ -93,7 +93,7 @@ final class BrokerQuirks {
   }
 
   /// Records that the broker has accepted a message that came after this refused message. The
-  /// broker is therefore working, so this message is dropped if it is refused again.
+  /// broker is therefore working, so this message is set aside if it is refused again.
   synchronized void allowLastTry(Suspect message) {
     lastTries.add(message);
   }

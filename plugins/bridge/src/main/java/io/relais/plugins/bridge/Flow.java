@@ -10,7 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// acknowledged to their sender.
 interface Flow {
   /// Accepts a message whose topic has already been mapped.
-  void offer(Packet.Publish message) throws InterruptedException;
+  ///
+  /// @param original the message as its sender has sent it
+  void offer(Packet.Publish message, Packet.Publish original) throws InterruptedException;
+
+  /// Accepts a message that cannot be forwarded.
+  void giveUp(Packet.Publish original, String reason) throws InterruptedException;
 
   /// Acknowledges a message without forwarding it.
   void dismiss(int qos, int packetId) throws InterruptedException;

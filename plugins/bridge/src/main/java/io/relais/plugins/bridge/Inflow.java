@@ -50,7 +50,7 @@ final class Inflow implements Flow {
   }
 
   @Override
-  public void offer(Packet.Publish message) throws InterruptedException {
+  public void offer(Packet.Publish message, Packet.Publish original) throws InterruptedException {
     if (message.qos() > 0) {
       track(message.packetId(), new Pending(message.qos(), message));
     } else if (to.awaitRoom()) {
@@ -58,6 +58,14 @@ final class Inflow implements Flow {
       thread.onReceived();
     } else {
       Flow.reject(thread, message, to.name + " is too slow for QoS 0");
+    }
+  }
+
+  @Override
+  public void giveUp(Packet.Publish original, String reason) throws InterruptedException {
+    Flow.reject(thread, original, reason);
+    if (original.qos() > 0) {
+      dismiss(original.qos(), original.packetId());
     }
   }
 

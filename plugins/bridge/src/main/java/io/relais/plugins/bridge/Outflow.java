@@ -20,6 +20,8 @@ import io.relais.runtime.delivery.Action;
 import io.relais.runtime.delivery.Answer;
 import io.relais.runtime.delivery.DeliveryMachine;
 import io.relais.runtime.delivery.Verdict;
+import io.relais.storage.SetAsideLists;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -33,9 +35,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the messages that go to the remote broker. A [DeliveryMachine] decides which message is
-/// sent next and which is dropped. A message stays in the local session until it is delivered or
-/// dropped. This class adds the MQTT specifics: the in-flight window, QoS 0 and 2, and brokers that
-/// refuse a message by closing the connection.
+/// sent next and which is given up. A message stays in the local session until it is delivered or
+/// set aside. This class adds the MQTT specifics: the in-flight window, QoS 0 and 2, and brokers
+/// that refuse a message by closing the connection.
 ///
 /// The local broker accepts acknowledgements in any order. So a later message can be delivered and
 /// acknowledged while an earlier, refused message is still waiting, and the later message is not
@@ -79,8 +81,22 @@ final class Outflow implements Flow {
     }
   }
 
+  /// The bridge's set-aside messages. [GivenUpMessages] describes the threads.
+  interface SetAside {
+    /// @param onStored runs when the message may leave the local session
+    void add(Packet.Publish message, String reason, Runnable onStored);
+
+    /// Whether the message is still the retained value of its local topic. Blocks.
+    boolean isStillRetained(Packet.Publish message) throws IOException, InterruptedException;
+
+    /// Returns why messages cannot be set aside, or null.
+    @Nullable String problem();
+  }
+
   private static final class Pending {
     final Packet.Publish message;
+    final Packet.Publish original;
+    final boolean isRetry; // an operator has moved it from the set-aside messages to the queue
     final Suspect id;
     final int bytes;
     Packet.Publish sent;
@@ -88,8 +104,12 @@ final class Outflow implements Flow {
     boolean isOutdated; // a later retained message on the same topic has been forwarded
     @Nullable String refusal;
 
-    Pending(Packet.Publish message) {
+    Pending(Packet.Publish message, Packet.Publish original) {
       this.message = message;
+      this.original = original;
+      this.isRetry =
+          original.properties().intValue(Property.SUBSCRIPTION_IDENTIFIER, 0)
+              == SetAsideLists.RETRY_MARK;
       this.id = Suspect.of(message);
       this.sent = message;
       this.bytes = 256 + PacketEncoder.size(message, ProtocolVersion.MQTT_5);
@@ -109,16 +129,18 @@ final class Outflow implements Flow {
   private final boolean usesLargeWindow;
   private final BrokerQuirks quirks;
   private final Counters counters;
+  private final SetAside setAside;
   private final DeliveryMachine delivery;
   private final @Nullable TokenBucket rate;
   private final Interval hangUpRetry;
-  // the messages that are not yet delivered or dropped, by sequence number; includes those in
+  // the messages that are not yet delivered or given up, by sequence number; includes those in
   // flight
   private final TreeMap<Long, Pending> waiting = new TreeMap<>();
   private final SequencedMap<Integer, Action.Send> inFlight = new LinkedHashMap<>();
   // QoS 2 packet IDs awaiting PUBCOMP; they count toward the window
   private final Set<Integer> uncompleted = new HashSet<>();
   private final ArrayDeque<Pending> atMostOnce = new ArrayDeque<>();
+  private final Set<Pending> retainedRetries = new HashSet<>(); // a part of `waiting`
   private long numbers;
   private long bytes;
   private long atMostOnceBytes;
@@ -132,7 +154,15 @@ final class Outflow implements Flow {
   private @Nullable Pending untested;
   private long untestedNanos;
 
-  Outflow(Link from, Link to, Bridge bridge, int window, BrokerQuirks quirks, Counters counters) {
+  Outflow(
+      Link from,
+      Link to,
+      Bridge bridge,
+      int window,
+      BrokerQuirks quirks,
+      Counters counters,
+      SetAside setAside) {
+    this.setAside = setAside;
     this.from = from;
     this.to = to;
     this.bridge = bridge;
@@ -156,39 +186,65 @@ final class Outflow implements Flow {
   }
 
   @Override
-  public void offer(Packet.Publish message) throws InterruptedException {
-    boolean isAtMostOnce = Math.min(message.qos(), qosMax()) == 0;
-    if (!isAtMostOnce) {
-      add(message);
-      return;
+  public void offer(Packet.Publish message, Packet.Publish original) throws InterruptedException {
+    var pending = new Pending(message, original);
+    if (pending.isRetry && message.retain()) {
+      try {
+        pending.isOutdated = !setAside.isStillRetained(original);
+      } catch (IOException e) {
+        from.fail(String.valueOf(e.getMessage()));
+        return;
+      }
     }
-    if (!to.awaitRoom() || !addAtMostOnce(message)) {
-      counters.rejected.accept(message, to.name() + " is too slow for QoS 0");
-    }
-    if (message.qos() > 0) {
+    if (Math.min(message.qos(), qosMax()) > 0) {
+      add(pending);
+    } else if (!to.awaitRoom() || !addAtMostOnce(pending)) {
+      giveUp(original, to.name() + " is too slow for QoS 0");
+    } else if (message.qos() > 0) {
       dismiss(message.qos(), message.packetId());
     }
   }
 
-  private synchronized void add(Packet.Publish message) {
-    hasOverflowed |= usesLargeWindow && bytes > BYTES_MAX;
-    // Once the size limit has been exceeded, ignore further messages. The local session resends
-    // them on the next connection.
-    if (!hasOverflowed) {
-      var pending = new Pending(message);
-      bytes += pending.bytes;
+  @Override
+  public synchronized void giveUp(Packet.Publish original, String reason) {
+    var pending = new Pending(original, original);
+    if (original.qos() == 0) {
+      counters.rejected.accept(original, reason);
+    } else if (admit(pending)) {
+      setAside(pending, reason, counters.rejected);
+    }
+  }
+
+  private synchronized void add(Pending pending) {
+    if (admit(pending)) {
       waiting.put(numbers++, pending);
+      if (pending.isRetry && pending.message.retain()) {
+        retainedRetries.add(pending);
+      }
       delivery.onQueued(0, numbers);
       pump();
     }
   }
 
-  private synchronized boolean addAtMostOnce(Packet.Publish message) {
+  /// Once the size limit has been exceeded, further messages are ignored. The local session resends
+  /// them on the next connection.
+  private boolean admit(Pending pending) {
+    hasOverflowed |= usesLargeWindow && bytes > BYTES_MAX;
+    bytes += hasOverflowed ? 0 : pending.bytes;
+    return !hasOverflowed;
+  }
+
+  private synchronized boolean addAtMostOnce(Pending pending) {
     if (atMostOnceBytes > QOS_0_BYTES_MAX) {
       return false;
     }
-    atMostOnce.add(new Pending(message));
-    atMostOnceBytes += atMostOnce.getLast().bytes;
+    if (pending.message.retain()) { // it can overtake the waiting messages
+      for (Pending retry : retainedRetries) {
+        retry.isOutdated |= retry.message.topic().equals(pending.message.topic());
+      }
+    }
+    atMostOnce.add(pending);
+    atMostOnceBytes += pending.bytes;
     pump();
     return true;
   }
@@ -236,7 +292,7 @@ final class Outflow implements Flow {
         && delivery.next() instanceof Action.Send next) {
       Action.Send attempt = next.limit(1);
       Pending pending = pending(attempt);
-      if (quirks.isLastTry(pending.id)) {
+      if (pending.isRetry || quirks.isLastTry(pending.id)) {
         attempt = attempt.asLastTry();
       }
       boolean hangsUp = quirks.refuses(pending.id);
@@ -341,8 +397,7 @@ final class Outflow implements Flow {
     Pending pending = pending(attempt);
     pending.refusal = answer.reason();
     if (delivery.onAnswer(attempt, answer) == Verdict.SETTLE) {
-      counters.rejected.accept(pending.message, answer.reason());
-      finish(attempt.from());
+      setAside(remove(attempt.from()), answer.reason(), counters.rejected);
     }
   }
 
@@ -366,10 +421,10 @@ final class Outflow implements Flow {
       quirks.onFeatureAccepted(Suspect.QOS_2);
       uncompleted.add(pending.message.packetId());
     }
-    finish(attempt.from());
+    finish(remove(attempt.from()));
     for (Pending earlier : waiting.headMap(attempt.from()).values()) {
       if (earlier.refusal != null) {
-        quirks.allowLastTry(earlier.id); // drop it if it is refused again, even after a reconnect
+        quirks.allowLastTry(earlier.id); // give up if it is refused again, even after a reconnect
         earlier.isOutdated |=
             pending.message.retain() && pending.message.topic().equals(earlier.message.topic());
       }
@@ -381,9 +436,25 @@ final class Outflow implements Flow {
     untested = null;
   }
 
-  private void finish(long number) {
+  private Pending remove(long number) {
     Pending pending = requireNonNull(waiting.remove(number));
     quirks.forget(pending.id);
+    retainedRetries.remove(pending);
+    return pending;
+  }
+
+  private void setAside(
+      Pending pending, String reason, BiConsumer<Packet.Publish, String> counter) {
+    setAside.add(
+        pending.original,
+        reason,
+        () -> {
+          counter.accept(pending.message, reason);
+          finish(pending);
+        });
+  }
+
+  private synchronized void finish(Pending pending) {
     bytes -= pending.bytes;
     dismiss(pending.message.qos(), pending.message.packetId());
   }
@@ -455,17 +526,16 @@ final class Outflow implements Flow {
     for (Pending first = blocker();
         first != null && counters.failures.takeSkip();
         first = blocker()) {
-      counters.skipped.accept(
-          first.message, requireNonNullElse(first.refusal, "it was not acknowledged"));
       inFlight.remove(first.message.packetId());
       delivery.onRemoved(waiting.firstKey() + 1);
-      finish(waiting.firstKey());
+      String reason = requireNonNullElse(first.refusal, "it was not acknowledged");
+      setAside(remove(waiting.firstKey()), reason, counters.skipped);
     }
     pump();
     Pending first = blocker();
     counters.failures.setWaiting(first != null);
     if (first == null || first.refusal == null || delivery.outage() == null) {
-      return null;
+      return setAside.problem();
     }
     return first.refusal + "; its topic is " + Remote.oneLine(first.message.topic());
   }
@@ -488,10 +558,10 @@ final class Outflow implements Flow {
   /// limit on unacknowledged messages). It needs the large window if messages that the remote
   /// broker refuses fill the normal one, so that later messages can arrive. It returns to the
   /// normal window once the waiting messages have exceeded [#BYTES_MAX] and then all been delivered
-  /// or dropped.
+  /// or set aside.
   synchronized boolean needsOtherWindow() {
     if (usesLargeWindow) {
-      return hasOverflowed && waiting.isEmpty();
+      return hasOverflowed && bytes == 0;
     }
     return delivery.state() == DeliveryMachine.State.REFUSED
         && waiting.size() >= window

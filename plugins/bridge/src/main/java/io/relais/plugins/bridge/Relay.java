@@ -87,12 +87,9 @@ final class Relay {
     String problem =
         message == null ? "No entry in the bridge's topics matches" : check.problem(message);
     if (problem != null) {
-      Flow.reject(thread, original, problem);
-      if (original.qos() > 0) {
-        flow.dismiss(original.qos(), original.packetId());
-      }
+      flow.giveUp(original, problem);
     } else if (message != null && isNew.test(original)) {
-      flow.offer(message);
+      flow.offer(message, original);
     }
   }
 
@@ -110,7 +107,7 @@ final class Relay {
             original.payload());
   }
 
-  private static Properties forwardable(Properties all) {
+  static Properties forwardable(Properties all) {
     return all.isEmpty()
         ? all
         : Properties.of(

@@ -80,6 +80,41 @@ class OutflowTest {
     }
   }
 
+  /// Stores each message at once, unless the store is full.
+  private static final class FakeSetAside implements Outflow.SetAside {
+    final List<String> stored = new ArrayList<>();
+    final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    final Set<Integer> outdated = new HashSet<>();
+    boolean isFull;
+
+    @Override
+    public void add(Packet.Publish message, String reason, Runnable onStored) {
+      waiting.add(
+          () -> {
+            stored.add(message.topic() + ": " + reason);
+            onStored.run();
+          });
+      store();
+    }
+
+    void store() {
+      while (!isFull && !waiting.isEmpty()) {
+        waiting.remove().run();
+      }
+    }
+
+    @Override
+    public boolean isStillRetained(Packet.Publish message) {
+      return !outdated.contains(number(message));
+    }
+
+    @Override
+    public @Nullable String problem() {
+      return waiting.isEmpty() ? null : "no room";
+    }
+  }
+
+  private final FakeSetAside setAside = new FakeSetAside();
   private final ManualClock clock = new ManualClock();
   private final Bridge defaults =
       (Bridge)
@@ -141,7 +176,7 @@ class OutflowTest {
             (message, _) -> rejected.add(number(message)),
             (message, _) -> skipped.add(number(message)),
             failures);
-    flow = new Outflow(local, remote, bridge, WINDOW, quirks, counters);
+    flow = new Outflow(local, remote, bridge, WINDOW, quirks, counters, setAside);
     flow.setPaused(false);
   }
 
@@ -181,7 +216,7 @@ class OutflowTest {
       int id = session.higherKey(lastOffered);
       lastOffered = id;
       offered.add(id);
-      flow.offer(requireNonNull(session.get(id)));
+      flow.offer(requireNonNull(session.get(id)), requireNonNull(session.get(id)));
     }
   }
 

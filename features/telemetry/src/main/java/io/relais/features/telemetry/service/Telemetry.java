@@ -186,7 +186,8 @@ public final class Telemetry implements AutoCloseable {
                 true),
             new Republisher(store, rules, throttle, clock),
             store,
-            clock);
+            clock,
+            () -> false);
   }
 
   private boolean copyHistoryIfDue() throws InterruptedException {

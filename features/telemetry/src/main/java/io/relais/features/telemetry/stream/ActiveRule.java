@@ -18,4 +18,8 @@ public record ActiveRule(
     Libraries libraries,
     MessageLimits messageLimits,
     Map<String, String> sinkTags,
-    SeriesKeyCache seriesKeys) {}
+    SeriesKeyCache seriesKeys) {
+  ActiveRule withErrors(RuleErrors other) {
+    return new ActiveRule(rule, other, libraries, messageLimits, sinkTags, seriesKeys);
+  }
+}

@@ -2,13 +2,18 @@ package io.relais.features.telemetry.stream;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.rules.Failures;
+import io.relais.rules.sink.StreamBatch;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
+import io.relais.storage.StreamBlock;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The rejections that a sink has reported for one batch.
@@ -16,10 +21,17 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the thread that writes the batch, and then the thread that reads the sink's messages from
 /// the store.
 final class BatchResult implements Sink.Rejections {
+  /// A message that the sink has refused.
+  ///
+  /// @param accepted the points of the message that the sink has stored nevertheless
+  record Refusal(StreamBlock.Entry entry, String reason, List<Point> accepted) {}
+
   private final Batch batch;
   private final IdentityHashMap<Point, Batch.Entry> origins = new IdentityHashMap<>();
   private final Map<Long, Map.Entry<Batch.Entry, String>> refusals =
-      new LinkedHashMap<>(); // each refused message and its reason, by offset
+      new TreeMap<>(); // each refused message and its reason, by offset
+  private final Set<Point> refusedPoints = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Long> refusedWhole = new HashSet<>(); // offsets
   long rejected;
   long refused; // the part of `rejected` that was reported with refuse(), and so may be retried
   @Nullable String reason;
@@ -36,9 +48,8 @@ final class BatchResult implements Sink.Rejections {
 
   @Override
   public void refuse(Batch.Entry message, String refusalReason) {
-    add(1, refusalReason);
-    refused++;
-    refusals.putIfAbsent(message.offset(), Map.entry(message, refusalReason));
+    refusedWhole.add(message.offset());
+    note(message, refusalReason);
   }
 
   @Override
@@ -48,17 +59,47 @@ final class BatchResult implements Sink.Rejections {
           .entries()
           .forEach(entry -> entry.points().forEach(entryPoint -> origins.put(entryPoint, entry)));
     }
-    refuse(requireNonNull(origins.get(point), "The point is not of this batch"), refusalReason);
+    note(requireNonNull(origins.get(point), "The point is not of this batch"), refusalReason);
+    refusedPoints.add(point);
+  }
+
+  private void note(Batch.Entry message, String refusalReason) {
+    add(1, refusalReason);
+    refused++;
+    refusals.putIfAbsent(message.offset(), Map.entry(message, refusalReason));
   }
 
   @Nullable String firstRefusal() {
     return refusals.values().stream().findFirst().map(Map.Entry::getValue).orElse(null);
   }
 
-  void keepIn(Failures failures) {
-    for (var refusal : refusals.values()) {
-      var message = refusal.getKey().message();
-      failures.onRefused(message.topic(), message.payload(), refusal.getValue());
-    }
+  /// Returns how many of the batch's points the sink has stored. A refused message counts with all
+  /// its points, because all of them are retried.
+  long accepted(int points) {
+    long unreported =
+        refusals.values().stream()
+            .map(Map.Entry::getKey)
+            .filter(message -> refusedWhole.contains(message.offset()))
+            .mapToLong(message -> Math.max(0, message.points().size() - 1))
+            .sum();
+    return Math.max(0, points - rejected - unreported);
+  }
+
+  /// Returns the refused messages, in the order of their offsets.
+  List<Refusal> refusals() {
+    return refusals.values().stream()
+        .map(
+            refusal ->
+                new Refusal(
+                    ((StreamBatch.Recorded) refusal.getKey()).stored(),
+                    refusal.getValue(),
+                    acceptedOf(refusal.getKey())))
+        .toList();
+  }
+
+  private List<Point> acceptedOf(Batch.Entry message) {
+    return refusedWhole.contains(message.offset())
+        ? List.of()
+        : message.points().stream().filter(point -> !refusedPoints.contains(point)).toList();
   }
 }

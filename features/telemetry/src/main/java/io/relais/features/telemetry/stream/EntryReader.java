@@ -3,6 +3,7 @@ package io.relais.features.telemetry.stream;
 import io.relais.features.telemetry.alarm.ValueAlarms;
 import io.relais.features.telemetry.imports.ImportedPoints;
 import io.relais.features.telemetry.lines.WrittenLines;
+import io.relais.formats.protobuf.Sparkplug;
 import io.relais.rules.history.Corrections;
 import io.relais.rules.history.Deletion;
 import io.relais.rules.history.History;
@@ -18,8 +19,10 @@ import io.relais.storage.Births;
 import io.relais.storage.StreamBlock;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the stored messages of a data rule to the points that one sink receives.
@@ -43,6 +46,12 @@ final class EntryReader {
 
   /// @return null if the stored message is not meant for this sink
   @Nullable List<Point> read(StreamBlock.Entry entry) throws Unreadable {
+    return read(entry, topic -> births.at(topic, stream, entry.offset()));
+  }
+
+  /// @param metrics returns the Sparkplug metric definitions, see [Arrival]
+  @Nullable List<Point> read(StreamBlock.Entry entry, UnaryOperator<String> metrics)
+      throws Unreadable {
     if (DeletionEntry.isIn(entry.message())) {
       return null;
     }
@@ -68,7 +77,7 @@ final class EntryReader {
     if (sink instanceof Republisher || !(sink.needsPoints() || reader.isSelective())) {
       return List.of();
     }
-    Arrival arrival = Arrival.of(entry, stream, births);
+    Arrival arrival = Arrival.of(entry, metrics);
     Decoded payload = reader.admit(arrival);
     if (payload == null) {
       return null;
@@ -96,6 +105,14 @@ final class EntryReader {
     return active.sinkTags().isEmpty() || sink instanceof History || sink instanceof ValueAlarms
         ? points.points()
         : points.points().stream().map(this::withSinkTags).toList();
+  }
+
+  /// Returns the Sparkplug metric definitions that [#read] needs for a message, by birth topic.
+  Map<String, String> birthsOf(StreamBlock.Entry entry) {
+    String topic = Sparkplug.topicOf("BIRTH", entry.message().topic());
+    return topic != null && (sink.needsPoints() || reader.isSelective())
+        ? Map.of(topic, births.at(topic, stream, entry.offset()))
+        : Map.of();
   }
 
   /// Adds the rule's extra tags for sinks to a point. An extra tag is skipped if the rule already

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
+import io.relais.connectors.aside.Destination;
+import io.relais.connectors.aside.SetAsideStore;
 import io.relais.rules.Failures;
 import io.relais.rules.LastError;
 import io.relais.rules.history.History;
@@ -56,7 +58,7 @@ import org.slf4j.LoggerFactory;
 public final class Follower implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
   private static final long PAGE_BYTES = 1 << 20;
-  private static final long BATCH_BYTES = 6 << 20;
+  static final long BATCH_BYTES = 6 << 20;
 
   /// The maximum number of rules that write their first batch in one pass over the rules. A rule's
   /// first batch may have to create its measurement, which delays the other rules.
@@ -101,7 +103,12 @@ public final class Follower implements Worker.Task {
   /// @param send the range of messages that was actually sent, which can be smaller than the range
   ///   that the [DeliveryMachine] asked for
   /// @param commit updates the counters, and advances the offset past the batch
-  private record Attempt(Action.Send send, Answer answer, Runnable commit) {}
+  private record Attempt(Action.Send send, Answer answer, Commit commit) {}
+
+  private interface Commit {
+    /// @throws IOException if refused messages cannot be set aside, so that the offset must stay
+    void run() throws IOException, InterruptedException;
+  }
 
   /// A batch that is ready to be written.
   ///
@@ -127,7 +134,8 @@ public final class Follower implements Worker.Task {
         new DeliveryMachine(clock, Backoff.DEFAULT, PROBE_PAUSE, new SplittableRandom());
     // The commit actions of finished batches, keyed by each batch's end offset. They wait here
     // until all earlier batches have finished.
-    final TreeMap<Long, Runnable> commits = new TreeMap<>();
+    final TreeMap<Long, Commit> commits = new TreeMap<>();
+    final Retry failedCommit = new Retry(clock, Backoff.DEFAULT);
     // messages read from the store; cleared after each write of this rule, to save memory
     final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>();
     long end; // the offset (exclusive) up to which ReadSchedule allows reading
@@ -147,7 +155,15 @@ public final class Follower implements Worker.Task {
     }
 
     Action next() {
+      if (failedCommit.problem() != null) {
+        return Action.IDLE;
+      }
       return failures.wantsSkip() ? delivery.nextToSkip() : delivery.next();
+    }
+
+    @Nullable String outage() {
+      String problem = failedCommit.problem();
+      return problem == null ? delivery.outage() : problem;
     }
   }
 
@@ -158,6 +174,7 @@ public final class Follower implements Worker.Task {
   private final OutageLog outage;
   private final Sink sink;
   private final Repair repair;
+  private final @Nullable RefusedMessages refused;
   private final Store store;
   private final Lane lane;
   private final Worker worker;
@@ -173,10 +190,17 @@ public final class Follower implements Worker.Task {
 
   /// @param sink the sink, which is closed when the follower stops
   public Follower(Task task, Sink sink, Store store, Clock clock) {
-    this(task, sink, store, clock, () -> false);
+    this(task, sink, store, clock, () -> false, true);
   }
 
+  /// Creates a follower for a destination inside this node, which never refuses a message. So it
+  /// sets nothing aside, and a skip drops the message.
   public Follower(Task task, Sink sink, Store store, Clock clock, Repair repair) {
+    this(task, sink, store, clock, repair, false);
+  }
+
+  private Follower(
+      Task task, Sink sink, Store store, Clock clock, Repair repair, boolean setsAside) {
     this.clock = clock;
     this.failures = new Failures(clock);
     this.upkeep = new Retry(clock, Backoff.DEFAULT);
@@ -189,6 +213,11 @@ public final class Follower implements Worker.Task {
     this.schedule = new ReadSchedule(store, clock, task);
     this.rules = List.of();
     this.lane = store.lane(Runnable::run);
+    var setAside = new SetAsideStore(store, lane, new Destination(Destination.SINK, task.name));
+    this.refused =
+        setsAside
+            ? new RefusedMessages(task, sink, store, setAside, clock, this::forOperators)
+            : null;
     store.streams().all().forEach(stream -> endsAtStart.put(stream.id(), stream.next()));
     this.worker = Worker.platform("sink-" + task.name, this);
   }
@@ -283,11 +312,22 @@ public final class Follower implements Worker.Task {
     }
     writeTogether(small);
     places.keySet().retainAll(followed);
+    hasWritten |= retryRefused();
     failures.setWaiting(isWaiting());
     if (!worker.isStopped() && task.isOnDuty.getAsBoolean()) {
       outage.update(problem());
     }
     return hasWritten || firstBatches > FIRST_BATCHES_MAX;
+  }
+
+  /// Retries wait while the sink is down, because they would only replace the stored reasons.
+  private boolean retryRefused() throws InterruptedException {
+    return refused != null
+        && task.isOnDuty.getAsBoolean()
+        && !worker.isStopped()
+        && places.values().stream()
+            .noneMatch(place -> place.delivery.state() == DeliveryMachine.State.PAUSED)
+        && refused.retry(rules);
   }
 
   private void maintain() throws InterruptedException {
@@ -307,7 +347,8 @@ public final class Follower implements Worker.Task {
     }
   }
 
-  private Place place(ActiveRule active, StreamState stream, StreamState.Position stored) {
+  private Place place(ActiveRule active, StreamState stream, StreamState.Position stored)
+      throws InterruptedException {
     Place place = places.get(stream.name());
     // Use the larger offset. The offset saved in the store is ahead of the offset in memory if the
     // store has deleted messages, or if another node has written them to the sink.
@@ -335,11 +376,21 @@ public final class Follower implements Worker.Task {
 
   /// Advances the offset past all consecutive finished messages. The sink may accept a batch before
   /// earlier batches.
-  private void commit(Place place) {
+  private void commit(Place place) throws InterruptedException {
     place.delivery.onRemoved(place.offset);
     place.commits.headMap(place.offset, true).clear();
-    while (place.commits.floorKey(place.delivery.first()) != null) {
-      place.commits.pollFirstEntry().getValue().run();
+    try {
+      while (place.commits.floorKey(place.delivery.first()) != null && place.failedCommit.isDue()) {
+        place.commits.firstEntry().getValue().run();
+        place.commits.pollFirstEntry();
+        place.failedCommit.onSuccess();
+      }
+      if (place.commits.isEmpty()) {
+        place.failedCommit.onSuccess(); // another node, or a limit, has moved the offset
+      }
+    } catch (IOException e) {
+      place.failedCommit.onFailure(forOperators(e));
+      lastError = new LastError(forOperators(e), clock.instant());
     }
     if (place.couldSkip != place.delivery.canSkip()) {
       place.couldSkip = place.delivery.canSkip();
@@ -414,7 +465,7 @@ public final class Follower implements Worker.Task {
     if (sinkOffset <= place.offset) {
       return false;
     }
-    advance(place, sinkOffset, 0, 0, 0);
+    advance(place, followed(place, sinkOffset, 0, 0, 0));
     return true;
   }
 
@@ -445,11 +496,14 @@ public final class Follower implements Worker.Task {
 
   private void skipFirst(Place place, String reason) throws InterruptedException {
     failures.takeSkip();
-    if (read(place, place.offset, place.offset + 1)) {
-      var message = place.page.remove().message();
-      failures.onSkipped(message.topic(), message.payload(), reason);
+    long below = place.offset + 1;
+    List<BatchResult.Refusal> skipped = new ArrayList<>();
+    if (read(place, place.offset, below)) {
+      StreamBlock.Entry entry = place.page.remove();
+      failures.onSkipped(entry.message().topic(), entry.message().payload(), reason);
+      skipped.add(new BatchResult.Refusal(entry, reason, List.of()));
     }
-    advance(place, place.offset + 1, 0, 0, 1);
+    place.commits.put(below, () -> advance(place, skipped, followed(place, below, 0, 0, 1)));
   }
 
   /// Returns the offset up to which the sink has the data rule's messages. After a crash, this can
@@ -515,7 +569,7 @@ public final class Follower implements Worker.Task {
         }
         messages.add(
             new StreamBatch.Recorded(
-                last, place.filter, read, last.arrivalMillis() + logTimeOffset));
+                last, place.filter, read, last.arrivalMillis() + logTimeOffset, List.of()));
         count += sink.needsPoints() ? read.size() : 1;
         for (Point point : read) {
           points.add(point);
@@ -536,7 +590,8 @@ public final class Follower implements Worker.Task {
             last.arrivalMillis(),
             points,
             messages,
-            place.active.rule().isDatabase());
+            place.active.rule().isDatabase(),
+            false);
     return new Prepared(
         place,
         send.limit(batch.nextOffset() - send.from()),
@@ -601,22 +656,25 @@ public final class Follower implements Worker.Task {
     Batch batch = prepared.batch;
     BatchResult result = prepared.result;
     endsAtStart.remove(place.stream);
-    Runnable commit =
+    Commit commit =
         () -> {
+          List<BatchResult.Refusal> refusals = result.refusals();
+          long written = result.accepted(prepared.points);
+          advance(
+              place,
+              refusals,
+              followed(place, batch.nextOffset(), prepared.unread, written, result.rejected));
+          place.upToMillis = batch.lastMillis();
           String reason = result.reason;
           if (reason != null) {
             lastError = new LastError(reason, clock.instant());
             lastRejection = lastError;
             place.active.errors().onRejected(task.name, reason);
-            result.keepIn(failures);
           }
-          place.upToMillis = batch.lastMillis();
-          advance(
-              place,
-              batch.nextOffset(),
-              prepared.unread,
-              Math.max(0, prepared.points - result.rejected),
-              result.rejected);
+          for (BatchResult.Refusal refusal : refusals) {
+            var message = refusal.entry().message();
+            failures.onRefused(message.topic(), message.payload(), refusal.reason());
+          }
         };
     return new Attempt(prepared.send, answer(prepared.send, result, prepared.points), commit);
   }
@@ -632,11 +690,24 @@ public final class Follower implements Worker.Task {
     return Answer.TAKEN;
   }
 
-  private void advance(Place place, long offset, long unread, long written, long rejected) {
-    place.offset = offset;
-    lane.submitLater(
-        new Command.Followed(place.stream, task.key, offset, unread, written, rejected),
-        unused -> {});
+  private Command.Followed followed(
+      Place place, long offset, long unread, long written, long rejected) {
+    return new Command.Followed(place.stream, task.key, offset, unread, written, rejected);
+  }
+
+  private void advance(Place place, List<BatchResult.Refusal> refusals, Command.Followed followed)
+      throws IOException, InterruptedException {
+    if (refused == null || refusals.isEmpty()) {
+      advance(place, followed);
+    } else {
+      refused.add(place.active.rule().name(), place.reader, refusals, followed);
+      place.offset = followed.offset();
+    }
+  }
+
+  private void advance(Place place, Command.Followed followed) {
+    place.offset = followed.offset();
+    lane.submitLater(followed, unused -> {});
     lane.flush();
   }
 
@@ -731,7 +802,7 @@ public final class Follower implements Worker.Task {
   /// Returns why the sink is currently failing, or null if it is working.
   public @Nullable String problem() {
     return places.values().stream()
-        .map(place -> place.delivery.outage())
+        .map(Place::outage)
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(upkeep.problem());
@@ -743,7 +814,7 @@ public final class Follower implements Worker.Task {
     if (place == null) {
       return null;
     }
-    String reason = place.delivery.outage();
+    String reason = place.outage();
     return reason == null ? upkeep.problem() : reason;
   }
 

@@ -1,0 +1,146 @@
+package io.relais.connectors.aside;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.aside.RetrySchedule.Purpose;
+import io.relais.connectors.aside.RetrySchedule.Step;
+import io.relais.runtime.Clock;
+import io.relais.spi.Sink;
+import io.relais.storage.Command;
+import io.relais.storage.SetAsideList;
+import io.relais.storage.SetAsideMessage;
+import io.relais.storage.SetAsideMessage.Refusal;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Retries the set-aside messages of a sink or webhook as the [RetrySchedule] says, and records the
+/// results in the store.
+///
+/// Owner: the thread that sends to the destination. Limits: one page of messages is in memory.
+public final class SetAsideRetries {
+  private static final Logger LOG = LoggerFactory.getLogger(SetAsideRetries.class);
+
+  /// Sends set-aside messages to the server.
+  public interface Sender {
+    /// Tries the first messages, at least one.
+    ///
+    /// @param itemsMax the number of points or events at which to stop
+    Result send(List<SetAsideMessage> messages, int itemsMax) throws InterruptedException;
+  }
+
+  /// What has happened to the first messages of a page.
+  public sealed interface Result {
+    /// The number of messages that were tried.
+    int tried();
+  }
+
+  /// The server has accepted all messages that are not among the `refusals`.
+  ///
+  /// @param acceptedItems includes the accepted points of messages that were refused in part
+  public record Answered(
+      int tried, List<Refusal> refusals, long acceptedItems, Command.@Nullable Written written)
+      implements Result {}
+
+  /// No message is known to have arrived.
+  public record Failed(int tried, IOException cause) implements Result {}
+
+  private final SetAsideStore store;
+  private final RetrySchedule schedule;
+
+  /// @param isAutomatic whether messages are also retried without an operator's request
+  /// @param itemsMax the number of points or events in a full batch
+  public SetAsideRetries(SetAsideStore store, Clock clock, boolean isAutomatic, int itemsMax) {
+    this.store = store;
+    schedule = new RetrySchedule(clock, new SplittableRandom(), isAutomatic, itemsMax);
+  }
+
+  /// Sends at most one batch.
+  ///
+  /// @return whether anything was due
+  public boolean step(Sender sender) throws InterruptedException {
+    SetAsideList list = store.list();
+    Step step = schedule.next(list);
+    if (step == null) {
+      return false;
+    }
+    try {
+      List<SetAsideMessage> page = store.read(step.from(), step.below(), step.items());
+      if (page.isEmpty()) {
+        schedule.onEnd(step);
+        settle(list, step, step.below(), List.of(), new Answered(0, List.of(), 0, null));
+      } else {
+        Result result = sender.send(page, step.items());
+        onResult(list, step, page.subList(0, result.tried()), result);
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "Cannot retry the set-aside messages of the {} now: {}",
+          Destination.of(list.destination()),
+          e.getMessage());
+      schedule.pause(Duration.ZERO);
+    }
+    return true;
+  }
+
+  private void onResult(SetAsideList list, Step step, List<SetAsideMessage> tried, Result result)
+      throws IOException, InterruptedException {
+    SetAsideMessage last = tried.getLast();
+    long below = last.id() + 1;
+    switch (result) {
+      case Answered answer -> {
+        schedule.onAnswer(step, below, answer.acceptedItems > 0, !answer.refusals.isEmpty());
+        settle(list, step, below, tried, answer);
+      }
+      case Failed(int unused, Sink.TryLater later) -> schedule.pause(later.pause());
+      case Failed failed when tried.size() > 1 -> schedule.onFailure(failed.tried);
+      case Failed failed -> {
+        schedule.onFailureOfOne(step, below);
+        String reason = String.valueOf(failed.cause.getMessage());
+        var refusal = new Refusal(last.id(), reason, last.retryState());
+        settle(list, step, below, tried, new Answered(1, List.of(refusal), 0, null));
+      }
+    }
+  }
+
+  /// Writes nothing if an automatic retry has changed nothing, which spares SD cards.
+  private void settle(
+      SetAsideList list, Step step, long triedBelow, List<SetAsideMessage> tried, Answered answer)
+      throws IOException, InterruptedException {
+    Map<Long, Refusal> refusals = new HashMap<>();
+    answer.refusals.forEach(refusal -> refusals.put(refusal.id(), refusal));
+    long[] delivered =
+        tried.stream()
+            .mapToLong(SetAsideMessage::id)
+            .filter(id -> !refusals.containsKey(id))
+            .toArray();
+    List<Refusal> changed = new ArrayList<>();
+    for (SetAsideMessage message : tried) {
+      Refusal refusal = refusals.get(message.id());
+      String reason = refusal == null ? "" : Remote.oneLine(refusal.reason());
+      if (refusal != null
+          && !(reason.equals(message.reason())
+              && Arrays.equals(refusal.retryState(), message.retryState()))) {
+        changed.add(new Refusal(message.id(), reason, refusal.retryState()));
+      }
+    }
+    boolean isRequested = step.purpose() == Purpose.REQUESTED;
+    if (isRequested || delivered.length > 0 || !changed.isEmpty()) {
+      store.submit(
+          new Command.SettleSetAside(
+              list.destination(),
+              isRequested ? list.request().number() : -1,
+              triedBelow,
+              delivered,
+              changed,
+              answer.written));
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.relais.features.webhooks;
+
+import io.relais.connectors.aside.SetAsideRetries;
+import io.relais.connectors.aside.SetAsideStore;
+import io.relais.connectors.http.Requests;
+import io.relais.runtime.Clock;
+import io.relais.spi.toolkit.Bisector;
+import io.relais.storage.Message;
+import io.relais.storage.SetAsideMessage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Sends a webhook's set-aside events again when an operator requests it.
+///
+/// Owner: the webhook's thread.
+final class EventRetries {
+  private final String name;
+  private final WebhookScope scope;
+  private final SetAsideStore store;
+  private final SetAsideRetries retries;
+  private final Bisector.Attempt<Occurrence> service;
+  private final AtomicLong sent;
+  private final Bisector<Occurrence> batches =
+      new Bisector<>(Requests.BODY_BYTES, event -> event.message.bytes(), event -> event);
+
+  /// @param sent counts the events that the service accepts
+  EventRetries(
+      WebhookSettings settings,
+      SetAsideStore store,
+      Bisector.Attempt<Occurrence> service,
+      AtomicLong sent,
+      Clock clock) {
+    name = settings.name();
+    scope = settings.scope();
+    this.store = store;
+    this.service = service;
+    this.sent = sent;
+    retries = new SetAsideRetries(store, clock, false, settings.batchEvents());
+  }
+
+  /// Sends at most one batch.
+  ///
+  /// @return whether anything was due
+  boolean step() throws InterruptedException {
+    return retries.step((messages, unused) -> send(messages));
+  }
+
+  private SetAsideRetries.Result send(List<SetAsideMessage> page) throws InterruptedException {
+    List<SetAsideMessage.Refusal> refusals = new ArrayList<>();
+    try {
+      List<Message> messages =
+          store.unlessOutdated(page.stream().map(SetAsideMessage::message).toList());
+      List<Occurrence> events = new ArrayList<>();
+      for (int i = 0; i < page.size(); i++) {
+        events.add(Occurrence.ofSetAside(page.get(i).withMessage(messages.get(i)), scope));
+      }
+      batches.write(
+          0,
+          page.getLast().id() + 1,
+          events,
+          service,
+          (event, reason) ->
+              refusals.add(
+                  new SetAsideMessage.Refusal(
+                      page.get(events.indexOf(event)).id(), reason, SetAsideMessage.NO_STATE)));
+    } catch (IOException e) {
+      return new SetAsideRetries.Failed(page.size(), e);
+    } catch (RuntimeException e) {
+      return new SetAsideRetries.Failed(
+          page.size(), new IOException(WebhookSender.reportInternalError(name, e)));
+    }
+    int accepted = page.size() - refusals.size();
+    sent.addAndGet(accepted);
+    return new SetAsideRetries.Answered(page.size(), refusals, accepted, null);
+  }
+}

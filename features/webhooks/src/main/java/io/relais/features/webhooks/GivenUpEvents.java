@@ -1,0 +1,76 @@
+package io.relais.features.webhooks;
+
+import io.relais.connectors.Remote;
+import io.relais.runtime.Backoff;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Retry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The events that a webhook has given up on, until the store has set them aside. If the store
+/// cannot do that, the QoS 1 and 2 messages of the [Backlog] wait, and the other events are
+/// dropped.
+///
+/// Owner: the webhook's thread. Any thread may call [#problem], [#dropped] and [#dropReason].
+/// Limits: the events of one step of the sender, which does nothing else while events wait here.
+final class GivenUpEvents {
+  private record GivenUp(Occurrence event, String reason) {}
+
+  private final Backlog backlog;
+  private final Clock clock;
+  private final Retry retry;
+  private final List<GivenUp> waiting = new ArrayList<>();
+  private final AtomicLong dropped = new AtomicLong();
+  private volatile String dropReason = "";
+
+  GivenUpEvents(Backlog backlog, Clock clock) {
+    this.backlog = backlog;
+    this.clock = clock;
+    retry = new Retry(clock, Backoff.DEFAULT);
+  }
+
+  void add(Occurrence event, String reason) {
+    waiting.add(new GivenUp(event, Remote.oneLine(reason)));
+  }
+
+  /// @return whether no event is left
+  boolean setAside() throws InterruptedException {
+    if (waiting.isEmpty() || !retry.isDue()) {
+      return waiting.isEmpty();
+    }
+    try {
+      backlog.setAside(
+          waiting.stream()
+              .map(givenUp -> givenUp.event.toSetAside(clock.millis(), givenUp.reason))
+              .toList());
+      waiting.clear();
+    } catch (IOException e) {
+      int before = waiting.size();
+      if (waiting.removeIf(givenUp -> !givenUp.event.isStored())) {
+        dropReason = String.valueOf(e.getMessage());
+        dropped.addAndGet((long) before - waiting.size());
+      }
+      retry.onFailure(String.valueOf(e.getMessage()));
+    }
+    if (waiting.isEmpty()) {
+      retry.onSuccess();
+    }
+    return waiting.isEmpty();
+  }
+
+  /// Returns why messages wait to be set aside, or null.
+  @Nullable String problem() {
+    return retry.problem();
+  }
+
+  long dropped() {
+    return dropped.get();
+  }
+
+  String dropReason() {
+    return dropReason;
+  }
+}
