@@ -112,6 +112,12 @@ class WebhookSenderTest {
         .toList();
   }
 
+  private List<String> setAside() {
+    return backlog.setAside.stream()
+        .map(event -> event.message().topic() + ": " + event.reason())
+        .toList();
+  }
+
   private static List<Integer> numbers(int below) {
     return IntStream.range(0, below).boxed().toList();
   }
@@ -132,7 +138,7 @@ class WebhookSenderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {400, 413})
-  void a_refused_event_is_dropped_and_the_others_arrive_once(int code) throws Exception {
+  void a_refused_event_is_set_aside_and_the_others_arrive_once(int code) throws Exception {
     status = events -> events.contains(-1) ? code : 204;
     offer(0, 450);
     offer(-1, 0);
@@ -141,6 +147,7 @@ class WebhookSenderTest {
     assertThat(accepted).isEqualTo(numbers(999));
     assertThat(tally.sent).hasValue(999);
     assertThat(failures()).containsExactly("-1 refused: status " + code);
+    assertThat(setAside()).containsExactly("-1: status " + code);
     assertThat(tally.failures.skip(1)).isFalse();
   }
 
@@ -174,10 +181,11 @@ class WebhookSenderTest {
     runTwoMinutes();
     assertThat(accepted).containsExactly(0);
     assertThat(tally.refused).hasValue(QUEUE_EVENTS);
+    assertThat(setAside()).hasSize(QUEUE_EVENTS);
   }
 
   @Test
-  void a_skip_drops_the_event_that_fails_the_batch_but_nothing_in_a_later_outage()
+  void a_skip_sets_aside_the_event_that_fails_the_batch_but_nothing_in_a_later_outage()
       throws Exception {
     status = events -> events.contains(-1) ? 500 : 204;
     offer(0, 2);
@@ -190,6 +198,7 @@ class WebhookSenderTest {
     runTwoMinutes();
     assertThat(accepted).isEqualTo(numbers(3));
     assertThat(failures()).containsExactly("-1 skipped: status 500");
+    assertThat(setAside()).containsExactly("-1: status 500");
     assertThat(tally.failed).hasValue(1);
   }
 
@@ -210,7 +219,7 @@ class WebhookSenderTest {
   }
 
   @Test
-  void a_batch_is_dropped_when_its_attempts_are_used_up() throws Exception {
+  void a_batch_is_set_aside_when_its_attempts_are_used_up() throws Exception {
     sender = sender(3);
     status = events -> requests.size() <= 2 || events.contains(1) ? 503 : 204;
     for (int n = 0; n < 3; n++) {
@@ -221,6 +230,7 @@ class WebhookSenderTest {
     assertThat(tally.retries).hasValue(4);
     assertThat(tally.failed).hasValue(1);
     assertThat(String.valueOf(tally.lastError)).contains("status 503, after 3 attempts");
+    assertThat(setAside()).containsExactly("1: status 503, after 3 attempts");
   }
 
   @Test
@@ -366,6 +376,40 @@ class WebhookSenderTest {
     assertThat(accepted).isEqualTo(numbers(5));
     assertThat(tally.refused).hasValue(2 * QUEUE_EVENTS);
     assertThat(backlog.finishedBelow).isEqualTo(2 * QUEUE_EVENTS + 5);
+  }
+
+  @Test
+  void a_stored_message_waits_until_it_is_set_aside_also_across_new_settings() throws Exception {
+    backlog.hasRoom = false;
+    store(-1, 2);
+    runTwoMinutes();
+    store(2, 3);
+    sender = sender(0);
+    runTwoMinutes();
+    assertThat(backlog.finishedBelow).isZero();
+    assertThat(sender.problem()).isEqualTo("no room");
+
+    backlog.hasRoom = true;
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(3));
+    assertThat(setAside()).containsExactly("-1: status 400");
+    assertThat(backlog.finishedBelow).isEqualTo(4);
+    assertThat(sender.problem()).isNull();
+  }
+
+  @Test
+  void an_event_in_memory_that_cannot_be_set_aside_is_dropped_and_blocks_nothing()
+      throws Exception {
+    backlog.hasRoom = false;
+    offer(-1, 2);
+    runTwoMinutes();
+    offer(2, 3);
+    runTwoMinutes();
+
+    assertThat(accepted).isEqualTo(numbers(3));
+    assertThat(tally.givenUp.dropped()).isOne();
+    assertThat(sender.problem()).isNull();
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.rules.Failures;
 import io.relais.runtime.ManualClock;
+import io.relais.storage.SetAsideLists;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -344,7 +345,7 @@ class OutflowTest {
   }
 
   @Test
-  void messages_that_cause_a_disconnect_are_retried_rarely_and_dropped_after_a_good_one()
+  void messages_that_cause_a_disconnect_are_retried_rarely_and_set_aside_after_a_good_one()
       throws Exception {
     version = MQTT_3_1_1;
     hangsUp = message -> number(message) < 0;
@@ -388,6 +389,71 @@ class OutflowTest {
     assertThat(accepted)
         .map(message -> message.packetId() + " " + message.retain())
         .containsExactly("2 true", "1 false");
+  }
+
+  @Test
+  void a_refused_message_stays_in_the_session_until_it_is_set_aside() throws Exception {
+    setAside.isFull = true;
+    publish(-1, 1);
+    run(3);
+    assertThat(session.keySet()).containsExactly(1);
+    assertThat(tick()).isEqualTo("no room");
+
+    setAside.isFull = false;
+    setAside.store();
+    run(1);
+
+    assertThat(session).isEmpty();
+    assertThat(setAside.stored).singleElement().asString().startsWith("-1: there refused it");
+  }
+
+  @Test
+  void a_message_that_cannot_be_forwarded_is_set_aside_unless_it_has_qos_0() {
+    publish(0, 0, false);
+    publish(1, 1, false);
+
+    session.values().forEach(message -> flow.giveUp(message, "too large"));
+
+    assertThat(rejected).containsExactly(0, 1);
+    assertThat(setAside.stored).containsExactly("1: too large");
+  }
+
+  private void retry(int number, boolean retain) {
+    Properties mark =
+        Properties.builder()
+            .add(Property.SUBSCRIPTION_IDENTIFIER, SetAsideLists.RETRY_MARK)
+            .build();
+    lastId++;
+    session.put(
+        lastId, new Packet.Publish(false, 1, retain, "" + number, lastId, mark, new byte[0]));
+  }
+
+  @Test
+  void a_retried_message_that_is_refused_again_is_set_aside_at_once() throws Exception {
+    IntStream.range(-100, 0).forEach(n -> retry(n, false));
+
+    run(1);
+
+    assertThat(setAside.stored).hasSize(100);
+    assertThat(tick()).isNull();
+  }
+
+  @Test
+  void a_retried_message_does_not_replace_a_newer_retained_value() throws Exception {
+    setAside.outdated.add(1);
+    flow.setPaused(true);
+    IntStream.range(0, 3).forEach(n -> retry(n, true));
+    playSession();
+    var newer = new Packet.Publish(false, 0, true, "2", 0, Properties.NONE, new byte[1]);
+    flow.offer(newer, newer);
+
+    flow.setPaused(false);
+    run(1);
+
+    assertThat(accepted)
+        .filteredOn(message -> message.qos() > 0)
+        .map(Packet.Publish::retain)
+        .containsExactly(true, false, false);
   }
 
   @Test

@@ -317,7 +317,9 @@ class BridgeTest {
         .publish("there/fine", "2", 1);
     assertThat(List.of(next(remote), next(local)))
         .containsExactly("there/good 1 1", "here/fine 2 1");
-    assertThat(state(api, "bridges", "b").get("rejected").asInt()).isEqualTo(4);
+    awaitState("'rejected':4,");
+    assertThat(api.get("/api/v1/set-aside/bridge/b").content().findValuesAsString("topic"))
+        .containsExactly("here/a", "here/\u0001");
     soon(() -> assertThat(Asking.alarms(api)).contains("messages-rejected bridge b"));
   }
 
@@ -555,6 +557,36 @@ class BridgeTest {
 
     assertThat(next(remote)).isEqualTo("there/good 1 0");
     awaitState("'rejected':1100,'backlog':0");
+  }
+
+  @Test
+  void set_aside_messages_cross_on_request_and_replace_no_newer_retained_value()
+      throws IOException {
+    startMosquitto(acl("topic write there/good"));
+    startBridge("");
+    MqttSocket local =
+        connectLocal().publishRetained("here/a", "old", 1).publishRetained("here/b", "only", 1);
+    Flows.publish(local, "here/bad", 2, 0, 100);
+    local.publish("here/good", "1", 1);
+    awaitState("'rejected':102,'backlog':0");
+    String path = "/api/v1/set-aside/bridge/b";
+    api.post(path + "/retry", "").is(200);
+    awaitState("'rejected':204,'backlog':0");
+    assertThat(api.get(path).body()).contains("\"topic\":\"here/a\"", "not authorized");
+
+    acl("topic write #");
+    Commands.run("kill", "-HUP", "" + mosquitto.process().pid());
+    MqttSocket remote = connectRemote().subscribe("there/a", 1);
+    local.publishRetained("here/a", "new", 1);
+    assertThat(next(remote)).isEqualTo("there/a new 1");
+    MqttSocket counter = connectRemote().subscribe("there/bad", 0);
+    assertThat(api.post(path + "/retry", "").is(200).get("messages").asInt()).isEqualTo(102);
+
+    local.publish("here/bad", Flows.END, 2);
+    assertThat(drain(counter)).isEqualTo(Flows.numbers(100));
+    assertThat(next(connectRemote().subscribe("there/a", 1))).isEqualTo("there/a new 1");
+    assertThat(next(connectRemote().subscribe("there/b", 1))).isEqualTo("there/b only 1");
+    assertThat(api.get(path).get("items")).isEmpty();
   }
 
   @Test

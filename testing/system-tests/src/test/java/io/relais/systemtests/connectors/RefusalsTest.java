@@ -111,7 +111,7 @@ class RefusalsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"sinks", "webhooks"})
-  void a_skip_drops_the_message_that_makes_the_batch_fail(String list) {
+  void a_skip_sets_aside_the_message_that_makes_the_batch_fail(String list) {
     status = numbers -> numbers.contains(-1) ? 500 : 204;
     start(list)
         .publish("p/good", "0", 1)
@@ -123,6 +123,8 @@ class RefusalsTest {
 
     soon(() -> assertThat(accepted).containsExactly(0, 1, 2));
     assertThat(api.get("/api/v1/" + list + "/s/failures").body()).contains("p/bad", "skipped");
+    String kind = list.replaceFirst("s$", "");
+    assertThat(api.get("/api/v1/set-aside/" + kind + "/s").body()).contains("p/bad", "500");
   }
 
   @Test

@@ -371,7 +371,7 @@ class FollowerTest {
   }
 
   @Test
-  void a_skip_drops_the_message_that_fails_the_batch_but_nothing_in_a_later_outage()
+  void a_skip_sets_aside_the_message_that_fails_the_batch_but_nothing_in_a_later_outage()
       throws Exception {
     failsAt = n -> n < 0;
     publish(0, 2);
@@ -388,6 +388,7 @@ class FollowerTest {
     assertThat(follower.failures.last())
         .map(last -> last.topic() + " " + last.reason())
         .containsExactly("-1 skipped");
+    assertThat(store.setAside().get("sink/s").messages()).isOne();
     assertStored(4, 3, 1);
   }
 
