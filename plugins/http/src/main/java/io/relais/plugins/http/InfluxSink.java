@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes points to InfluxDB, where a resent point simply overwrites the earlier copy.
 ///
 /// If a field has the wrong type, InfluxDB drops the whole point and stores the other points. The
-/// sink then learns the field's type from the error, and resends the points.
+/// sink then learns the field's type from the error, and resends the points. It reports any other
+/// partial write as a refusal, so that the bisector finds the dropped points.
 ///
 /// Owner: its follower's thread. Limits: up to [#REPEATS_MAX] resends, because a response may name
 /// only one field.
@@ -53,6 +54,7 @@ final class InfluxSink implements Sink {
 
   private final InfluxSinkSettings destination;
   private final HttpSender requests;
+  private final PartialWrites partialWrites = new PartialWrites();
   private final Bisector<Point> bisector;
   private final String root;
   private final URI writeUrl;
@@ -61,7 +63,11 @@ final class InfluxSink implements Sink {
 
   InfluxSink(InfluxSinkSettings destination) {
     this.destination = destination;
-    bisector = Bisector.ofPoints(destination.version() == 3 ? BODY_BYTES_3 : HttpSender.BODY_BYTES);
+    bisector =
+        new Bisector<>(
+            destination.version() == 3 ? BODY_BYTES_3 : HttpSender.BODY_BYTES,
+            Lines::estimatedBytes,
+            partialWrites::shape);
     requests = Toolkit.get().http(destination.endpoint());
     root = destination.endpoint().url().toString().replaceFirst("/$", "");
     String database = URLEncoder.encode(destination.target(), UTF_8);
@@ -87,17 +93,22 @@ final class InfluxSink implements Sink {
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     checked = false;
     if (batch.isOfDatabase()) {
-      Bisector.writePoints(bisector, batch, this::sendByMeasurement, rejections);
+      write(batch, this::sendByMeasurement, rejections);
       return;
     }
     String measurement = destination.measurement().replace("{rule}", batch.measurement());
     FieldTypes known = types.computeIfAbsent(measurement, unused -> new FieldTypes());
     String separator = destination.separator();
     known.expect(PlainNames.of(batch.points(), separator));
+    write(batch, part -> send(measurement, PlainNames.of(part, separator), known), rejections);
+  }
+
+  private void write(Batch batch, Bisector.Attempt<Point> attempt, Rejections rejections)
+      throws IOException, InterruptedException {
     Bisector.writePoints(
         bisector,
         batch,
-        part -> send(measurement, PlainNames.of(part, separator), known),
+        part -> partialWrites.refuseIfPartial(part, attempt.send(part)),
         rejections);
   }
 
@@ -128,10 +139,7 @@ final class InfluxSink implements Sink {
           }
         }
         case Bisector.Refused refused -> {
-          // An error in one measurement says nothing about the other measurements.
-          return refused.fault() == Bisector.Fault.EVERY_ITEM && byMeasurement.size() > 1
-              ? new Bisector.Refused(refused.reason(), Bisector.Fault.SOME_ITEMS)
-              : refused;
+          return refused;
         }
       }
     }
@@ -155,9 +163,7 @@ final class InfluxSink implements Sink {
       }
       String reason = "InfluxDB: " + requests.quote(partial.message());
       if (!partial.hasTaught()) {
-        return partial.dropped() >= points.size()
-            ? new Bisector.Refused(reason, Bisector.Fault.EVERY_ITEM)
-            : new Bisector.Stored(partial.dropped(), reason);
+        return new Bisector.Stored(Math.min(partial.dropped(), points.size()), reason);
       }
       if (repeats == REPEATS_MAX || !reasons.add(reason)) {
         // Resending does not help, which can happen if a field has different types in two InfluxDB

@@ -38,6 +38,17 @@ final class Lines {
     return out.toString().getBytes(UTF_8);
   }
 
+  static long estimatedBytes(Point point) {
+    long bytes = 90; // the measurement and the timestamp
+    for (var tag : point.tags().entrySet()) {
+      bytes += tag.getKey().length() + tag.getValue().length() + 6;
+    }
+    for (Field field : point.fields()) {
+      bytes += field.name().length() + (field.text() == null ? 24 : field.text().length() + 6);
+    }
+    return bytes;
+  }
+
   /// Returns the name of a field in InfluxDB. A field with the same name as a tag gets the suffix
   /// `_field`, because InfluxDB 3 does not allow such a clash.
   static String name(Point point, Field field) {
