@@ -3,6 +3,7 @@ package io.relais.plugins.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An [SqlTable] in MySQL or MariaDB. Strings reach the server as hexadecimal literals, which need
@@ -36,9 +39,21 @@ final class MysqlTable implements SqlTable {
   private static final int DUPLICATE_KEY = 1062;
   private static final int LOCK_WAIT_TIMEOUT = 1205;
 
-  /// Errors of a row whose SQLSTATE does not say so: too large, truncated, an incorrect value, a
-  /// view's check option, a trigger's signal, and a check constraint.
-  private static final Set<Integer> ROW_ERRORS = Set.of(1118, 1265, 1366, 1369, 1644, 3819);
+  /// Errors that a row causes, although their SQLSTATE does not say so.
+  private static final Set<Integer> ROW_ERRORS =
+      Stream.of(
+              List.of(1118, 1265, 1366, 3751), // a row or a value does not fit
+              List.of(1364, 1423), // a column of a table or a view has no default
+              List.of(1526), // no partition
+              List.of(1369, 3819), // a view's check option, a check constraint
+              List.of(1172, 1643, 1644), // a trigger's ambiguous lookup, or its signal
+              List.of(1300, 1411, 1525, 1977, 3854), // an expression cannot convert a value
+              List.of(4035, 4036, 4037, 4038, 4039, 4040), // invalid JSON in MariaDB
+              List.of(1117, 1163, 1347)) // a table, an engine or a view takes no new column
+          .flatMap(List::stream)
+          .collect(toUnmodifiableSet());
+
+  private static final Pattern INTEGER = Pattern.compile("\\s*[+-]?\\d+\\s*");
 
   /// Tells the columns that belong to one spelling of a name from those of the operator.
   private static final String ADDED_COMMENT = "Relais has added this column";
@@ -58,6 +73,7 @@ final class MysqlTable implements SqlTable {
   private final long packetBytes;
   private final Map<String, String> spellings = new HashMap<>(); // of columns, by folded name
   private final Map<String, String> ofOperator = new HashMap<>(); // columns, by folded name
+  private final Map<String, String> enumTypes = new HashMap<>(); // by column
 
   /// @param packetBytes the size of the largest statement that the server accepts
   MysqlTable(Connection connection, String measurement, long packetBytes) {
@@ -148,17 +164,39 @@ final class MysqlTable implements SqlTable {
       while (result.next()) {
         Column column = readColumn(result);
         columns.add(column);
-        key.add(column.name(), result);
+        key.add(
+            column.name(),
+            result.getString("Type"),
+            result.getString("Key").equals("PRI"),
+            result.getString("Null").equals("NO")
+                && result.getString("Default") == null
+                && result.getString("Extra").isEmpty());
       }
     } catch (SQLException e) {
       if (e.getErrorCode() != NO_SUCH_TABLE) {
         throw e;
       }
     }
-    try (Statement query = statement()) {
-      key.check(query);
-    }
+    key.check(this::select);
     return columns;
+  }
+
+  private List<Map<String, String>> select(String sql) throws SQLException {
+    List<Map<String, String>> rows = new ArrayList<>();
+    try (Statement query = statement();
+        ResultSet result = query.executeQuery(sql)) {
+      while (result.next()) {
+        Map<String, String> row = new HashMap<>();
+        for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+          String value = result.getString(i);
+          if (value != null) {
+            row.put(result.getMetaData().getColumnLabel(i), value);
+          }
+        }
+        rows.add(row);
+      }
+    }
+    return rows;
   }
 
   private Column readColumn(ResultSet row) throws SQLException {
@@ -174,7 +212,10 @@ final class MysqlTable implements SqlTable {
     } else if (bits != null || family.matches("double|float|decimal")) {
       kind = Kind.NUMBER;
     } else {
-      kind = family.matches("(var)?char|(tiny|medium|long)?text") ? Kind.TEXT : Kind.OTHER;
+      kind = family.matches("(var)?char|(tiny|medium|long)?text|enum") ? Kind.TEXT : Kind.OTHER;
+    }
+    if (family.equals("enum")) {
+      enumTypes.put(column, type);
     }
     Integers range = null;
     if (bits != null) {
@@ -233,6 +274,7 @@ final class MysqlTable implements SqlTable {
     List<Row> pending = new ArrayList<>();
     long chars = 0;
     for (Map<String, Object> values : rows) {
+      checkEnums(values);
       var row =
           new Row(
               (Long) requireNonNull(values.get(POINT_ID)),
@@ -255,6 +297,19 @@ final class MysqlTable implements SqlTable {
       }
     }
     insertNew(insert, pending);
+  }
+
+  /// Even in a strict mode, the server would take a number that is not a label for the position of
+  /// a label.
+  private void checkEnums(Map<String, Object> values) throws SQLException {
+    for (var column : enumTypes.entrySet()) {
+      if (values.get(column.getKey()) instanceof String text
+          && INTEGER.matcher(text).matches()
+          && !column.getValue().contains("'" + text + "'")) {
+        throw new SQLException(
+            "the enum column %s has no label '%s'".formatted(column.getKey(), text), "22000");
+      }
+    }
   }
 
   /// Looks for repeated rows only after a duplicate key. `IGNORE` and `ON DUPLICATE KEY` would also
@@ -312,7 +367,7 @@ final class MysqlTable implements SqlTable {
 
   @Override
   public boolean concernsRow(SQLException failure) {
-    return String.valueOf(failure.getSQLState()).matches("(22|23|44|45)...")
+    return String.valueOf(failure.getSQLState()).matches("(20|21|22|23|44|45)...")
         || ROW_ERRORS.contains(failure.getErrorCode());
   }
 

@@ -27,7 +27,7 @@ final class PostgresTable implements SqlTable {
 
   private static final String COLUMNS =
       """
-      SELECT attname, attnum, typcategory, typname
+      SELECT attname, attnum, typcategory, typname, attgenerated <> '' OR attidentity = 'a'
       FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
       WHERE attrelid = to_regclass(?) AND NOT attisdropped
       """;
@@ -77,13 +77,14 @@ final class PostgresTable implements SqlTable {
           Kind kind =
               switch (result.getString(3)) {
                 case "N" -> Kind.NUMBER;
-                case "S" -> Kind.TEXT;
+                case "S", "E" -> Kind.TEXT;
                 default -> Kind.OTHER;
               };
+          boolean isGenerated = result.getBoolean(5);
           columns.add(
               new Column(
                   result.getString(1),
-                  result.getInt(2) < 0 ? Kind.SYSTEM : kind,
+                  result.getInt(2) < 0 ? Kind.SYSTEM : isGenerated ? Kind.OTHER : kind,
                   INTEGERS.get(result.getString(4))));
         }
       }
@@ -156,17 +157,22 @@ final class PostgresTable implements SqlTable {
     } catch (SQLException e) {
       throw NO_MATCHING_KEY.equals(e.getSQLState()) ? SqlTable.lacksKey(table) : e;
     }
+    // A deferred constraint would fail the commit, where an error does not count as a row's.
+    execute("SET CONSTRAINTS ALL IMMEDIATE");
   }
 
-  /// The causes are invalid data, a constraint, a view's check option, a limit, a trigger, and
-  /// row-level security. A row-level security violation has the same SQLSTATE as a missing
-  /// privilege, so it is recognized by the name of the PostgreSQL function that reported it.
+  /// The causes are invalid data, a constraint, a view's check option, a limit, a trigger, a new
+  /// column for a view, and row-level security. Two causes are recognized by the name of the
+  /// PostgreSQL function that reported them: row-level security has the SQLSTATE of a missing
+  /// privilege, and a trigger's `RAISE` can have any SQLSTATE.
   @Override
   public boolean concernsRow(SQLException failure) {
     ServerErrorMessage serverError =
         failure instanceof PSQLException known ? known.getServerErrorMessage() : null;
-    return String.valueOf(failure.getSQLState()).matches("(22|23|27|44|54|P0)...")
-        || (serverError != null && "ExecWithCheckOptions".equals(serverError.getRoutine()));
+    return String.valueOf(failure.getSQLState()).matches("(20|21|22|23|27|44|54|P0)...|42809")
+        || (serverError != null
+            && String.valueOf(serverError.getRoutine())
+                .matches("ExecWithCheckOptions|exec_stmt_raise"));
   }
 
   private static String quote(String identifier) {

@@ -19,7 +19,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ final class TableWriter {
   private final Map<String, Kind> columns = new HashMap<>();
   private final Map<String, String> identifiers = new HashMap<>();
   private final Set<String> used = new LinkedHashSet<>(List.of(TIME, POINT_ID));
-  private final Map<String, Object> additions = new LinkedHashMap<>(); // first values, by column
+  private final List<Addition> additions = new ArrayList<>();
   private final Map<String, Integers> integers = new HashMap<>();
   // the fields that have numeric values in the points being inserted
   private final Set<String> numbers = new HashSet<>();
@@ -73,23 +72,38 @@ final class TableWriter {
     }
   }
 
-  Bisector.Stored insert(List<Point> points) throws SQLException {
+  /// Inserts all points, or changes nothing if a point needs a column beyond the limit.
+  Bisector.Outcome insert(List<Point> points) throws SQLException {
     noteNumbers(points);
-    int incomplete = 0;
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Point point : points) {
-      incomplete += addRow(rows, point) ? 0 : 1;
+      int earlierAdditions = additions.size();
+      if (!addRow(rows, point)) {
+        keepAdditions(earlierAdditions);
+      }
     }
-    List<Addition> added = new ArrayList<>();
-    additions.forEach((column, sample) -> added.add(new Addition(column, sample)));
-    if (!added.isEmpty()) {
-      table.add(added);
+    if (rows.size() < points.size()) {
+      return new Bisector.Refused(
+          "The table %s needs a column, such as '%s', beyond the limit of %d; add the column yourself, or narrow the rule's fields"
+              .formatted(table.name(), unplaced, table.columnsMax()),
+          rows.isEmpty() ? Bisector.Fault.EVERY_ITEM : Bisector.Fault.SOME_ITEMS);
+    }
+    if (!additions.isEmpty()) {
+      table.add(additions);
     }
     table.insertRows(List.copyOf(used), rows);
-    return new Bisector.Stored(
-        incomplete,
-        "The table %s has no column for '%s'; Relais stops adding columns at the limit of %d"
-            .formatted(table.name(), unplaced, table.columnsMax()));
+    return Bisector.Stored.ALL;
+  }
+
+  /// Withdraws the columns that a refused point has claimed, so that they do not count against the
+  /// other points.
+  private void keepAdditions(int count) {
+    while (additions.size() > count) {
+      String column = additions.removeLast().column();
+      columns.remove(column);
+      integers.remove(column);
+      width--;
+    }
   }
 
   /// A new column without a suffix goes to a field's numbers, even if a string precedes them.
@@ -103,17 +117,16 @@ final class TableWriter {
     }
   }
 
-  /// @return whether the whole point was written
+  /// @return false if the table has no room for a column that the point needs
   private boolean addRow(List<Map<String, Object>> rows, Point point) {
     Map<String, Object> row = new HashMap<>();
     row.put(TIME, Instant.EPOCH.plusNanos(point.timeNanos()).truncatedTo(ChronoUnit.MICROS));
     row.put(POINT_ID, id(point));
     for (var tag : point.tags().entrySet()) {
       if (!place(row, tag.getKey(), Kind.TEXT, storable(tag.getValue()))) {
-        return false; // skip the point, because tags identify its time series
+        return false;
       }
     }
-    int placed = 0;
     for (Field field : point.fields()) {
       String text = field.text();
       boolean fits =
@@ -124,12 +137,12 @@ final class TableWriter {
                   Kind.NUMBER,
                   field.integer() == null ? (Object) field.number() : (Object) field.integer())
               : placeText(row, field.name(), storable(text));
-      placed += fits ? 1 : 0;
+      if (!fits) {
+        return false;
+      }
     }
-    if (placed > 0) {
-      rows.add(row);
-    }
-    return placed == point.fields().size();
+    rows.add(row);
+    return true;
   }
 
   private boolean placeText(Map<String, Object> row, String name, String text) {
@@ -152,7 +165,7 @@ final class TableWriter {
       }
       width++;
       columns.put(column, kind);
-      additions.put(column, value);
+      additions.add(new Addition(column, value));
       if (value instanceof Long) {
         integers.put(column, Integers.signed(Long.SIZE));
       }

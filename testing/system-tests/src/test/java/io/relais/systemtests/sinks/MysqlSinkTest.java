@@ -107,15 +107,23 @@ class MysqlSinkTest extends SqlSinkTest {
 
   /// @param more additional settings, which can override the defaults
   private Sink.Settings destination(String... more) {
-    var keys =
-        Stream.of(
-            "type=mysql",
-            "url=" + server.url(),
-            "database=plant",
-            "username=relais",
-            "password=" + PASSWORD);
     return Writing.configured(
-        Writing.TIMEOUT, Stream.concat(keys, Stream.of(more)).toArray(String[]::new));
+        Writing.TIMEOUT, Stream.concat(settings(), Stream.of(more)).toArray(String[]::new));
+  }
+
+  @Override
+  final Stream<String> settings() {
+    return Stream.of(
+        "type=mysql",
+        "url=" + server.url(),
+        "database=plant",
+        "username=relais",
+        "password=" + PASSWORD);
+  }
+
+  @Override
+  <T> T either(T forPostgres, T forMysql) {
+    return forMysql;
   }
 
   @Override
@@ -206,6 +214,7 @@ class MysqlSinkTest extends SqlSinkTest {
       textBlock =
           """
           seconds | time datetime, point_id bigint, PRIMARY KEY (time, point_id)            | microseconds
+          stamped | time timestamp, point_id bigint, PRIMARY KEY (time, point_id)           | timestamp(6)
           narrow  | time datetime(6), point_id int, PRIMARY KEY (time, point_id)            | 64-bit
           counted | time datetime(6), point_id bigint, id int AUTO_INCREMENT, UNIQUE (id, time) | no unique key
           indexed | time datetime(6), point_id bigint, INDEX (time, point_id)               | no unique key
@@ -215,6 +224,26 @@ class MysqlSinkTest extends SqlSinkTest {
     query("CREATE TABLE %s (%s)".formatted(table, columns));
 
     assertThatItsAdviceRepairs(table, reason);
+  }
+
+  @Test
+  void the_advice_for_a_table_that_is_partitioned_by_a_timestamp_keeps_the_partitions()
+      throws Exception {
+    String partitions = " PARTITION BY RANGE (%s) (PARTITION p VALUES LESS THAN (1900000000))";
+    query(
+        "CREATE TABLE parted (time timestamp NOT NULL, point_id bigint, PRIMARY KEY (time, point_id))"
+            + partitions.formatted("UNIX_TIMESTAMP(time)"));
+
+    assertThatThrownBy(() -> sink.write("parted", Writing.numbered("a", 3)))
+        .hasMessageContaining("PARTITION BY clause, with FLOOR() around UNIX_TIMESTAMP(time)")
+        .satisfies(
+            failure ->
+                query(
+                    failure.toString().replaceFirst(".* run: ", "")
+                        + partitions.formatted("FLOOR(UNIX_TIMESTAMP(time))")));
+    sink.write("parted", Writing.numbered("a", 3));
+
+    assertThat(query("SELECT count(*) FROM parted PARTITION (p)")).containsExactly("3");
   }
 
   @Test
@@ -296,18 +325,15 @@ class MysqlSinkTest extends SqlSinkTest {
   }
 
   @Test
-  void a_table_at_the_column_limit_takes_a_string_in_every_column() throws Exception {
-    Field[] fields =
-        IntStream.range(0, 200)
-            .mapToObj(i -> Field.of("f" + i, "x".repeat(40)))
-            .toArray(Field[]::new);
+  void a_new_column_that_the_engine_cannot_have_blocks_no_other_point() throws Exception {
+    query(
+        "CREATE TABLE volatile (time datetime(6), point_id bigint, device varchar(9), PRIMARY KEY (time, point_id)) ENGINE = MEMORY");
+    Point text = point(0, "a", Field.of("state", "on"));
 
-    sink.write("wide", point(0, "a", fields));
-    sink.write("wide", point(1, "a", fields[0]));
+    sink.write("volatile", text, point(0, "b", Field.of("n", 1)));
 
-    assertThat(query("SELECT count(f0), count(f186) FROM wide")).containsExactly("2|1");
-    assertThat(sink.rejected).isOne();
-    assertThat(sink.reason).contains("no column for 'f199'", "190");
+    assertThat(query("SELECT device FROM volatile")).containsExactly("b");
+    assertThat(sink.refused).containsExactly(text);
   }
 
   @Test

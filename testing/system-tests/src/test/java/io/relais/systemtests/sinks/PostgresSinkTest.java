@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -51,16 +50,19 @@ class PostgresSinkTest extends SqlSinkTest {
 
   /// @param more additional settings, which can override the defaults
   private static Sink.Settings destination(String schema, String password, String... more) {
-    var keys =
-        Stream.of(
-            "type=postgresql",
-            "url=postgresql://127.0.0.1:" + postgres.port(),
-            "database=" + PostgresProcess.DATABASE,
-            "schema=" + schema,
-            "username=" + PostgresProcess.USER,
-            "password=" + password);
     return Writing.configured(
-        Writing.TIMEOUT, Stream.concat(keys, Stream.of(more)).toArray(String[]::new));
+        Writing.TIMEOUT,
+        Stream.concat(keys(schema, password), Stream.of(more)).toArray(String[]::new));
+  }
+
+  private static Stream<String> keys(String schema, String password) {
+    return Stream.of(
+        "type=postgresql",
+        "url=postgresql://127.0.0.1:" + postgres.port(),
+        "database=" + PostgresProcess.DATABASE,
+        "schema=" + schema,
+        "username=" + PostgresProcess.USER,
+        "password=" + password);
   }
 
   @Override
@@ -83,20 +85,14 @@ class PostgresSinkTest extends SqlSinkTest {
     return "timestamptz";
   }
 
-  @Test
-  void a_point_without_a_required_column_or_a_partition_blocks_no_other() throws Exception {
-    query(
-        "CREATE TABLE parted (time timestamptz, point_id bigint, t float8 NOT NULL, PRIMARY KEY (time, point_id)) PARTITION BY RANGE (time)");
-    query("CREATE TABLE parted_1 PARTITION OF parted FOR VALUES FROM (MINVALUE) TO ('2030-01-01')");
+  @Override
+  <T> T either(T forPostgres, T forMysql) {
+    return forPostgres;
+  }
 
-    sink.write(
-        "parted",
-        point(Duration.ofDays(3_650).toNanos(), "a", Field.of("t", 1)),
-        point(0, "b", Field.of("other", 2)),
-        point(0, "c", Field.of("t", 3)));
-
-    assertThat(query("SELECT device FROM parted")).containsExactly("c");
-    assertThat(sink.rejected).isEqualTo(2);
+  @Override
+  Stream<String> settings() {
+    return keys("public", PostgresProcess.PASSWORD);
   }
 
   @Test
@@ -180,20 +176,6 @@ class PostgresSinkTest extends SqlSinkTest {
     assertThat(postgres.query("SELECT v FROM texts WHERE v = device"))
         .map(text -> text.replace("%00", "\0"))
         .containsExactlyInAnyOrderElementsOf(strings);
-  }
-
-  @Test
-  void a_table_at_the_column_limit_still_accepts_fields_that_have_a_column() throws Exception {
-    sink.write(
-        "wide",
-        IntStream.range(0, 400)
-            .mapToObj(i -> point(i, "a", Field.of("n", i), Field.of("f" + i, i)))
-            .toList());
-    sink.write("wide", point(0, Map.of("new-tag", "a"), Field.of("n", 1)));
-
-    assertThat(postgres.query("SELECT count(n) FROM wide")).containsExactly("400");
-    assertThat(sink.rejected).isEqualTo(400 - 296 + 1);
-    assertThat(sink.reason).contains("no column for 'new-tag'");
   }
 
   @Test

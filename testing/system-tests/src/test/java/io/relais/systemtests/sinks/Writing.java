@@ -7,18 +7,20 @@ import io.relais.spi.Point.Field;
 import io.relais.spi.Sink;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Writes batches to a sink, and records the number of rejected points and the last reason.
+/// Writes batches to a sink, and records the refused points and the last reason.
 final class Writing implements AutoCloseable {
   static final long TIME = 1_750_000_000_000_000_000L;
   static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Sink sink;
+  final List<Point> refused = new ArrayList<>();
   int rejected;
   String reason = "";
 
@@ -57,9 +59,19 @@ final class Writing implements AutoCloseable {
   void write(String measurement, List<Point> points) throws IOException, InterruptedException {
     sink.write(
         new StreamBatch(measurement, 1, 0, points.size(), 0, 0, points, List.of()),
-        (count, rejectionReason) -> {
-          rejected += count;
-          reason = rejectionReason;
+        new Sink.Rejections() {
+          @Override
+          public void add(int count, String countReason) {
+            throw new AssertionError(
+                count + " points were only counted, so Relais cannot keep them: " + countReason);
+          }
+
+          @Override
+          public void refuse(Point point, String refusalReason) {
+            refused.add(point);
+            rejected++;
+            reason = refusalReason;
+          }
         });
   }
 
