@@ -25,7 +25,9 @@ public final class InfluxProcess implements AutoCloseable {
   private ServerProcess process;
 
   /// @param directory the directory for InfluxDB's data
-  public InfluxProcess(Path directory) throws IOException, InterruptedException {
+  /// @param dataOptions more lines for the `[data]` section of the configuration
+  public InfluxProcess(Path directory, String... dataOptions)
+      throws IOException, InterruptedException {
     this.directory = directory;
     Files.writeString(
         directory.resolve("influxdb.conf"),
@@ -37,6 +39,7 @@ public final class InfluxProcess implements AutoCloseable {
         [data]
         dir = "%1$s/data"
         wal-dir = "%1$s/wal"
+        %3$s
         [monitor]
         store-enabled = false
         [http]
@@ -44,7 +47,7 @@ public final class InfluxProcess implements AutoCloseable {
         auth-enabled = true
         log-enabled = false
         """
-            .formatted(directory, port));
+            .formatted(directory, port, String.join("\n", dataOptions)));
     process = launch(directory);
     query("", "CREATE USER %s WITH PASSWORD '%s' WITH ALL PRIVILEGES".formatted(USER, PASSWORD));
   }

@@ -181,6 +181,24 @@ class AnswersTest {
         "/base/api/v3/write_lp?db=plant&precision=nanosecond&accept_partial=true");
   }
 
+  @Test
+  void a_line_that_influxdb_3_drops_is_refused() throws Exception {
+    var partial =
+        new Response(
+            400,
+            """
+        {"error":"partial write of line protocol occurred","data":[{"line_number":4,\
+        "error_message":"too many columns"}]}""");
+    Writing sink = sink("influxdb3", body -> body.contains("n=3.0") ? partial : OK);
+    List<Point> points = Writing.numbered("a", 10);
+
+    sink.write("plant", points);
+
+    assertThat(acceptedPoints()).isEqualTo(9);
+    assertThat(sink.refused).containsExactly(points.get(3));
+    assertThat(sink.reason).isEqualTo("InfluxDB: too many columns");
+  }
+
   private void assertThatConflictIsResolved(String kind, Response conflict, String target)
       throws Exception {
     Writing sink = sink(kind, body -> body.contains(" t=") ? conflict : OK);

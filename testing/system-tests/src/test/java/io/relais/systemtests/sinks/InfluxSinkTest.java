@@ -14,6 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("servers")
 class InfluxSinkTest {
   private static final String DATABASE = "the \"plant\" & more";
+  private static final int TAG_VALUES_MAX = 2_000;
   private static InfluxProcess influx;
 
   private final Writing sink =
@@ -34,7 +38,7 @@ class InfluxSinkTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    influx = new InfluxProcess(directory);
+    influx = new InfluxProcess(directory, "max-values-per-tag = " + TAG_VALUES_MAX);
   }
 
   @AfterEach
@@ -198,18 +202,53 @@ class InfluxSinkTest {
   }
 
   @Test
-  void points_beyond_the_retention_are_counted() throws Exception {
+  void the_points_beyond_the_retention_are_found_with_few_requests() throws Exception {
     influx.query("", "CREATE DATABASE brief WITH DURATION 1d");
-    List<Point> points = new ArrayList<>(Writing.numbered("a", 7));
-    points.add(point(System.currentTimeMillis() * 1_000_000 - Writing.TIME, "a", Field.of("n", 1)));
+    long now = System.currentTimeMillis() * 1_000_000 - Writing.TIME;
+    List<Point> points =
+        IntStream.range(0, 5000)
+            .mapToObj(i -> point(i < 1700 ? i : now + i, "d" + i % 500, Field.of("n", i)))
+            .toList();
+    int before = writeRequests();
 
     try (var brief =
         new Writing(destination("brief", InfluxProcess.USER, InfluxProcess.PASSWORD))) {
       brief.write("old", points);
 
-      assertThat(brief.rejected).isEqualTo(7);
+      assertThat(brief.rejected).isEqualTo(1700);
+      assertThat(Set.copyOf(brief.refused)).isEqualTo(Set.copyOf(points.subList(0, 1700)));
       assertThat(brief.reason).contains("beyond retention policy");
     }
+    assertThat(influx.query("brief", "SELECT count(n) FROM old")).contains("[[0,3300]]");
+    assertThat(writeRequests() - before).isEqualTo(4);
+  }
+
+  @Test
+  void devices_beyond_the_limit_of_tag_values_are_found_once_and_then_cost_few_requests()
+      throws Exception {
+    int known = TAG_VALUES_MAX;
+    sink.write(
+        "crowd",
+        IntStream.range(0, known).mapToObj(i -> point(0, "d" + i, Field.of("n", 0))).toList());
+    IntFunction<List<Point>> batch =
+        time ->
+            IntStream.range(0, known)
+                .mapToObj(i -> point(time, (i % 250 == 0 ? "new" : "d") + i, Field.of("n", 1)))
+                .toList();
+    int beforeFirst = writeRequests();
+
+    sink.write("crowd", batch.apply(1));
+    int beforeSecond = writeRequests();
+    sink.write("crowd", batch.apply(2));
+
+    int newDevices = known / 250;
+    assertThat(sink.refused)
+        .hasSize(2 * newDevices)
+        .allMatch(point -> point.tags().toString().contains("new"));
+    assertThat(sink.reason).contains("max-values-per-tag");
+    assertThat(count("crowd", "n")).isEqualTo(3 * known - 2 * newDevices);
+    assertThat(beforeSecond - beforeFirst).isLessThan(20 * newDevices);
+    assertThat(writeRequests() - beforeSecond).isEqualTo(4);
   }
 
   @Test
