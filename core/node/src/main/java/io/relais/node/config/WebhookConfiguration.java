@@ -43,7 +43,7 @@ public record WebhookConfiguration(
         Duration timeout,
     @Key(
             value =
-                "How many times Relais tries to send a batch before it drops the events, up to 100. `0`:"
+                "How many times Relais tries to send a batch before it sets the events aside, up to 100. `0`:"
                     + " retry until it succeeds.",
             defaultValue = "0")
         int attempts,
