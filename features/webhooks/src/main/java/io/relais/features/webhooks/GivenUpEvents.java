@@ -4,6 +4,8 @@ import io.relais.connectors.Remote;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Retry;
+import io.relais.storage.Parts;
+import io.relais.storage.SetAsideMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the webhook's thread. Any thread may call [#problem], [#dropped] and [#dropReason].
 /// Limits: the events of one step of the sender, which does nothing else while events wait here.
 final class GivenUpEvents {
-  private record GivenUp(Occurrence event, String reason) {}
+  private record GivenUp(SetAsideMessage event, boolean isInBacklog) {}
 
   private final Backlog backlog;
   private final Clock clock;
@@ -33,7 +35,8 @@ final class GivenUpEvents {
   }
 
   void add(Occurrence event, String reason) {
-    waiting.add(new GivenUp(event, Remote.oneLine(reason)));
+    waiting.add(
+        new GivenUp(event.toSetAside(clock.millis(), Remote.oneLine(reason)), event.isStored()));
   }
 
   /// @return whether no event is left
@@ -42,14 +45,13 @@ final class GivenUpEvents {
       return waiting.isEmpty();
     }
     try {
-      backlog.setAside(
-          waiting.stream()
-              .map(givenUp -> givenUp.event.toSetAside(clock.millis(), givenUp.reason))
-              .toList());
-      waiting.clear();
+      for (List<GivenUp> part : Parts.of(waiting, givenUp -> givenUp.event.bytes())) {
+        backlog.setAside(part.stream().map(GivenUp::event).toList());
+        waiting.subList(0, part.size()).clear();
+      }
     } catch (IOException e) {
       int before = waiting.size();
-      if (waiting.removeIf(givenUp -> !givenUp.event.isStored())) {
+      if (waiting.removeIf(givenUp -> !givenUp.isInBacklog)) {
         dropReason = String.valueOf(e.getMessage());
         dropped.addAndGet((long) before - waiting.size());
       }

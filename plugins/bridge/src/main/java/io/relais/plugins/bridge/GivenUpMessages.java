@@ -12,6 +12,7 @@ import io.relais.protocol.Property;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
 import io.relais.storage.Message;
+import io.relais.storage.Parts;
 import io.relais.storage.SetAsideMessage;
 import java.io.IOException;
 import java.time.Duration;
@@ -84,13 +85,15 @@ final class GivenUpMessages implements Outflow.SetAside, AutoCloseable {
   }
 
   private Duration step() throws InterruptedException {
-    List<GivenUp> batch;
+    List<GivenUp> oldest;
     synchronized (this) {
-      batch = waiting.stream().limit(BATCH_MESSAGES).toList();
+      oldest = waiting.stream().limit(BATCH_MESSAGES).toList();
     }
-    if (batch.isEmpty()) {
+    if (oldest.isEmpty()) {
       return Worker.UNTIL_WOKEN;
     }
+    // Only one command, so that a refusal leaves no message both stored and waiting.
+    List<GivenUp> batch = Parts.of(oldest, givenUp -> givenUp.message.bytes()).getFirst();
     try {
       setAside.add(batch.stream().map(GivenUp::message).toList(), "", null);
     } catch (IOException e) {

@@ -73,16 +73,15 @@ final class BatchResult implements Sink.Rejections {
     return refusals.values().stream().findFirst().map(Map.Entry::getValue).orElse(null);
   }
 
-  /// Returns how many of the batch's points the sink has stored. A refused message counts with all
-  /// its points, because all of them are retried.
+  /// Returns how many of the batch's points the sink has stored. A message that is refused as a
+  /// whole counts with all its points, because all of them are retried.
   long accepted(int points) {
-    long unreported =
-        refusals.values().stream()
-            .map(Map.Entry::getKey)
-            .filter(message -> refusedWhole.contains(message.offset()))
-            .mapToLong(message -> Math.max(0, message.points().size() - 1))
-            .sum();
-    return Math.max(0, points - rejected - unreported);
+    long retried = 0;
+    for (Map.Entry<Batch.Entry, String> refusal : refusals.values()) {
+      Batch.Entry message = refusal.getKey();
+      retried += Math.max(1, message.points().size() - acceptedOf(message).size());
+    }
+    return Math.max(0, points - retried - (rejected - refused));
   }
 
   /// Returns the refused messages, in the order of their offsets.
