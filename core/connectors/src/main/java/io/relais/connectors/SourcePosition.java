@@ -4,6 +4,7 @@ import io.relais.broker.administration.Administration;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -15,12 +16,14 @@ import tools.jackson.databind.json.JsonMapper;
 public final class SourcePosition {
   private static final String COLLECTION = "sources";
 
-  private record Saved(String address, String position) {}
+  /// @param reachedAtMillis separate from `position`, so that version 1 can still parse the
+  ///   position
+  private record Saved(String address, String position, @Nullable Long reachedAtMillis) {}
 
   private final String name;
   private final String address;
   private final Administration broker;
-  private @Nullable String position;
+  private @Nullable Saved current;
   private @Nullable Future<Outcome> saving;
 
   public SourcePosition(String name, String address, Administration broker) {
@@ -29,26 +32,30 @@ public final class SourcePosition {
     this.broker = broker;
     String stored = broker.store().documents().get(COLLECTION, name);
     Saved saved = stored == null ? null : JsonMapper.shared().readValue(stored, Saved.class);
-    position = saved != null && saved.address.equals(address) ? saved.position : null;
+    current = saved != null && saved.address.equals(address) ? saved : null;
   }
 
   public @Nullable String get() {
-    return position;
+    return current == null ? null : current.position;
+  }
+
+  public @Nullable Instant reachedAt() {
+    Long millis = current == null ? null : current.reachedAtMillis;
+    return millis == null ? null : Instant.ofEpochMilli(millis);
   }
 
   /// Starts saving a position. Waits for the previous save but not for this one, so that this
   /// position can be synced to disk together with the next messages.
-  public void save(String next) throws IOException, InterruptedException {
-    if (!next.equals(position)) {
+  public void save(String position, @Nullable Instant reachedAt)
+      throws IOException, InterruptedException {
+    var next = new Saved(address, position, reachedAt == null ? null : reachedAt.toEpochMilli());
+    if (!next.equals(current)) {
       await();
-      position = next;
+      current = next;
       saving =
           broker.submit(
               new Command.PutDocument(
-                  COLLECTION,
-                  name,
-                  false,
-                  JsonMapper.shared().writeValueAsString(new Saved(address, next))));
+                  COLLECTION, name, false, JsonMapper.shared().writeValueAsString(next)));
     }
   }
 

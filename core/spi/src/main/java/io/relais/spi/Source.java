@@ -1,6 +1,7 @@
 package io.relais.spi;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,27 @@ public interface Source {
     /// @throws InterruptedException If the thread is interrupted.
     default void savePosition(String position) throws IOException, InterruptedException {
       throw new IOException("This context cannot store a position");
+    }
+
+    /// Like [#savePosition(String)], and also stores when the source received the last record
+    /// before this position. If the external system later has a newer record before the position,
+    /// its data was lost or replaced, and the position no longer applies.
+    ///
+    /// @param position A short string in a format of your choice.
+    /// @param reachedAt When the source reached the position.
+    /// @throws IOException If the previous position could not be stored, or if this context cannot
+    ///   store positions.
+    /// @throws InterruptedException If the thread is interrupted.
+    default void savePosition(String position, Instant reachedAt)
+        throws IOException, InterruptedException {
+      savePosition(position);
+    }
+
+    /// Returns the time that [#savePosition(String, Instant)] stored with the current [#position].
+    ///
+    /// @return The time, or null if no position is stored, or it was stored without a time.
+    default @Nullable Instant positionReachedAt() {
+      return null;
     }
   }
 

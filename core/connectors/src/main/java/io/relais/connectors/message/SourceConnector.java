@@ -6,6 +6,7 @@ import io.relais.connectors.SourcePosition;
 import io.relais.spi.Source;
 import io.relais.spi.SourceRecord;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,18 @@ public record SourceConnector(String type, Source.Settings settings, SourcePubli
 
     @Override
     public void savePosition(String position) throws IOException, InterruptedException {
-      saved.save(position);
+      saved.save(position, null);
+    }
+
+    @Override
+    public void savePosition(String position, Instant reachedAt)
+        throws IOException, InterruptedException {
+      saved.save(position, reachedAt);
+    }
+
+    @Override
+    public @Nullable Instant positionReachedAt() {
+      return saved.reachedAt();
     }
 
     @Override

@@ -28,7 +28,7 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
   private static final int PREFETCH_MAX = 500;
   private static final long POLL_MILLIS = 250;
 
-  private record Tagged(long tag, SourceRecord arrival) {
+  private record Tagged(long tag, SourceRecord arrival, Instant receivedAt) {
     /// Returns the message's offset in a stream, or -1 if it has none.
     long offset() {
       String text = arrival.headers().getOrDefault(StreamOffset.HEADER, "");
@@ -61,6 +61,11 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
       throws IOException, InterruptedException {
     Channel channel = connection.createChannel();
     try {
+      if (offset.next() > 0) {
+        new OffsetCheck(channel, offset, clock).run();
+        channel.abort();
+        channel = connection.createChannel();
+      }
       Instant now = clock.instant();
       Inbox inbox = consume(channel, offset.arguments(), context);
       offset.onConsuming(now);
@@ -68,10 +73,11 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
     } catch (IOException e) {
       AMQP.Channel.Close close = RabbitMq.closing(channel);
       if (close != null && close.getReplyCode() == AMQP.PRECONDITION_FAILED) {
+        offset.onStreamMissing();
         return consume(connection.createChannel(), Map.of(), context);
       }
       if (close != null && close.getReplyText().startsWith("NOT_FOUND - no queue")) {
-        offset.onQueueMissing();
+        offset.onStreamMissing();
       }
       throw e;
     }
@@ -90,7 +96,8 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
             inbox.delivered.add(
                 new Tagged(
                     delivery.getEnvelope().getDeliveryTag(),
-                    arrival(delivery, context.payloadBytesMax()))),
+                    arrival(delivery, context.payloadBytesMax()),
+                    clock.instant())),
         unused -> inbox.cancelled.set(true));
     return inbox;
   }
@@ -99,29 +106,42 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
       throws IOException, InterruptedException {
     var offset = new StreamOffset(queue, context);
     Inbox inbox = subscribe(connection, offset, context);
-    Channel channel = inbox.channel;
     context.onConnected();
+    long idleSinceNanos = clock.nanos();
     while (context.isActive()) {
+      Channel channel = inbox.channel;
       Tagged first = inbox.delivered.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
       if (!channel.isOpen()) {
         throw channel.getCloseReason();
       }
       if (inbox.cancelled.get()) {
-        offset.onQueueMissing(); // read from the start if the queue is created again
-
-        throw new IOException("the queue %s is gone".formatted(queue));
+        throw offset.onQueueGone();
       }
       if (first != null) {
         List<Tagged> batch = new ArrayList<>(List.of(first));
         inbox.delivered.drainTo(batch);
         BitSet rejected = context.publish(batch.stream().map(Tagged::arrival).toList());
         if (inbox.isStream && first.offset() >= 0) {
-          offset.onPublished(first.offset(), batch.getLast().offset());
+          offset.onPublished(first.offset(), batch.getLast().offset(), batch.getLast().receivedAt);
           rejected.clear(); // a stream does not support rejecting messages
         }
         acknowledge(channel, batch, rejected);
+        idleSinceNanos = clock.nanos();
+      } else if (!inbox.isStream && clock.nanos() - idleSinceNanos > remote.timeout().toNanos()) {
+        inbox = renew(inbox, context);
+        idleSinceNanos = clock.nanos();
       }
     }
+  }
+
+  /// Replaces an idle consumer. If a quorum queue is deleted and created again at once, RabbitMQ
+  /// does not cancel the consumer, and assigns messages to it that it never delivers. Nothing
+  /// reveals that state, and only closing the channel releases those messages.
+  private Inbox renew(Inbox idle, Context context) throws IOException {
+    // Subscribe first, because RabbitMQ deletes an auto-delete queue that has no consumer.
+    Inbox next = consume(idle.channel.getConnection().createChannel(), Map.of(), context);
+    idle.channel.abort();
+    return next;
   }
 
   /// Acknowledges or rejects the messages. Rejected messages go to the queue's dead letter

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A source's position in a stream queue, which RabbitMQ does not track for AMQP consumers. The
 /// saved position is the next offset. Until the first message arrives, it is `@` followed by the
-/// time of the first connection.
+/// time of the first connection. An offset is saved with the time at which the source reached it,
+/// for [OffsetCheck].
 record StreamOffset(String queue, Source.Context context) {
   static final String HEADER = "x-stream-offset";
 
@@ -39,19 +40,36 @@ record StreamOffset(String queue, Source.Context context) {
     }
   }
 
-  /// Called when the queue does not exist. Saves offset 0, so that if the queue is created later,
-  /// the source reads it from its first message.
-  void onQueueMissing() throws IOException, InterruptedException {
+  /// Called when the queue does not exist, or is not a stream. Saves offset 0, so that if a stream
+  /// with this name is created later, the source reads it from its first message.
+  void onStreamMissing() throws IOException, InterruptedException {
     save(0);
   }
 
-  void onPublished(long first, long last) throws IOException, InterruptedException {
+  /// Called when RabbitMQ has cancelled a consumer. Returns the error that ends the run.
+  IOException onQueueGone() throws IOException, InterruptedException {
+    onStreamMissing();
+    return new IOException("the queue %s is gone".formatted(queue));
+  }
+
+  /// Returns the next offset, or 0 if the source has not read a message of this stream.
+  long next() {
+    return arguments().get(HEADER) instanceof Long next ? next : 0;
+  }
+
+  void moveTo(long next, Instant reachedAt) throws IOException, InterruptedException {
+    context.savePosition(queue + "\n" + next, reachedAt);
+  }
+
+  /// @param receivedAt when the last message arrived
+  void onPublished(long first, long last, Instant receivedAt)
+      throws IOException, InterruptedException {
     if (arguments().get(HEADER) instanceof Long expected && first > expected) {
       context.onLost(
           first - expected,
           "RabbitMQ deleted up to %d messages of the stream %s before Relais could read them"
               .formatted(first - expected, queue));
     }
-    save(last + 1);
+    moveTo(last + 1, receivedAt);
   }
 }

@@ -13,6 +13,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
+import io.relais.storage.Command;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.clients.Certificates;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the connectors that write to RabbitMQ (sinks) and read from it (sources), against a real
 /// RabbitMQ server.
@@ -267,22 +269,118 @@ class RabbitMqTest {
     }
   }
 
-  @Test
-  void a_source_misses_nothing_of_a_stream_that_was_created_again() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"stream", "classic", "quorum"})
+  void a_source_misses_nothing_of_a_queue_that_was_created_again(String type) throws Exception {
+    String queue = "anew-" + type;
     try (Connection connection = connect();
         var relais =
             EmbeddedRelais.start(
-                keys("telemetry.sources.s. type=rabbitmq queue=anew to=a url=%s", server.url()))) {
+                keys(
+                    "telemetry.sources.s. type=rabbitmq queue=%s to=a url=%s timeout=2s",
+                    queue, server.url()))) {
       Api api = Api.ready(relais);
+      Channel channel = connection.createChannel();
       Flows.awaitState(api, "sources", "NOT_FOUND");
 
-      for (int round = 1; round <= 2; round++) {
-        Channel channel = connection.createChannel();
-        channel.queueDeclare("anew", true, false, false, Map.of("x-queue-type", "stream"));
-        channel.basicPublish("", "anew", null, new byte[1]);
-        Flows.awaitState(api, "sources", "'received':" + round + ",");
-        channel.queueDelete("anew");
+      int total = 0;
+      for (int messages : List.of(2, 1, 3)) {
+        createAgain(channel, queue, type, messages);
+        total += messages;
+        Flows.awaitState(api, "sources", "'received':" + total + ",");
       }
+      channel.queueDelete(queue);
+
+      Flows.awaitState(api, "sources", "'connected':false,'failing':true");
+    }
+  }
+
+  /// Replaces a queue with a new one that holds `messages` messages, which are all the same.
+  private static void createAgain(Channel channel, String queue, String type, int messages)
+      throws Exception {
+    channel.queueDelete(queue);
+    channel.queueDeclare(queue, true, false, false, Map.of("x-queue-type", type));
+    publish(channel, queue, messages);
+  }
+
+  private static void publish(Channel channel, String queue, int messages) throws Exception {
+    channel.confirmSelect();
+    for (int i = 0; i < messages; i++) {
+      channel.basicPublish("", queue, null, new byte[1]);
+    }
+    channel.waitForConfirmsOrDie();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "stream, stream, 0",
+    "stream, stream, 2",
+    "stream, stream, 9",
+    "stream, quorum, 2",
+    "classic, stream, 2"
+  })
+  void a_source_reads_all_of_a_queue_that_was_created_again_while_relais_was_down(
+      String before, String after, int waiting, @TempDir Path data) throws Exception {
+    String queue = "down-" + before + after + waiting;
+    String[] settings =
+        keys(
+            "store=disk data=%s telemetry.sources.s. type=rabbitmq queue=%s to=a url=%s",
+            data, queue, server.url());
+    try (Connection connection = connect()) {
+      Channel channel = connection.createChannel();
+      createAgain(channel, queue, before, 0);
+      try (var relais = EmbeddedRelais.start(settings)) {
+        Api api = Api.ready(relais);
+        Flows.awaitState(api, "sources", "'connected':true");
+        publish(channel, queue, 5);
+        Flows.awaitState(api, "sources", "'received':5,");
+      }
+
+      createAgain(channel, queue, after, waiting);
+
+      try (var relais = EmbeddedRelais.start(settings)) {
+        Api api = Api.ready(relais);
+        Flows.awaitState(api, "sources", "'connected':true,'failing':false,'received':" + waiting);
+        publish(channel, queue, 1);
+        Flows.awaitState(
+            api, "sources", "'received':%d,'sent':0,'rejected':0".formatted(waiting + 1));
+      }
+    }
+  }
+
+  @Test
+  void a_position_of_version_1_is_kept_unless_the_stream_is_shorter() throws Exception {
+    try (Connection connection = connect();
+        var relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais)) {
+      Channel channel = connection.createChannel();
+      createAgain(channel, "older", "stream", 5);
+
+      for (var source : Map.of("kept", 3, "outdated", 9).entrySet()) {
+        String position =
+            Api.json("{'address': '%s', 'position': 'older\\n%d'}")
+                .formatted(server.url(), source.getValue());
+        relais
+            .administration()
+            .submit(new Command.PutDocument("sources", source.getKey(), false, position))
+            .join();
+        Flows.change(
+            api,
+            "telemetry.sources." + source.getKey(),
+            "{'type': 'rabbitmq', 'queue': 'older', 'to': 'a', 'url': '%s'}"
+                .formatted(server.url()));
+        Flows.awaitConnected(api, "sources", source.getKey(), true);
+      }
+      publish(channel, "older", 1);
+
+      soon(
+          () -> assertThat(state(api, "sources", "outdated").get("received").asInt()).isEqualTo(6));
+      soon(() -> assertThat(state(api, "sources", "kept").get("received").asInt()).isEqualTo(3));
+      // Version 1 parses the rest of this string as a number.
+      soon(
+          () ->
+              assertThat(relais.administration().store().documents().get("sources", "kept"))
+                  .contains("\"position\":\"older\\n6\""));
     }
   }
 }
