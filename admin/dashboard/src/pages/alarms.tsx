@@ -106,6 +106,7 @@ function isMeasured(of: Alarm): boolean {
     "backlog-stalled",
     "backlog-full",
     "bridge-failing",
+    "bridge-session-lost",
     "source-failing",
     "webhook-failing",
     "webhook-dropping",

@@ -6,7 +6,7 @@ import { may } from "../api/session";
 import type { ConnectorState } from "../api/types";
 import type { Paged } from "../api/use";
 import { t } from "../text";
-import { num } from "../text/format";
+import { bytes, duration, num } from "../text/format";
 import { Badge, Button, Card, Empty, Facts, Name, Notice, Page, SelectField, State, Time, Unanswered, visible } from "../ui";
 import { DeclaredBadge } from "./declared";
 import type { Editor } from "./entry/editor";
@@ -131,9 +131,13 @@ function Connector({ kind, of, editor }: { kind: "bridges" | "sources"; of: Conn
       ? (["good", words.connected] as const)
       : ([undefined, words.connecting] as const);
   const failures = of.type === "mqtt" ? "GET /bridges/{name}/failures" : "GET /sources/{name}/failures";
+  // The last error can be a single rejected message, or a lost session.
+  const hasOtherProblem = !!of.problem && of.problem !== of.lastError;
   const ofBridge = [
     [t().system.sent, num(of.sent)],
     [t().telemetry.backlog, num(of.backlog)],
+    [words.backlogSize, bytes(of.backlogBytes)],
+    [t().telemetry.lost, num(of.lost)],
   ];
   return (
     <Card
@@ -156,6 +160,7 @@ function Connector({ kind, of, editor }: { kind: "bridges" | "sources"; of: Conn
             of={[
               [t().common.state, <State tone={tone}>{state}</State>],
               [t().common.address, <Name of={of.address} mono />],
+              of.oldestSeconds > 0 && [t().queues.oldest, t().queues.atLeast(duration(of.oldestSeconds))],
               ownNode.value !== null && [t().common.node, <Name of={of.node} />],
               !!of.setIn && [t().telemetry.setIn, <Name of={of.setIn} mono />],
             ]}
@@ -168,7 +173,13 @@ function Connector({ kind, of, editor }: { kind: "bridges" | "sources"; of: Conn
             ]}
           />
         </div>
-        <LastError of={of} />
+        {hasOtherProblem && (
+          <Notice tone="warn">
+            {words.problem}
+            <p lang="en">{visible(of.problem!)}</p>
+          </Notice>
+        )}
+        <LastError of={{ ...of, failing: of.failing && !hasOtherProblem }} />
         {test.result}
         <FailureActions
           ask={of.rejected > 0 && ((signal) => call(failures, { path: { name: of.name }, signal }))}

@@ -3,6 +3,8 @@ export const connectors = {
   connected: "Connected",
   connecting: "Connecting",
   received: "Received",
+  backlogSize: "Backlog size",
+  problem: "Current problem",
   once: "A YAML key can appear only once. If the file already has one of these sections, add the new lines to that section.",
   addTo: (section: string) => `Add lines like these to the ${section} section of the configuration file:`,
   skip: "Skip blocked message",

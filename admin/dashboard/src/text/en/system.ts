@@ -252,6 +252,7 @@ export const system = {
     "directory-failing": "A user directory is failing",
     "control-characters": "A client sends control characters",
     "bridge-failing": "A bridge is failing",
+    "bridge-session-lost": "A remote broker has lost the session of a bridge",
     "acme-failing": "A certificate request has failed",
     "secret-key-not-copied": "Keep a copy of the encryption key for stored secrets",
     "secrets-missing": "The encryption key for stored secrets is missing",

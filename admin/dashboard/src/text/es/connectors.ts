@@ -4,6 +4,8 @@ export const connectors: typeof English = {
   connected: "Conectado",
   connecting: "Conectando",
   received: "Recibidos",
+  backlogSize: "Tamaño pendiente",
+  problem: "Problema actual",
   once: "Una clave solo puede aparecer una vez. Si el archivo ya tiene una de estas secciones, añada allí las líneas nuevas.",
   addTo: (section: string) => `Añada líneas como estas a la sección ${section} del archivo de configuración:`,
   skip: "Omitir el mensaje bloqueado",

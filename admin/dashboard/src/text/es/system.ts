@@ -256,6 +256,7 @@ export const system: typeof English = {
     "directory-failing": "Un directorio de usuarios está fallando",
     "control-characters": "Un cliente envía caracteres de control",
     "bridge-failing": "Un puente está fallando",
+    "bridge-session-lost": "Un broker remoto ha perdido la sesión de un puente",
     "acme-failing": "La solicitud de un certificado ha fallado",
     "secret-key-not-copied": "Guarde una copia de la clave de cifrado de los secretos",
     "secrets-missing": "Falta la clave de cifrado de los secretos",

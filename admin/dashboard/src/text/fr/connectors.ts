@@ -4,6 +4,8 @@ export const connectors: typeof English = {
   connected: "Connexion établie",
   connecting: "Connexion en cours",
   received: "Reçus",
+  backlogSize: "Volume en attente",
+  problem: "Problème actuel",
   once: "Une clé ne peut figurer qu’une fois. Si le fichier contient déjà l’une de ces sections, ajoutez-y les nouvelles lignes.",
   addTo: (section: string) => `Ajoutez des lignes comme celles-ci à la section ${section} du fichier de configuration :`,
   skip: "Ignorer le message bloqué",

@@ -255,6 +255,7 @@ export const system: typeof English = {
     "directory-failing": "Un annuaire d’utilisateurs est en échec",
     "control-characters": "Un client envoie des caractères de contrôle",
     "bridge-failing": "Un pont est en échec",
+    "bridge-session-lost": "Un broker distant a perdu la session d’un pont",
     "acme-failing": "Une demande de certificat a échoué",
     "secret-key-not-copied": "Gardez une copie de la clé de chiffrement des secrets",
     "secrets-missing": "La clé de chiffrement des secrets est absente",

@@ -25,6 +25,13 @@ import org.jspecify.annotations.Nullable;
 ///   started on this node.
 /// @param backlog The number of messages that are queued locally for the remote broker of a bridge.
 ///   Always 0 for a source.
+/// @param backlogBytes The size of the messages in `backlog`, in bytes.
+/// @param oldestSeconds How long the oldest message in `backlog` has waited at least, in seconds.
+///   The time starts again when the node restarts. 0 if no message is waiting.
+/// @param lost The number of messages that were dropped from the backlog of a bridge since it
+///   started on this node, because the backlog reached a limit or the messages expired. Always 0
+///   for a source.
+/// @param problem Why messages are not flowing now. Null unless `failing` is true.
 /// @param lastError The most recent error message. Null if there has been no error.
 /// @param lastErrorAt When the most recent error occurred. Null if there has been no error.
 /// @param node The name of the node that runs the bridge or source.
@@ -39,6 +46,10 @@ public record ConnectorState(
     long sent,
     long rejected,
     long backlog,
+    long backlogBytes,
+    long oldestSeconds,
+    long lost,
+    @Nullable String problem,
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
     String node) {}

@@ -164,6 +164,7 @@ final class NodeEffects implements Effects {
   public void dropped(String clientId, Message message, DropReason reason) {
     if (!isOwnEntry) {
       // every node applies this log entry, but only the node that submitted it counts the drop
+      drops.count(clientId); // except for a bridge, whose counters are on the leader
       return;
     }
     Counter counter = Counter.of(reason);

@@ -25,12 +25,15 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param out the outgoing entries of the bridge's `topics`, followed by the removed ones for which
 ///   messages may still wait
 /// @param in the same for incoming messages
+/// @param remoteSession identifies the persistent session that the bridge last opened on the remote
+///   broker, or null if it has none
 public record BridgeRecord(
     String clientId,
     List<String> filters,
     @Nullable String fingerprint,
     List<Route> out,
-    List<Route> in) {
+    List<Route> in,
+    @Nullable String remoteSession) {
   public static final String COLLECTION = "bridges";
 
   /// Forwards the topics that match `from + pattern`, and replaces the prefix `from` with `to`.
@@ -43,11 +46,15 @@ public record BridgeRecord(
   }
 
   public BridgeRecord withFilters(List<String> newFilters) {
-    return new BridgeRecord(clientId, newFilters, fingerprint, out, in);
+    return new BridgeRecord(clientId, newFilters, fingerprint, out, in, remoteSession);
   }
 
   public BridgeRecord withIn(List<Route> newIn) {
-    return new BridgeRecord(clientId, filters, fingerprint, out, newIn);
+    return new BridgeRecord(clientId, filters, fingerprint, out, newIn, remoteSession);
+  }
+
+  public BridgeRecord withRemoteSession(@Nullable String newRemoteSession) {
+    return new BridgeRecord(clientId, filters, fingerprint, out, in, newRemoteSession);
   }
 
   static BridgeRecord parse(String json) {
@@ -62,7 +69,7 @@ public record BridgeRecord(
       return parse(stored);
     }
     String clientId = "relais-%016x".formatted(new SecureRandom().nextLong());
-    var created = new BridgeRecord(clientId, List.of(), null, List.of(), List.of());
+    var created = new BridgeRecord(clientId, List.of(), null, List.of(), List.of(), null);
     created.save(name, broker);
     return created;
   }

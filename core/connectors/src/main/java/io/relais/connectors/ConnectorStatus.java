@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// @param isOnDuty whether the connector runs on this node
 /// @param problem why messages are currently not flowing, or null if they are flowing or the
 ///   connector is starting
+/// @param lost the messages that were dropped from a bridge's backlog
 /// @param rejection why the last rejected message was rejected
+/// @param sessionLoss the last time that the remote broker had lost a bridge's session
 public record ConnectorStatus(
     Connector.Id id,
     String type,
@@ -20,5 +22,7 @@ public record ConnectorStatus(
     long received,
     long sent,
     long rejected,
+    long lost,
     @Nullable LastError lastError,
-    @Nullable LastError rejection) {}
+    @Nullable LastError rejection,
+    @Nullable LastError sessionLoss) {}

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,9 +50,11 @@ public final class ConnectorThread {
   private final AtomicLong received = new AtomicLong();
   private final AtomicLong sent = new AtomicLong();
   private final AtomicLong rejected = new AtomicLong();
+  private final LongSupplier lost;
   private volatile @Nullable String delay;
   private volatile @Nullable LastError lastError;
   private volatile @Nullable LastError rejection;
+  private volatile @Nullable LastError sessionLoss;
   private volatile long connectedNanos;
   private volatile boolean connected;
   private volatile boolean hasConnected;
@@ -74,6 +77,13 @@ public final class ConnectorThread {
     retry = new Retry(clock, Backoff.DEFAULT);
     failures = new Failures(clock);
     rejectionLog = new Interval(clock, Duration.ofMinutes(1));
+    lost =
+        id.kind() == Connector.Kind.BRIDGE
+            ? broker
+                .administration()
+                .history()
+                .startCountingDrops(Broker.BRIDGE_PREFIX + backlogName)
+            : () -> 0;
     worker = Worker.platform(id.kind().word() + "-" + id.name(), this::step);
   }
 
@@ -221,6 +231,17 @@ public final class ConnectorThread {
     rejected.incrementAndGet();
   }
 
+  /// Reports that the remote broker no longer has the session of this bridge.
+  public void onSessionLost() {
+    String message =
+        connector.address()
+            + " has lost the session of the bridge, and any messages that were waiting in it."
+            + " Check that the remote broker stores sessions on disk, and does not let them expire";
+    LOG.warn("The {} has reconnected, but {}", id, message);
+    sessionLoss = new LastError(message, clock.instant());
+    lastError = sessionLoss;
+  }
+
   public Failures failures() {
     return failures;
   }
@@ -262,14 +283,19 @@ public final class ConnectorThread {
         received.get(),
         sent.get(),
         rejected.get(),
+        lost.getAsLong(),
         lastError,
-        rejection);
+        rejection,
+        sessionLoss);
   }
 
   /// Requests a stop. A connected connector may first acknowledge the messages that it has stored,
   /// so that a planned stop causes no duplicates.
   void stop() {
     worker.stop();
+    if (id.kind() == Connector.Kind.BRIDGE) {
+      broker.administration().history().stopCountingDrops(Broker.BRIDGE_PREFIX + backlogName);
+    }
     if (!connected) {
       worker.close();
     }

@@ -7,9 +7,9 @@ import io.relais.rules.Failures;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
 import io.relais.storage.Command;
-import io.relais.storage.KeptSession;
 import io.relais.storage.Message;
 import io.relais.storage.State.RetainedPage;
+import io.relais.storage.StoredQueue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -177,8 +177,8 @@ public final class Connectors implements AutoCloseable {
     return running.values().stream().map(ConnectorThread::status).toList();
   }
 
-  /// Returns the sessions that hold the backlogs of the bridges, keyed by bridge name.
-  public CompletableFuture<Map<String, KeptSession>> sessions() {
+  /// Returns the queues that hold the backlogs of the bridges, keyed by bridge name.
+  public CompletableFuture<Map<String, StoredQueue>> queues() {
     Map<String, String> clientIds = backlogNames();
     clientIds.replaceAll((bridge, backlog) -> Broker.BRIDGE_PREFIX + backlog);
     if (clientIds.isEmpty()) {
@@ -186,16 +186,16 @@ public final class Connectors implements AutoCloseable {
     }
     return broker
         .administration()
-        .clients()
-        .keptSessions(List.copyOf(clientIds.values()))
+        .queues()
+        .ofSessions(List.copyOf(clientIds.values()))
         .thenApply(
-            sessions -> {
-              Map<String, KeptSession> byBridge = new HashMap<>();
+            queues -> {
+              Map<String, StoredQueue> byBridge = new HashMap<>();
               clientIds.forEach(
                   (bridge, id) -> {
-                    KeptSession session = sessions.get(id);
-                    if (session != null) {
-                      byBridge.put(bridge, session);
+                    StoredQueue queue = queues.get(id);
+                    if (queue != null) {
+                      byBridge.put(bridge, queue);
                     }
                   });
               return byBridge;

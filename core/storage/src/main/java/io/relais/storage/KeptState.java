@@ -12,6 +12,9 @@ public interface KeptState {
   /// @return null if the client is unknown
   @Nullable KeptSession keptSession(String clientId);
 
+  /// @return null if the client is unknown
+  @Nullable StoredQueue sessionQueue(String clientId);
+
   /// Reads a page of a session's queue, starting at a sequence number.
   List<QueueEntry> readQueue(String clientId, long from, int entriesMax, long bytesMax);
 

@@ -647,6 +647,12 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   @Override
+  public @Nullable StoredQueue sessionQueue(String clientId) {
+    StoredSession session = session(clientId);
+    return session == null ? null : StoredQueue.of(session);
+  }
+
+  @Override
   public List<QueueEntry> readQueue(String clientId, long from, int entriesMax, long bytesMax) {
     StoredSession session = session(clientId);
     return session == null ? List.of() : queues.read(session.queue, from, entriesMax, bytesMax);

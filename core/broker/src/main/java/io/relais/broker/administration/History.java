@@ -13,6 +13,7 @@ import io.relais.broker.trace.Watches;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// The history of client activity and of what happened to messages. The broker remembers recent
@@ -71,6 +72,16 @@ public final class History {
   /// A sample of dropped messages for each reason, newest first.
   public List<Drop> drops() {
     return drops.recent();
+  }
+
+  /// Counts the messages that are dropped for a client from now on, until [#stopCountingDrops] is
+  /// called. This includes the messages that other nodes' clients push out of its stored queue.
+  public LongSupplier startCountingDrops(String clientId) {
+    return drops.startCounting(clientId);
+  }
+
+  public void stopCountingDrops(String clientId) {
+    drops.stopCounting(clientId);
   }
 
   /// Starts to record the client packets or messages that the [Watch] selects, until [#unwatch] is

@@ -162,6 +162,16 @@ public final class NamedQueues {
         });
   }
 
+  /// Returns the queues of these sessions, by client ID. Unknown clients are omitted.
+  public CompletableFuture<Map<String, StoredQueue>> ofSessions(List<String> clientIds) {
+    return adminExecutor.queryState(
+        state -> {
+          Map<String, StoredQueue> queues = new HashMap<>();
+          clientIds.forEach(clientId -> queues.computeIfAbsent(clientId, state::sessionQueue));
+          return queues;
+        });
+  }
+
   /// Returns the queues of the `$share` subscriptions with this group name.
   public CompletableFuture<List<StoredQueue>> ofGroup(String group) {
     return adminExecutor.queryState(state -> state.groupQueues(group));

@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A sample of the most recently dropped messages. [Counters] has the number of drops, and this
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread, without a lock. Limits: for each reason, [#RECORDS_PER_SECOND] records per
 /// second, of which the latest [#KEPT] are kept. A drop beyond the rate limit costs only one read
-/// of an atomic counter.
+/// of an atomic counter, and a lookup among the clients whose drops are counted.
 public final class Drops {
   static final int RECORDS_PER_SECOND = 10;
   static final int KEPT = 256;
@@ -56,6 +59,7 @@ public final class Drops {
 
   private final Ring[] rings = new Ring[REASONS.length];
   private final AtomicLong numbers = new AtomicLong();
+  private final Map<String, AtomicLong> countsByClient = new ConcurrentHashMap<>();
   private volatile Consumer<Drop> sampleListener = drop -> {};
 
   private volatile @Nullable Consumer<Drop> allDropsListener;
@@ -76,6 +80,25 @@ public final class Drops {
     allDropsListener = listener;
   }
 
+  /// Counts the messages that a client misses from now on, until [#stopCounting] is called.
+  public LongSupplier startCounting(String clientId) {
+    var count = new AtomicLong();
+    countsByClient.put(clientId, count);
+    return count::get;
+  }
+
+  public void stopCounting(String clientId) {
+    countsByClient.remove(clientId);
+  }
+
+  /// Counts a drop for [#startCounting], without sampling it.
+  public void count(@Nullable String clientId) {
+    AtomicLong count = clientId == null ? null : countsByClient.get(clientId);
+    if (count != null) {
+      count.incrementAndGet();
+    }
+  }
+
   public void note(
       Counter reason,
       long nowMillis,
@@ -84,6 +107,7 @@ public final class Drops {
       @Nullable String publisher,
       int qos,
       int payloadBytes) {
+    count(clientId);
     Consumer<Drop> all = allDropsListener;
     if (all != null) {
       all.accept(new Drop(0, nowMillis, reason, topic, clientId, publisher, qos, payloadBytes));

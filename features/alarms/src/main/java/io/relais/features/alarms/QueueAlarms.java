@@ -1,5 +1,7 @@
 package io.relais.features.alarms;
 
+import io.relais.broker.administration.BacklogNames;
+import io.relais.broker.client.ConnectionControl;
 import io.relais.features.alarms.QueueCapacity.Fill;
 import io.relais.features.alarms.QueueTrends.Trend;
 import io.relais.node.feature.AlarmKind;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides which stored queues need an alarm, and words the alarms.
 ///
 /// Owner: one thread at a time. Limits: [#ALARMS_MAX] alarms for each tenant, and as many for the
-/// queues without a tenant, because a fleet that goes offline has thousands of long queues.
+/// queues without a tenant, because a fleet that goes offline has thousands of long queues. Bridges
+/// do not count, because only the configuration creates them.
 final class QueueAlarms {
   static final AlarmKind FILLING = AlarmKind.warning("queue-filling").after(3, 1);
   static final AlarmKind FULL = AlarmKind.critical("queue-full");
@@ -61,7 +64,8 @@ final class QueueAlarms {
     List<Due> chosen = new ArrayList<>();
     for (Due due : all) {
       String tenant = Objects.requireNonNullElse(due.trend.fill().tenant(), "");
-      if (countByTenant.merge(tenant, 1, Integer::sum) <= ALARMS_MAX) {
+      if (due.trend.fill().isOfBridge()
+          || countByTenant.merge(tenant, 1, Integer::sum) <= ALARMS_MAX) {
         chosen.add(due);
         next.put(due.queue().id(), due.kind);
       }
@@ -91,15 +95,16 @@ final class QueueAlarms {
     String message =
         String.format(
             Locale.ROOT,
-            "%s holds %d messages (%s). The oldest%s has waited for at least %s. %s. Let a consumer"
-                + " read the queue, or delete it; 'relais ctl queues longest' lists the longest"
-                + " queues",
+            "%s holds %d messages (%s). The oldest%s has waited for at least %s. %s. %s",
             description(queue),
             queue.messages(),
             size((double) queue.bytes()),
             oldestTopic == null ? "" : ", on the topic " + Thresholds.quoted(oldestTopic) + ",",
             time(due.trend.age()),
-            outlook(due, now));
+            outlook(due, now),
+            fill.isOfBridge()
+                ? "Fix the bridge, or make more room; 'relais ctl bridges' shows its last error"
+                : "Let a consumer read the queue, or delete it; 'relais ctl queues longest' lists the longest queues");
     double thresholdBytes = due.kind.equals(FULL) ? fill.fullBytes() : fill.alarmBytes();
     return new Trouble(
         due.kind,
@@ -120,10 +125,15 @@ final class QueueAlarms {
     String name = Thresholds.quoted(queue.name());
     return switch (QueueWatch.kindOf(queue)) {
       case SESSION -> "the queue of the client " + name;
-      case BRIDGE -> "the queue of the bridge " + name;
+      case BRIDGE -> "the backlog of the bridge " + Thresholds.quoted(bridgeOf(queue));
       case SHARE -> "the queue of the shared group " + name;
       case QUEUE -> "the queue " + name;
     };
+  }
+
+  private static String bridgeOf(StoredQueue queue) {
+    return BacklogNames.configuredName(
+        queue.name().substring(ConnectionControl.BRIDGE_PREFIX.length()));
   }
 
   private static String outlook(Due due, Instant now) {

@@ -1,5 +1,6 @@
 package io.relais.features.alarms;
 
+import io.relais.api.LongQueue;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.StoredQueue;
@@ -62,12 +63,18 @@ record QueueCapacity(
       return isFull || queue.bytes() >= alarmBytes;
     }
 
-    /// Puts queues that refuse messages first, and then the others that need an alarm.
+    boolean isOfBridge() {
+      return QueueWatch.kindOf(queue) == LongQueue.Kind.BRIDGE;
+    }
+
+    /// Puts the bridges that need an alarm first, so that no number of clients can hide them. Then
+    /// come the queues that refuse messages, and the others that need an alarm.
     double urgency() {
       if (!queue.isCollecting()) {
         return 0;
       }
-      return fraction() + (needsAlarm() ? 1 : 0) + (isFull && !drops ? 1 : 0);
+      int forAlarm = isOfBridge() ? 4 : 1;
+      return fraction() + (needsAlarm() ? forAlarm : 0) + (isFull && !drops ? 1 : 0);
     }
   }
 

@@ -221,4 +221,26 @@ class QueueAlarmsTest {
     assertThat(trouble.subject()).startsWith("'a\\nb").endsWith("' #7").hasSizeLessThan(250);
     assertThat(trouble.message()).doesNotContain("\n").hasSizeLessThan(700);
   }
+
+  @Test
+  void the_alarm_of_a_bridge_names_the_bridge_and_how_to_find_its_problem() {
+    assertThat(after(1, "$bridge/cloud~2", 200_000))
+        .startsWith("queue-filling: the backlog of the bridge 'cloud' holds 200000 messages")
+        .contains("'relais ctl bridges'")
+        .doesNotContain("consumer");
+    assertThat(after(1, "$bridge/cloud~2", 800_000)).startsWith("queue-full: the backlog of");
+  }
+
+  @Test
+  void a_crowd_of_longer_queues_does_not_hide_a_bridge() {
+    messagesMax = 500;
+    List<StoredQueue> queues = new ArrayList<>();
+    IntStream.range(0, 50).forEach(i -> queues.add(queue(i, "c" + i, 2_000)));
+    queues.add(queue(50, "$bridge/cloud", 500));
+    var limits = new QueueCapacity(StoreLimits.defaults(), 1 << 20, 1 << 20, 1, 1, _ -> null);
+
+    assertThat(check(1, queues)).map(Trouble::subject).contains("$bridge/cloud");
+    assertThat(limits.fillOf(queues.getLast()).urgency())
+        .isGreaterThan(limits.fillOf(queue(0, "full", 900_000)).urgency());
+  }
 }

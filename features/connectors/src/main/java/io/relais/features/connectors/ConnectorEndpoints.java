@@ -9,6 +9,7 @@ import io.relais.cluster.Store;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorStatus;
 import io.relais.connectors.Connectors;
+import io.relais.features.connectors.BacklogWatch.Backlog;
 import io.relais.node.configuration.RunningConfiguration;
 import io.relais.node.feature.FailureEndpoints;
 import io.relais.node.feature.Probe;
@@ -19,14 +20,13 @@ import io.relais.rest.Operations;
 import io.relais.rules.LastError;
 import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
-import io.relais.storage.KeptSession;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The REST endpoints that show the status of bridges and telemetry sources. In a cluster, the
 /// leader responds, because only the leader runs the bridges and sources.
 record ConnectorEndpoints(
     Connectors connectors,
+    BacklogWatch backlogs,
     Store store,
     RunningConfiguration configuration,
     AuditLog audit,
@@ -42,8 +42,7 @@ record ConnectorEndpoints(
         .of(NodeScope.leader(store))
         .handler(
             unused ->
-                list(
-                    Connector.Kind.BRIDGE, "bridges.", BrokerAnswers.await(connectors.sessions())));
+                list(Connector.Kind.BRIDGE, "bridges.", BrokerAnswers.await(backlogs.measure())));
     operations
         .get(
             "/api/v1/sources",
@@ -86,17 +85,18 @@ record ConnectorEndpoints(
   }
 
   private Items<ConnectorState> list(
-      Connector.Kind kind, String section, Map<String, KeptSession> sessions) {
+      Connector.Kind kind, String section, Map<String, Backlog> byName) {
     return new Items<>(
         connectors.all().stream()
             .filter(status -> status.id().kind() == kind)
-            .map(status -> state(status, section, sessions.get(status.id().name())))
+            .map(
+                status ->
+                    state(status, section, byName.getOrDefault(status.id().name(), Backlog.EMPTY)))
             .toList(),
         null);
   }
 
-  private ConnectorState state(
-      ConnectorStatus status, String section, @Nullable KeptSession session) {
+  private ConnectorState state(ConnectorStatus status, String section, Backlog backlog) {
     LastError error = status.lastError();
     return new ConnectorState(
         status.id().name(),
@@ -108,7 +108,11 @@ record ConnectorEndpoints(
         status.received(),
         status.sent(),
         status.rejected(),
-        session == null ? 0 : session.queuedMessages(),
+        backlog.messages(),
+        backlog.bytes(),
+        backlog.oldestSeconds(),
+        status.lost(),
+        status.problem(),
         error == null ? null : error.message(),
         error == null ? null : error.at(),
         store.node());

@@ -2,11 +2,11 @@ package io.relais.features.connectors;
 
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorStatus;
+import io.relais.features.connectors.BacklogWatch.Backlog;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Trouble;
 import io.relais.rules.LastError;
-import io.relais.storage.KeptSession;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,9 +18,11 @@ final class ConnectorHealth {
   private static final AlarmKind BRIDGE_FAILING = AlarmKind.outage("bridge-failing");
   private static final AlarmKind SOURCE_FAILING = AlarmKind.outage("source-failing");
   private static final AlarmKind REJECTED = AlarmKind.warning("messages-rejected");
-  private static final Duration REJECTION_SHOWN = Duration.ofMinutes(5);
+  private static final AlarmKind SESSION_LOST = AlarmKind.warning("bridge-session-lost");
+  private static final Duration LOSS_SHOWN = Duration.ofMinutes(5);
 
-  static final List<AlarmKind> ALARMS = List.of(BRIDGE_FAILING, SOURCE_FAILING, REJECTED);
+  static final List<AlarmKind> ALARMS =
+      List.of(BRIDGE_FAILING, SOURCE_FAILING, REJECTED, SESSION_LOST);
 
   private ConnectorHealth() {}
 
@@ -33,15 +35,19 @@ final class ConnectorHealth {
         found.add(new Trouble(kind, id.name(), status.problem()));
       }
       LastError rejection = status.rejection();
-      if (rejection != null && rejection.at().plus(REJECTION_SHOWN).isAfter(now)) {
+      if (rejection != null && rejection.at().plus(LOSS_SHOWN).isAfter(now)) {
         found.add(new Trouble(REJECTED, id.toString(), rejection.message()));
+      }
+      LastError sessionLoss = status.sessionLoss();
+      if (sessionLoss != null && sessionLoss.at().plus(LOSS_SHOWN).isAfter(now)) {
+        found.add(new Trouble(SESSION_LOST, id.name(), sessionLoss.message()));
       }
     }
     return found;
   }
 
-  /// @param sessions the sessions of bridges, keyed by client ID; may be incomplete
-  static void measure(ConnectorStatus status, Map<String, KeptSession> sessions, Meters all) {
+  /// @param backlogs the backlogs by bridge name; may be incomplete
+  static void measure(ConnectorStatus status, Map<String, Backlog> backlogs, Meters all) {
     String kind = status.id().kind().word();
     Meters meters = all.of(kind, status.id().name());
     meters.gauge("connected", "1 if the " + kind + " is connected", status.connected() ? 1 : 0);
@@ -56,12 +62,24 @@ final class ConnectorHealth {
           "messages.sent",
           "Messages that a bridge has published to the remote broker",
           status.sent());
-      KeptSession session = sessions.get(status.id().name());
-      if (session != null) {
+      meters.counter(
+          "messages.lost",
+          "Messages that were dropped from a bridge's backlog, at a limit or because they expired",
+          status.lost());
+      Backlog backlog = backlogs.get(status.id().name());
+      if (backlog != null) {
         meters.gauge(
             "backlog.messages",
             "Messages waiting to be sent to the remote broker",
-            session.queuedMessages());
+            backlog.messages());
+        meters.gauge(
+            "backlog.bytes",
+            "Size of the messages waiting to be sent to the remote broker",
+            backlog.bytes());
+        meters.gauge(
+            "backlog.oldest.age.seconds",
+            "How long the oldest message has waited for the remote broker, capped at this node's uptime",
+            backlog.oldestSeconds());
       }
     }
   }

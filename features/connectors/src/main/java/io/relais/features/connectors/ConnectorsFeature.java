@@ -15,6 +15,7 @@ import io.relais.node.feature.EntryTester;
 import io.relais.node.feature.Feature;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Stage;
+import io.relais.node.feature.Trouble;
 import io.relais.spi.toolkit.Template;
 import java.io.IOException;
 import java.util.HashMap;
@@ -34,23 +35,24 @@ public final class ConnectorsFeature implements Feature, EntryTester {
 
   private final FeatureContext context;
   private final Connectors connectors;
+  private final BacklogWatch backlogs;
 
   private ConnectorsFeature(FeatureContext context) {
     this.context = context;
     connectors = new Connectors(context.mqttBroker(), context.clock());
+    backlogs = new BacklogWatch(connectors::queues, context.clock());
     context.on(Stage.OPENING, this::open);
     context.on(Stage.DRAINING, connectors::close);
     context.routes(
         new ConnectorEndpoints(
                 connectors,
+                backlogs,
                 context.broker().store(),
                 context.running(),
                 context.api().audit(),
                 context.clock())
             ::addTo);
-    context.alarms(
-        ConnectorHealth.ALARMS,
-        () -> ConnectorHealth.troubles(connectors.all(), context.clock().instant()));
+    context.alarms(ConnectorHealth.ALARMS, this::troubles);
     context.metrics(this::measure);
     context.setsAside(Destination.BRIDGE, () -> connectors.backlogNames().values());
   }
@@ -90,14 +92,22 @@ public final class ConnectorsFeature implements Feature, EntryTester {
     return entry instanceof Connector.Settings bridge ? bridge.test() : null;
   }
 
-  /// Reports the metrics. The session lookup has a timeout, so that a hung store does not delay the
+  /// Runs once per second, so it also follows the age of the backlogs.
+  private List<Trouble> troubles() {
+    if (context.broker().store().sizes().queuedMessages() > 0) {
+      backlogs.sample();
+    }
+    return ConnectorHealth.troubles(connectors.all(), context.clock().instant());
+  }
+
+  /// Reports the metrics. The backlog lookup has a timeout, so that a hung store does not delay the
   /// other metrics.
   private void measure(Meters meters) {
     List<ConnectorStatus> running =
         connectors.all().stream().filter(ConnectorStatus::isOnDuty).toList();
     if (!running.isEmpty()) {
-      var sessions = connectors.sessions().completeOnTimeout(Map.of(), 1, TimeUnit.SECONDS).join();
-      running.forEach(status -> ConnectorHealth.measure(status, sessions, meters));
+      var measured = backlogs.measure().completeOnTimeout(Map.of(), 1, TimeUnit.SECONDS).join();
+      running.forEach(status -> ConnectorHealth.measure(status, measured, meters));
     }
   }
 

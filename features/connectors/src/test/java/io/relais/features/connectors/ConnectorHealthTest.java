@@ -30,8 +30,10 @@ class ConnectorHealthTest {
         2,
         3,
         4,
+        5,
         null,
-        rejection);
+        rejection,
+        null);
   }
 
   @ParameterizedTest
@@ -49,6 +51,18 @@ class ConnectorHealthTest {
         .hasSize(alarms);
   }
 
+  @ParameterizedTest
+  @CsvSource({"299, 1", "300, 0"})
+  void a_lost_session_raises_an_alarm_for_five_minutes(int seconds, int alarms) {
+    var id = new Connector.Id(Connector.Kind.BRIDGE, "plant");
+    var loss = new LastError("lost", Instant.EPOCH);
+    var status =
+        new ConnectorStatus(id, "mqtt", "host", true, true, null, 0, 0, 0, 0, loss, null, loss);
+    assertThat(ConnectorHealth.troubles(List.of(status), Instant.ofEpochSecond(seconds)))
+        .hasSize(alarms)
+        .allMatch(new Trouble(AlarmKind.warning("bridge-session-lost"), "plant", "lost")::equals);
+  }
+
   @Test
   void an_unknown_backlog_is_not_reported_as_empty() {
     List<String> lines = new ArrayList<>();
@@ -61,6 +75,7 @@ class ConnectorHealthTest {
             "bridge.connected[bridge, plant]1",
             "bridge.messages.received[bridge, plant]2",
             "bridge.messages.rejected[bridge, plant]4",
-            "bridge.messages.sent[bridge, plant]3");
+            "bridge.messages.sent[bridge, plant]3",
+            "bridge.messages.lost[bridge, plant]5");
   }
 }

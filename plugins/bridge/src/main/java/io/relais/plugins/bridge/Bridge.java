@@ -6,6 +6,7 @@ import io.relais.connectors.ConnectorThread;
 import io.relais.connectors.Connectors;
 import io.relais.connectors.Remote;
 import io.relais.connectors.ServerUrl;
+import io.relais.formats.Sha256;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ProtocolVersion;
@@ -81,6 +82,18 @@ public record Bridge(
                 out.stream().map(map -> "out " + map.filter()),
                 in.stream().map(map -> "in " + map.filter()))
             .toList());
+  }
+
+  /// Identifies the session that a CONNECT opens on the remote broker. Returns null for a clean
+  /// session.
+  @Nullable String remoteSession(Packet.Connect connect) {
+    String identity =
+        String.join(
+            "\0",
+            address(),
+            Objects.requireNonNullElse(connect.username(), ""),
+            connect.clientId());
+    return connect.cleanStart() ? null : Sha256.hex(identity.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

@@ -132,7 +132,12 @@ final class BridgeConnection {
     }
     save(
         new BridgeRecord(
-            stored.clientId(), stored.filters(), fingerprint, out.toStore(), in.toStore()));
+            stored.clientId(),
+            stored.filters(),
+            fingerprint,
+            out.toStore(),
+            in.toStore(),
+            stored.remoteSession()));
   }
 
   private void save(BridgeRecord record) throws IOException, InterruptedException {
@@ -162,6 +167,11 @@ final class BridgeConnection {
       thread.failures().setWaiting(false);
       throw e;
     }
+    // Report this first, because the next attempt finds the session that this one has created.
+    String remoteSession = bridge.remoteSession(line.connect());
+    if (line.lacksSession() && Objects.equals(remoteSession, stored.remoteSession())) {
+      thread.onSessionLost();
+    }
     int windowOut =
         Math.min(
             Math.min(bridge.window(), thread.broker().settings().limits().maxInflight()),
@@ -171,6 +181,7 @@ final class BridgeConnection {
         MqttLink local =
             connectLocal(quirks.usesLargeWindow ? Outflow.LARGE_WINDOW_MESSAGES : windowOut)) {
       links = List.of(remote, local);
+      save(stored.withRemoteSession(remoteSession));
       running =
           new Running(
               line,
@@ -305,13 +316,9 @@ final class BridgeConnection {
       boolean v5 = remote.version.isV5();
 
       out.setPaused(false);
-      boolean hasLostSession =
-          !line.hadSession()
-              && !line.connect().cleanStart()
-              && remote.version != ProtocolVersion.MQTT_3_1;
       // Do not resend the retained messages after the remote broker has closed the connection. If
       // one of them caused the close, it would do so again on every connection.
-      if (!quirks.hasSentRetained || hasLostSession) {
+      if (!quirks.hasSentRetained || line.lacksSession()) {
         subscribeLocally(
             local, map -> known.contains(map.reversed().filter()) ? Filters.NEVER : Filters.ALWAYS);
         quirks.hasSentRetained = true;

@@ -43,7 +43,12 @@ record Dialer(
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
 
   /// @param connect the CONNECT that the broker accepted
-  record Line(MqttLink link, Packet.Connect connect, boolean hadSession) {}
+  record Line(MqttLink link, Packet.Connect connect, boolean hadSession) {
+    /// Whether the broker has said that it had no session to resume. MQTT 3.1 cannot say that.
+    boolean lacksSession() {
+      return !hadSession && !connect.cleanStart() && connect.version() != ProtocolVersion.MQTT_3_1;
+    }
+  }
 
   /// Tries the addresses in order.
   Line dial() throws IOException, InterruptedException {

@@ -22,10 +22,13 @@ import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Tests what happens to the waiting messages of a bridge when its configuration changes.
 class BridgeBacklogTest {
@@ -180,5 +183,99 @@ class BridgeBacklogTest {
 
   private String subscriptions() {
     return nodes.api("n1").get("/api/v1/subscriptions").is(200).body();
+  }
+
+  @Test
+  void a_backlog_reports_its_size_its_age_and_its_losses() {
+    try (var near = EmbeddedRelais.start(keys("limits. queue-full=drop-oldest queue-messages=50"));
+        Api api = Api.ready(near)) {
+      setBridge(api, closedPort, "{'filter': 'a'}");
+
+      Flows.publish(client(near), "a", 1, 0, 80);
+
+      soon(
+          () -> assertThat(state(api, "bridges", "b").path("oldestSeconds").asInt(0)).isPositive());
+      JsonNode bridge = state(api, "bridges", "b");
+      assertThat(bridge.toString()).contains("\"backlog\":50,", "\"lost\":30,");
+      assertThat(bridge.get("backlogBytes").asLong()).isGreaterThan(100);
+      assertThat(bridge.get("problem").asString()).contains(":" + closedPort);
+      assertThat(api.get("/metrics").body())
+          .containsPattern("relais_bridge_messages_lost_total\\{.*} 30")
+          .containsPattern("relais_bridge_backlog_bytes\\{.*} [1-9]")
+          .containsPattern("relais_bridge_backlog_oldest_age_seconds\\{.*} [1-9]");
+    }
+  }
+
+  @Test
+  void a_lost_remote_session_is_reported_after_a_restart(@TempDir Path data) {
+    try (var far = EmbeddedRelais.start()) {
+      String[] settings =
+          keys(
+              "store=disk data=%s bridges.b. url=mqtt://127.0.0.1:%d client-id=b topics.0.filter=a",
+              data, far.tcp().getPort());
+      try (var near = EmbeddedRelais.start(settings);
+          Api api = Api.ready(near)) {
+        awaitConnected(api, "bridges", "b", true);
+      }
+
+      far.administration().clients().disconnect("b", true).join();
+
+      try (var near = EmbeddedRelais.start(settings);
+          Api api = Api.ready(near)) {
+        awaitConnected(api, "bridges", "b", true);
+        assertThat(state(api, "bridges", "b").toString())
+            .contains("has lost the session", "\"failing\":false");
+        soon(() -> assertThat(api.get("/api/v1/alarms").body()).contains("bridge-session-lost"));
+      }
+    }
+  }
+
+  @Test
+  void a_session_that_the_bridge_never_had_or_gave_up_is_not_reported_as_lost() {
+    try (var far = EmbeddedRelais.start();
+        var other = EmbeddedRelais.start();
+        var near = EmbeddedRelais.start();
+        Api api = Api.ready(near)) {
+      String first = "'url': 'mqtt://127.0.0.1:%d', ".formatted(far.tcp().getPort());
+      String second = "'url': 'mqtt://127.0.0.1:%d', ".formatted(other.tcp().getPort());
+
+      for (String settings :
+          List.of(
+              first + "'client-id': 'one'",
+              first + "'client-id': 'one', 'keep-alive': '50s'",
+              first + "'client-id': 'one', 'protocol': '3.1'",
+              first + "'client-id': 'two'",
+              second + "'client-id': 'two'",
+              second + "'client-id': 'two', 'clean-session': true",
+              second + "'client-id': 'two'")) {
+        change(api, "bridges.b", "{%s, 'topics': [{'filter': 'a'}]}".formatted(settings));
+
+        awaitConnected(api, "bridges", "b", true);
+        assertThat(state(api, "bridges", "b").toString()).as(settings).doesNotContain("has lost");
+      }
+    }
+  }
+
+  @Test
+  @Tag("cluster")
+  void the_leader_counts_the_losses_that_publishers_on_any_node_cause() {
+    String[] names = {"n1", "n2", "n3"};
+    nodes.embed();
+    nodes.start(
+        List.of(
+            keys(
+                "%s bridges.b. url=mqtt://127.0.0.1:%d topics.0.filter=a limits. queue-full=drop-oldest queue-messages=50",
+                nodes.members(names), closedPort)),
+        names);
+    soon(() -> assertThat(subscriptions()).contains("$bridge/b"));
+
+    for (String name : names) {
+      Flows.publish(nodes.connect(name, "device-" + name, options -> options), "a", 1, 0, 60);
+    }
+
+    soon(
+        () ->
+            assertThat(state(nodes.api("n1"), "bridges", "b").toString())
+                .contains("\"backlog\":50,", "\"lost\":130,"));
   }
 }

@@ -34,6 +34,9 @@ final class ConnectorCommands {
           "sent",
           "rejected",
           "backlog",
+          "backlogBytes",
+          "oldestSeconds",
+          "lost",
           "lastErrorAt",
           "lastError");
     }
