@@ -113,6 +113,9 @@ public final class ConnectorThread {
       connector.prepare(this);
       prepared.countDown();
       attempts.run();
+      if (isStable()) {
+        retry.onSuccess();
+      }
     } catch (IOException e) {
       onFailure(requireNonNullElseGet(e.getMessage(), e::toString));
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.relais.systemtests;
 
+import io.relais.broker.Broker;
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Policy;
 import io.relais.broker.administration.Administration;
@@ -209,6 +210,10 @@ public final class EmbeddedRelais
   /// Returns direct access to the administrative functions, bypassing the REST API.
   public Administration administration() {
     return run.relais.broker().administration();
+  }
+
+  public Broker broker() {
+    return run.relais.broker();
   }
 
   private InetSocketAddress address(Transport transport) {
