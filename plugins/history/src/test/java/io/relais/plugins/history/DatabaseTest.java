@@ -501,7 +501,7 @@ class DatabaseTest {
 
   private void write(List<Point> points) throws IOException {
     history.write(
-        new StreamBatch("home", 7, offset, ++offset, wall, wall, points, List.of(), true),
+        new StreamBatch("home", 7, offset, ++offset, wall, wall, points, List.of(), true, false),
         (_, reason) -> rejected.add(reason));
   }
 
