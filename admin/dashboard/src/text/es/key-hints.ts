@@ -48,7 +48,7 @@ export const keyHints: typeof French = {
     "batch-time": "Tiempo de espera de más eventos antes de enviar un lote, hasta 1 minuto.",
     "queue-events": "Eventos en memoria, de 1 a 1000000, hasta 64 MiB. Los mensajes QoS 1 y 2 se guardan y no cuentan.",
     timeout: "Tiempo de espera de una respuesta, de 10 ms a 1 minuto.",
-    attempts: "Intentos de enviar un lote antes de descartar sus eventos, hasta 100. 0: hasta lograrlo.",
+    attempts: "Intentos de enviar un lote antes de apartar sus eventos, hasta 100. 0: hasta lograrlo.",
     "retry-wait": "Espera antes del segundo intento, de 1 ms a 1 minuto. Se duplica con cada intento, hasta un minuto.",
   },
   listeners: {

@@ -47,7 +47,7 @@ export const keyHints = {
     "batch-time": "Durée d’attente d’autres événements avant l’envoi d’un lot, jusqu’à 1 minute.",
     "queue-events": "Événements en mémoire, de 1 à 1000000, jusqu’à 64 Mio. Les messages QoS 1 et 2 ne comptent pas.",
     timeout: "Délai d’attente de la réponse, de 10 ms à 1 minute.",
-    attempts: "Tentatives d’envoi d’un lot avant d’écarter ses événements, jusqu’à 100. 0 : jusqu’à la réussite.",
+    attempts: "Tentatives d’envoi d’un lot avant de mettre ses événements de côté, jusqu’à 100. 0 : jusqu’à la réussite.",
     "retry-wait": "Délai avant la deuxième tentative, de 1 ms à 1 minute. Il double à chaque tentative, jusqu’à une minute.",
   },
   listeners: {

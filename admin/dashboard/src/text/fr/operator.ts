@@ -7,7 +7,8 @@ const destroys: Destroys = {
   queues: "files et leurs messages",
   retained: "messages retenus",
   delayed: "messages différés",
-  blocking: "messages qui bloquent un pont, une destination ou un webhook",
+  setAside: "messages mis de côté",
+  blocking: "messages qui bloquent l’historique ou la republication",
   points: "valeurs des bases de données (en les écrasant)",
   devices:
     "appareils découverts ou personnalisés avec leurs tuiles, alarmes et règles de données automatiques inutilisées",

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param written The number of points that the sink has stored, since each of its rules began
 ///   writing to it.
 /// @param failed The number of points that the sink has rejected or stored only in part, since each
-///   of its rules began writing to it.
+///   of its rules began writing to it. If a sink other than the history refuses a whole point or
+///   message, Relais sets the message aside. A later retry does not reduce the number.
 /// @param backlog The number of messages waiting to be written to the sink.
 /// @param lost The number of messages that the sink has missed since each of its rules began
 ///   writing to it. Messages are missed when the backlog of waiting messages reaches a limit, and

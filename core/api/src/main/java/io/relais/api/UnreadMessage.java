@@ -5,7 +5,8 @@ import java.time.Instant;
 /// A message that Relais failed to process. Either a data rule ([RuleDefinition]) could not turn it
 /// into time series points, or Relais gave up on transferring it to or from an external system
 /// through a sink, source, bridge or webhook. Listed by the `failures` endpoints, such as `GET
-/// /api/v1/rules/{name}/failures`.
+/// /api/v1/rules/{name}/failures`. A message that a sink, bridge or webhook has given up on is also
+/// kept in full as a [SetAsideMessage].
 ///
 /// @param time For a data rule, when the message arrived. Otherwise, when Relais gave up on the
 ///   message.
@@ -15,7 +16,7 @@ import java.time.Instant;
 ///   `base64`.
 /// @param reason The kind of failure. A data rule reports reasons such as `invalid-json` or
 ///   `too-large`. The other reasons are `refused` (the receiver did not accept the message),
-///   `skipped` (an operator told Relais to drop it) and `lost` (Relais never received it, or could
+///   `skipped` (an operator told Relais to skip it) and `lost` (Relais never received it, or could
 ///   not read it).
 /// @param detail A human-readable explanation of what was wrong, and where.
 public record UnreadMessage(

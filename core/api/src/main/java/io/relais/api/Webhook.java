@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 ///   started on the node.
 /// @param droppedQueueFull The number of events that this node has dropped because the webhook's
 ///   queue was full, counted since the webhook started on the node.
-/// @param droppedFailed The number of events that this node has dropped because all attempts to
-///   send them failed, counted since the webhook started on the node.
-/// @param droppedRefused The number of events that this node has dropped because the HTTP service
-///   refused them permanently, counted since the webhook started on the node.
+/// @param droppedFailed The number of events that this node has given up on because all attempts to
+///   send them failed or an operator skipped them, counted since the webhook started on the node.
+///   Relais sets these events aside. A later retry does not reduce the number.
+/// @param droppedRefused The number of events that this node has given up on because the HTTP
+///   service refused them, counted since the webhook started on the node. Relais sets these events
+///   aside. A later retry does not reduce the number.
 /// @param lastError The webhook's most recent error on this node. Null if there was none.
 /// @param lastErrorAt When the webhook's most recent error on this node occurred. Null if there was
 ///   none.

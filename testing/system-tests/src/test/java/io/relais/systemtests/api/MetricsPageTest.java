@@ -80,6 +80,8 @@ class MetricsPageTest {
                 "bridges.a.url=mqtt://" + dead,
                 "bridges.a.topics.0.filter=a",
                 "telemetry.rules.a.filter=a",
+                "telemetry.sinks.a.type=http",
+                "telemetry.sinks.a.url=http://" + dead,
                 "telemetry.sources.a.type=redis",
                 "telemetry.sources.a.url=redis://" + dead,
                 "telemetry.sources.a.stream=a",

@@ -172,6 +172,7 @@ class OpenApiTest {
         String requestPath =
             path.replace("{clientId}", "c")
                 .replace("{name}", "t")
+                .replace("{kind}", "bridge")
                 .replace("{key}", "t")
                 .replace("{id}", messageId)
                 .replace("{section}", "bridges")

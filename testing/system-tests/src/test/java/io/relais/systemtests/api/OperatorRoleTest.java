@@ -31,6 +31,7 @@ class OperatorRoleTest {
       GET bans
       POST bans
       GET bridges/{name}/failures
+      POST bridges/{name}/skip
       POST bridges/{name}/test
       GET clients/{clientId}/in-flight
       GET clients/{clientId}/queue
@@ -65,6 +66,9 @@ class OperatorRoleTest {
       DELETE session
       DELETE session/others
       PUT session/password
+      GET set-aside/{kind}/{name}
+      GET set-aside/{kind}/{name}/download
+      POST set-aside/{kind}/{name}/retry
       GET sinks/{name}/failures
       POST sinks/{name}/test
       GET sources/{name}/failures
@@ -79,6 +83,7 @@ class OperatorRoleTest {
       GET users
       GET users/login-time
       GET webhooks/{name}/failures
+      POST webhooks/{name}/skip
       POST webhooks/{name}/test
       /api/v2/query
       /health

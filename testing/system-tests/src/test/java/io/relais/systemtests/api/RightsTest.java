@@ -171,6 +171,11 @@ class RightsTest {
       POST bridges/{name}/skip | operator | bridges:write
       GET webhooks/{name}/failures | operator | webhooks:read
       POST webhooks/{name}/skip | operator | webhooks:write
+      GET set-aside | viewer | set-aside:read
+      GET set-aside/{kind}/{name} | operator | set-aside:read
+      GET set-aside/{kind}/{name}/download | operator | set-aside:read
+      POST set-aside/{kind}/{name}/retry | operator | set-aside:write
+      DELETE set-aside/{kind}/{name} | operator | set-aside:write
       GET plugins | viewer | plugins:read
       GET clients/{clientId}/timeline | operator | clients:read
       GET clients/{clientId}/timeline/live | operator | clients:read
