@@ -57,6 +57,7 @@ public final class CtlCommand implements Callable<Integer> {
           SinkCommands.class,
           ConnectorCommands.Sources.class,
           ConnectorCommands.Bridges.class,
+          SetAsideCommands.class,
           HistoryCommands.class,
           InfluxDbCommands.class,
           TraceCommands.class,
@@ -112,7 +113,8 @@ public final class CtlCommand implements Callable<Integer> {
                   "sinks",
                   "sources",
                   "bridges",
-                  "webhooks")),
+                  "webhooks",
+                  "set-aside")),
           new Group(
               "Monitoring and troubleshooting",
               List.of(

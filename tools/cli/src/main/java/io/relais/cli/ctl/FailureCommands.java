@@ -24,7 +24,7 @@ final class FailureCommands {
   @Command(
       name = "failures",
       mixinStandardHelpOptions = true,
-      description = "Lists the most recent messages that failed permanently.")
+      description = "Lists the most recent messages that Relais has given up on.")
   static final class Last implements Callable<Integer> {
     @Spec CommandSpec command = CommandSpec.create();
     @Mixin ApiOptions options = new ApiOptions();
@@ -42,7 +42,10 @@ final class FailureCommands {
   @Command(
       name = "skip",
       mixinStandardHelpOptions = true,
-      description = "Drops the message that is blocking delivery, if it fails again.")
+      description = {
+        "Sets aside the message that is blocking delivery, if it fails again.",
+        "The history and republish sinks drop the message instead."
+      })
   static final class Skip implements Callable<Integer> {
     @Spec CommandSpec command = CommandSpec.create();
     @Mixin ApiOptions options = new ApiOptions();
@@ -53,7 +56,7 @@ final class FailureCommands {
     @Option(
         names = "--count",
         paramLabel = "N",
-        description = "Number of failing messages to drop. Default: 1.")
+        description = "Number of failing messages to skip. Default: 1.")
     int count = 1;
 
     @Override
@@ -62,7 +65,7 @@ final class FailureCommands {
           api -> {
             api.call("POST", path(command, Map.of("count", count), name), null);
             options.printText(
-                "skipping; `relais ctl %s failures %s` shows what is dropped"
+                "skipping; `relais ctl %s failures %s` shows what is skipped"
                     .formatted(command.parent().name(), name));
           });
     }
