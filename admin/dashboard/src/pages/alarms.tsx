@@ -120,6 +120,7 @@ function isMeasured(of: Alarm): boolean {
     "secrets-missing",
     "secret-key-not-copied",
     "messages-rejected",
+    "messages-set-aside",
     "points-rejected",
     "limit-reached",
     "history-damaged",
@@ -183,6 +184,12 @@ function Active() {
               {one.name === "backlog-paused" && (
                 <p>
                   <A href="/queues">{t().queues.paused}</A>
+                </p>
+              )}
+              {one.name === "messages-set-aside" && (
+                <p>
+                  {/* The subject is like "sink warehouse". */}
+                  <A href={`/${one.subject?.split(" ")[0]}s`}>{t().setAside.title}</A>
                 </p>
               )}
               <AlarmActions of={one} onChange={alarms.refresh} />

@@ -15,6 +15,9 @@ export function describe(entry: AuditEntry): { deed: string; subject: string | n
     if (parts) {
       // The name of a key, a ban or a device says more than its ID.
       const { id, device, ...named } = parts;
+      if (named.kind && named.name) {
+        return { deed, subject: `${named.kind} ${named.name}` };
+      }
       return { deed, subject: Object.values(named)[0] ?? (keys || name) ?? id ?? device ?? null };
     }
   }

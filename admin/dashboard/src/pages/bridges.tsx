@@ -3,6 +3,7 @@ import { call } from "../api/call";
 import { usePaged } from "../api/use";
 import { Connectors } from "./connector";
 import { useEditor } from "./entry/editor";
+import { useSetAside } from "./set-aside/lists";
 
 const EXAMPLES = {
   mqtt: `url: mqtt://192.168.1.20:1883
@@ -17,5 +18,6 @@ topics:
 export default function Bridges() {
   const bridges = usePaged((query, signal) => call("GET /bridges", { query, signal }), [], 2_000);
   const editor = useEditor("bridges", bridges.refresh);
-  return <Connectors kind="bridges" section="bridges" icon={ArrowLeftRight} name="garage" examples={EXAMPLES} of={bridges} editor={editor} />;
+  const setAside = useSetAside("bridge");
+  return <Connectors kind="bridges" section="bridges" icon={ArrowLeftRight} name="garage" examples={EXAMPLES} of={bridges} editor={editor} setAside={setAside} />;
 }

@@ -13,6 +13,8 @@ import type { Editor } from "./entry/editor";
 import { useTest } from "./entry/test";
 import { FailureActions } from "./failures";
 import { PausedBacklogs } from "./paused-backlogs";
+import type { SetAsideLists } from "./set-aside/lists";
+import { RemovedSetAside, SetAsideBadge, SetAsidePanel } from "./set-aside/panel";
 import { Snippet } from "./snippet";
 import "./connector.css";
 
@@ -43,6 +45,7 @@ export function Connectors({
   examples,
   of,
   editor,
+  setAside,
 }: {
   kind: "bridges" | "sources";
   /** Their key in the configuration. */
@@ -54,6 +57,7 @@ export function Connectors({
   examples: Record<string, string>;
   of: Paged<ConnectorState>;
   editor?: Editor;
+  setAside?: SetAsideLists;
 }) {
   const words = t().connectors[kind];
   const types = Object.keys(examples);
@@ -86,8 +90,9 @@ export function Connectors({
     >
       <Unanswered of={of} known={of.known} />
       {kind === "bridges" && <PausedBacklogs kind="bridge" />}
+      {setAside && <RemovedSetAside lists={setAside} />}
       {of.items.toSorted((one, other) => Number(other.failing) - Number(one.failing)).map((one) => (
-        <Connector key={one.name} kind={kind} of={one} editor={editor} />
+        <Connector key={one.name} kind={kind} of={one} editor={editor} setAside={setAside} />
       ))}
       {of.items.length > 0 ? (
         <Card title={words.another}>
@@ -122,7 +127,9 @@ function unused(name: string, taken: readonly ConnectorState[]): string {
   return free;
 }
 
-function Connector({ kind, of, editor }: { kind: "bridges" | "sources"; of: ConnectorState; editor?: Editor }) {
+type ConnectorProps = { kind: "bridges" | "sources"; of: ConnectorState; editor?: Editor; setAside?: SetAsideLists };
+
+function Connector({ kind, of, editor, setAside }: ConnectorProps) {
   const test = useTest(() => call("POST /bridges/{name}/test", { path: { name: of.name } }));
   const words = t().connectors;
   const [tone, state] = of.failing
@@ -144,7 +151,7 @@ function Connector({ kind, of, editor }: { kind: "bridges" | "sources"; of: Conn
       title={
         <>
           {of.name} <Badge>{TYPES[of.type] ?? of.type}</Badge>
-          <DeclaredBadge kind={kind} name={of.name} />
+          <DeclaredBadge kind={kind} name={of.name} /> {setAside && <SetAsideBadge lists={setAside} entry={of.name} />}
         </>
       }
       actions={
@@ -180,6 +187,7 @@ function Connector({ kind, of, editor }: { kind: "bridges" | "sources"; of: Conn
           </Notice>
         )}
         <LastError of={{ ...of, failing: of.failing && !hasOtherProblem }} />
+        {setAside && <SetAsidePanel lists={setAside} entry={of.name} />}
         {test.result}
         <FailureActions
           ask={of.rejected > 0 && ((signal) => call(failures, { path: { name: of.name }, signal }))}

@@ -12,6 +12,8 @@ import { DeclaredBadge } from "./declared";
 import { useEditor } from "./entry/editor";
 import { PausedBacklogs } from "./paused-backlogs";
 import { LongestQueues } from "./longest-queues";
+import { useSetAside } from "./set-aside/lists";
+import { RemovedSetAside } from "./set-aside/panel";
 import { Snippet } from "./snippet";
 
 const REFRESH_MILLIS = 2_000;
@@ -24,6 +26,7 @@ type Row = NamedQueue | ReplayStream;
 
 export default function Queues() {
   const words = t().queues;
+  const setAside = useSetAside();
   return (
     <Page
       title={t().frame.pages.queues}
@@ -31,6 +34,7 @@ export default function Queues() {
       actions={may("operator") && <Button href="/configuration?q=streams">{t().system.webhooksChange}</Button>}
     >
       <PausedBacklogs />
+      <RemovedSetAside lists={setAside} />
       <LongestQueues />
       <NamedQueues />
       <Streams />

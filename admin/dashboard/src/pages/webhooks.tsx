@@ -14,6 +14,8 @@ import { useTest } from "./entry/test";
 import { FailureActions } from "./failures";
 import { here } from "./here";
 import { PausedBacklogs } from "./paused-backlogs";
+import { useSetAside } from "./set-aside/lists";
+import { RemovedSetAside, SetAsideBadge, SetAsidePanel } from "./set-aside/panel";
 import { Snippet } from "./snippet";
 
 const YAML = `webhooks:
@@ -36,6 +38,7 @@ export default function Webhooks() {
   const words = t().system;
   const webhooks = usePaged((page, signal) => call("GET /webhooks", { query: page, signal }), [], 5_000);
   const editor = useEditor("webhooks", webhooks.refresh);
+  const setAside = useSetAside("webhook");
   const open = webhooks.items.find((one) => keyOf(one) === query("webhook"));
   return (
     <Page
@@ -44,6 +47,7 @@ export default function Webhooks() {
       actions={editor.add || (may("operator") && <Button href="/configuration?q=webhooks">{words.webhooksChange}</Button>)}
     >
       <PausedBacklogs kind="webhook" />
+      <RemovedSetAside lists={setAside} />
       <Card flush>
         <List
           of={webhooks}
@@ -64,7 +68,17 @@ export default function Webhooks() {
                 </>
               ),
             },
-            { key: "state", title: t().common.state, width: "8.5rem", cell: (one) => <span class="wrapped"><HowIs of={one} /></span> },
+            {
+              key: "state",
+              title: t().common.state,
+              width: "8.5rem",
+              cell: (one) => (
+                <span class="wrapped">
+                  <HowIs of={one} />
+                  <SetAsideBadge lists={setAside} entry={one.name} />
+                </span>
+              ),
+            },
             {
               key: "url",
               title: words.url,
@@ -78,7 +92,7 @@ export default function Webhooks() {
             },
             { key: "queued", title: words.queued, width: "6rem", end: true, wide: true, cell: (one) => num(one.queuedEvents) },
             { key: "sent", title: words.sent, width: "6rem", end: true, cell: (one) => num(one.sentEvents) },
-            { key: "dropped", title: words.dropped, width: "6.5rem", end: true, wide: true, cell: (one) => num(dropped(one)) },
+            { key: "dropped", title: words.dropped, width: "6.5rem", end: true, wide: true, cell: (one) => num(one.droppedQueueFull) },
             {
               key: "error",
               title: words.lastError,
@@ -150,6 +164,7 @@ export default function Webhooks() {
                 [words.droppedRefused, <span class="num">{num(open.droppedRefused)}</span>],
               ]}
             />
+            <SetAsidePanel lists={setAside} entry={open.name} />
             <Actions of={open} editor={editor} />
           </div>
         </Dialog>
@@ -169,22 +184,18 @@ function Actions({ of, editor }: { of: Webhook; editor: Editor }) {
       </div>
       {test.result}
       <FailureActions
-        ask={dropped(of) > 0 && ((signal) => call("GET /webhooks/{name}/failures", { ...which, signal }))}
+        ask={of.droppedFailed + of.droppedRefused > 0 && ((signal) => call("GET /webhooks/{name}/failures", { ...which, signal }))}
         skip={!!of.problem && of.queuedEvents > 0 && (() => call("POST /webhooks/{name}/skip", which))}
       />
     </>
   );
 }
 
-function dropped(of: Webhook): number {
-  return of.droppedQueueFull + of.droppedFailed + of.droppedRefused;
-}
-
 function HowIs({ of }: { of: Webhook }) {
   const words = t().system;
   return of.problem ? (
     <State tone="bad">{words.webhookFails}</State>
-  ) : dropped(of) > 0 ? (
+  ) : of.droppedQueueFull > 0 ? (
     <State tone="warn">{words.webhookDropped}</State>
   ) : (
     <State tone={of.sentEvents > 0 ? "good" : undefined}>{of.sentEvents > 0 ? words.webhookSends : words.webhookWaits}</State>

@@ -138,6 +138,8 @@ function Asked({ ask }: { ask: Question }) {
     <Dialog title={ask.title} onClose={ask.close}>
       <form
         class="form"
+        // The second click of a double click that has opened this dialog must not confirm it.
+        onClick={(event) => event.detail > 1 && event.preventDefault()}
         onSubmit={async (event) => {
           event.preventDefault();
           setBusy(true);

@@ -28,12 +28,15 @@ import { useRates } from "../rates";
 import { BROKERS, Figures, LastError, TYPES } from "../connector";
 import { useTest } from "../entry/test";
 import { FailureActions } from "../failures";
+import { type SetAsideLists, useSetAside } from "../set-aside/lists";
+import { RemovedSetAside, SetAsideBadge, SetAsidePanel } from "../set-aside/panel";
 import { allSinks, HISTORY, REFRESH_MILLIS } from "./shared";
 import { type SavedSink, savedSink, SinkDialog } from "./sink-form";
 
 export default function Sinks() {
   const words = t().telemetry;
   const sinks = useAsked(allSinks, [], REFRESH_MILLIS);
+  const setAside = useSetAside("sink");
   const keyOf = (one: TelemetrySink) => `${one.name}@${one.node}`;
   const rateOf = useRates(sinks.data, keyOf, (one) => one.written);
   const [adding, setAdding] = useState(false);
@@ -56,8 +59,9 @@ export default function Sinks() {
     >
       <Unanswered of={sinks} known={!!sinks.data} />
       <PausedBacklogs kind="rule" />
+      <RemovedSetAside lists={setAside} />
       {sinks.data?.toSorted((one, other) => Number(other.failing) - Number(one.failing)).map((one) => (
-        <Sink key={keyOf(one)} of={one} rate={pace(rateOf(one))} isNew={one.name === added} onChanged={sinks.refresh} />
+        <Sink key={keyOf(one)} of={one} rate={pace(rateOf(one))} isNew={one.name === added} setAside={setAside} onChanged={sinks.refresh} />
       ))}
       {sinks.data?.every((one) => one.type === HISTORY) && (
         <Card>
@@ -71,7 +75,9 @@ export default function Sinks() {
   );
 }
 
-function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string; isNew: boolean; onChanged(): void }) {
+type SinkProps = { of: TelemetrySink; rate: string; isNew: boolean; setAside: SetAsideLists; onChanged(): void };
+
+function Sink({ of, rate, isNew, setAside, onChanged }: SinkProps) {
   const words = t().telemetry;
   const { name } = of;
   const isOutside = of.type !== HISTORY;
@@ -117,7 +123,7 @@ function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string;
       title={
         <>
           {name} <Badge>{isOutside ? (TYPES[of.type] ?? of.type) : words.builtIn}</Badge>
-          <DeclaredBadge kind="sinks" name={name} />
+          <DeclaredBadge kind="sinks" name={name} /> <SetAsideBadge lists={setAside} entry={name} />
         </>
       }
       actions={
@@ -160,6 +166,7 @@ function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string;
           <Figures of={figures} />
         </div>
         <LastError of={of} />
+        <SetAsidePanel lists={setAside} entry={name} />
         {isOutside && (
           <FailureActions
             ask={of.failed > 0 && ((signal) => call("GET /sinks/{name}/failures", { path: { name }, signal }))}

@@ -9,7 +9,7 @@ export const connectors = {
   addTo: (section: string) => `Add lines like these to the ${section} section of the configuration file:`,
   skip: "Skip blocked message",
   skipText:
-    "Relais retries the message once. If the retry fails, Relais drops the message and continues with the next message.",
+    "Relais retries the message once. If the retry fails, Relais sets the message aside and continues with the next message.",
   skipVerb: "Skip",
   showFailures: "Show recent failures",
   hideFailures: "Hide recent failures",

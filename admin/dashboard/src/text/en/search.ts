@@ -28,10 +28,10 @@ export const search = {
     queues: "queues, streams, replay, message queue, dead letters, jobs",
     rules: "rule engine, data rules, telemetry, record, transform, republish, JSON, Protobuf, Sparkplug, flows",
     sinks:
-      "InfluxDB, Influx, Kafka, PostgreSQL, Postgres, TimescaleDB, MySQL, MariaDB, database, RabbitMQ, AMQP, Redis, sinks, connectors, data integration, Telegraf",
+      "InfluxDB, Influx, Kafka, PostgreSQL, Postgres, TimescaleDB, MySQL, MariaDB, database, RabbitMQ, AMQP, Redis, sinks, connectors, data integration, Telegraf, set aside, dead letter",
     sources: "sources, consumer, ingest, ingress, Kafka, RabbitMQ, AMQP, Redis",
-    bridges: "bridge, remote broker, AWS IoT, Azure, HiveMQ Cloud, forward, federation",
-    webhooks: "webhooks, HTTP, callbacks, hooks, events",
+    bridges: "bridge, remote broker, AWS IoT, Azure, HiveMQ Cloud, forward, federation, set aside, dead letter",
+    webhooks: "webhooks, HTTP, callbacks, hooks, events, set aside, dead letter",
     users:
       "password, users, credentials, username, passwd, password file, mosquitto_passwd, MQTT login, groups, add a user",
     authentication:

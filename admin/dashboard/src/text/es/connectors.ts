@@ -9,7 +9,7 @@ export const connectors: typeof English = {
   once: "Una clave solo puede aparecer una vez. Si el archivo ya tiene una de estas secciones, añada allí las líneas nuevas.",
   addTo: (section: string) => `Añada líneas como estas a la sección ${section} del archivo de configuración:`,
   skip: "Omitir el mensaje bloqueado",
-  skipText: "Relais intenta enviar el mensaje una vez más. Si falla, lo descarta y sigue con el siguiente.",
+  skipText: "Relais intenta enviar el mensaje una vez más. Si falla, lo aparta y sigue con el siguiente.",
   skipVerb: "Omitir",
   showFailures: "Mostrar los últimos fallos",
   hideFailures: "Ocultar los últimos fallos",

@@ -19,6 +19,7 @@ import { overview } from "./overview";
 import { payloads } from "./payloads";
 import { queues } from "./queues";
 import { search } from "./search";
+import { setAside } from "./set-aside";
 import { start } from "./start";
 import { system } from "./system";
 import { telemetry } from "./telemetry";
@@ -26,4 +27,4 @@ import { topics } from "./topics";
 import { values } from "./values";
 import { websocket } from "./websocket";
 
-export const es: Text = { access, boards, clients, common, connectors, custom, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, notifications, overview, payloads, queues, search, start, system, telemetry, topics, values, websocket };
+export const es: Text = { access, boards, clients, common, connectors, custom, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, notifications, overview, payloads, queues, search, setAside, start, system, telemetry, topics, values, websocket };

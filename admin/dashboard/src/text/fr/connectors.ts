@@ -9,7 +9,7 @@ export const connectors: typeof English = {
   once: "Une clé ne peut figurer qu’une fois. Si le fichier contient déjà l’une de ces sections, ajoutez-y les nouvelles lignes.",
   addTo: (section: string) => `Ajoutez des lignes comme celles-ci à la section ${section} du fichier de configuration :`,
   skip: "Ignorer le message bloqué",
-  skipText: "Relais essaie d’envoyer le message une dernière fois. En cas d’échec, il l’abandonne et passe au suivant.",
+  skipText: "Relais essaie d’envoyer le message une dernière fois. En cas d’échec, il le met de côté et passe au suivant.",
   skipVerb: "Ignorer",
   showFailures: "Afficher les derniers échecs",
   hideFailures: "Masquer les derniers échecs",

@@ -1,0 +1,33 @@
+/** The messages that sinks, bridges and webhooks have set aside. */
+export const setAside = {
+  title: "Set-aside messages",
+  of: (destination: string): string => `Set-aside messages: ${destination}`,
+  ofRemoved: "Set-aside messages of removed destinations",
+  kinds: { sink: "Sink", bridge: "Bridge", webhook: "Webhook" },
+  badge: (_count: number, shown: string): string => `${shown} set aside`,
+  summary: (count: number, shown: string, size: string): string =>
+    count === 1 ? `1 message is set aside (${size})` : `${shown} messages are set aside (${size})`,
+  lastReason: "Last reason:",
+  automatic: "Relais retries set-aside messages until they arrive, or an operator discards them.",
+  manual: "Relais keeps set-aside messages until an operator retries or discards them. Fix the cause before a retry.",
+  removed: "This destination is no longer configured. To retry its messages, configure it again.",
+  retrying: "Retrying",
+  show: "Show messages",
+  hide: "Hide messages",
+  retryAll: "Retry all",
+  retryOne: "Retry this message",
+  retried: (count: string): string => `Messages to retry: ${count}`,
+  discard: "Discard",
+  discardAll: "Discard all",
+  discardOne: "Discard this message",
+  discardTitle: "Discard set-aside messages",
+  discardText: (destination: string, count: number, shown: string): string =>
+    `${destination}: this deletes ${count === 1 ? "1 message" : `${shown} messages`}, and cannot be undone. Messages that are set aside from now on are kept.`,
+  discardOneText: (topic: string): string => `This deletes the message on ${topic}, and cannot be undone.`,
+  discarded: (count: string): string => `Messages discarded: ${count}`,
+  message: (id: string): string => `Set-aside message ${id}`,
+  rule: "Data rule",
+  event: "Event",
+  arrivedAt: "Received",
+  setAsideAt: "Set aside",
+};
