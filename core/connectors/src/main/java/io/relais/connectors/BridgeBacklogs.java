@@ -5,6 +5,7 @@ import io.relais.broker.administration.Administration;
 import io.relais.broker.administration.BacklogNames;
 import io.relais.broker.administration.ConfiguredNames;
 import io.relais.cluster.Store;
+import io.relais.connectors.aside.Destination;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.KeptSession;
 import io.relais.storage.StoredSubscription;
@@ -55,9 +56,14 @@ public final class BridgeBacklogs {
                         record.getKey(),
                         BridgeRecord.parse(record.getValue()).fingerprint(),
                         configuredByNodes.contains(record.getKey()),
-                        store.hasSession(Broker.BRIDGE_PREFIX + record.getKey())))
+                        hasMessages(record.getKey())))
             .toList();
     return BacklogNames.choose(name, fingerprint, stored);
+  }
+
+  private boolean hasMessages(String name) {
+    return store.hasSession(Broker.BRIDGE_PREFIX + name)
+        || store.setAside().get(new Destination(Destination.BRIDGE, name).key()).messages() > 0;
   }
 
   private Map<String, String> records() {

@@ -13,7 +13,6 @@ import io.relais.storage.Outcome;
 import io.relais.storage.StreamState;
 import io.relais.storage.Streams;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +36,8 @@ final class WebhookStreams implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
   private static final String PREFIX = "$webhook/";
 
-  /// The documents with the [BacklogNames#fingerprint] of each stream's webhook, by stream name.
+  /// The documents with the [BacklogNames#fingerprint] of each webhook, by stream name. They stay
+  /// while there is a stream, or a set-aside message.
   private static final String DESTINATIONS = "webhook-destinations";
 
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -69,18 +69,27 @@ final class WebhookStreams implements AutoCloseable {
         return running.getKey();
       }
     }
-    List<BacklogNames.Stored> stored = new ArrayList<>();
-    for (StreamState stream : streams()) {
-      if (!stream.hasEnded() && BacklogNames.configuredName(stream.name()).equals(name)) {
-        stored.add(
-            new BacklogNames.Stored(
-                stream.name(),
-                store.documents().get(DESTINATIONS, stream.name()),
-                stream.isActive(FOLLOWER),
-                true));
-      }
-    }
+    Map<String, String> fingerprints = store.documents().all(DESTINATIONS);
+    List<String> active = destinations();
+    List<BacklogNames.Stored> stored =
+        Stream.concat(
+                streams().stream().filter(stream -> !stream.hasEnded()).map(StreamState::name),
+                fingerprints.keySet().stream().filter(this::hasSetAside))
+            .filter(other -> BacklogNames.configuredName(other).equals(name))
+            .distinct()
+            .map(
+                other ->
+                    new BacklogNames.Stored(
+                        other,
+                        fingerprints.get(other),
+                        active.contains(destinationOf(other).name()),
+                        true))
+            .toList();
     return BacklogNames.choose(name, fingerprint, stored);
+  }
+
+  private boolean hasSetAside(String stream) {
+    return store.setAside().get(destinationOf(stream).key()).messages() > 0;
   }
 
   static Destination destinationOf(String stream) {
@@ -144,7 +153,7 @@ final class WebhookStreams implements AutoCloseable {
         filters.put(entry.getKey(), String.join("\n", topics));
       }
     }
-    if (filters.isEmpty() && streams().isEmpty() && !hasStarted) {
+    if (webhooks.isEmpty() && streams().isEmpty() && !hasStarted) {
       return;
     }
     if (!hasStarted) {
@@ -221,12 +230,13 @@ final class WebhookStreams implements AutoCloseable {
     webhooks.forEach(
         (name, webhook) -> {
           String fingerprint = fingerprintOf(webhook);
-          if (filters.containsKey(name) && !fingerprint.equals(stored.get(name))) {
+          boolean isStreamOfOther = !filters.containsKey(name) && store.streams().get(name) != null;
+          if (!isStreamOfOther && !fingerprint.equals(stored.get(name))) {
             submitChange(new Command.PutDocument(DESTINATIONS, name, false, fingerprint));
           }
         });
     for (String name : stored.keySet()) {
-      if (!filters.containsKey(name) && store.streams().get(name) == null) {
+      if (!webhooks.containsKey(name) && store.streams().get(name) == null && !hasSetAside(name)) {
         submitChange(new Command.DropDocument(DESTINATIONS, name));
       }
     }

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that a webhook's acknowledged messages survive an outage of its service, together with
 /// the stop or crash of a node.
@@ -152,6 +154,32 @@ class WebhookBacklogTest {
       setWebhooks(api, "");
       setWebhooks(api, webhook("acme", "a/#"));
       awaitAccepted(3);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"['message.published'], 'topics': ['a/#']", "['client.connected']"})
+  void a_new_webhook_with_the_name_of_a_removed_one_does_not_get_what_it_has_set_aside(
+      String events) {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais)) {
+      String removed =
+          "{'name': 'office', 'url': '%s/?acme', 'attempts': 1, 'events': %s}"
+              .formatted(service.url(), events);
+      setWebhooks(api, removed);
+      publish(relais.clients().connected(MQTT_5), 0, 1);
+      awaitAlarm(api, "messages-set-aside");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> api.get("/api/v1/webhooks").body().contains("\"queuedEvents\":0"));
+      setWebhooks(api, "");
+
+      setWebhooks(api, webhook("globex", "g/#"));
+
+      api.post("/api/v1/set-aside/webhook/office/retry", "").is(409);
+      setWebhooks(api, "");
+      setWebhooks(api, removed);
+      api.post("/api/v1/set-aside/webhook/office/retry", "").is(200);
     }
   }
 

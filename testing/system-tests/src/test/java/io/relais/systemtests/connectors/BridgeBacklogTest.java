@@ -157,6 +157,28 @@ class BridgeBacklogTest {
   }
 
   @Test
+  void a_new_bridge_with_the_name_of_a_removed_one_does_not_get_what_it_has_set_aside() {
+    try (var far = EmbeddedRelais.start();
+        var near = EmbeddedRelais.start();
+        Api api = Api.ready(near)) {
+      String tooDeep = "{'filter': 'acme/#', 'remote-prefix': 'a/b/'}";
+      setBridge(api, far.tcp().getPort(), tooDeep);
+      client(near).publish("acme/" + "x/".repeat(198) + "x", "x", 1);
+      soon(
+          () ->
+              assertThat(api.get("/api/v1/bridges").body())
+                  .contains(Api.json("'rejected':1,'backlog':0")));
+      change(api, "bridges.b", "null");
+
+      setBridge(api, closedPort, "{'filter': 'globex/#'}");
+
+      assertThat(api.get("/api/v1/set-aside").body()).contains("\"configured\":false");
+      setBridge(api, far.tcp().getPort(), tooDeep);
+      assertThat(api.get("/api/v1/set-aside").body()).contains("\"configured\":true");
+    }
+  }
+
+  @Test
   @Tag("cluster")
   void a_bridge_is_paused_when_the_last_node_restarts_without_it() {
     String[] names = {"n1", "n2", "n3"};
