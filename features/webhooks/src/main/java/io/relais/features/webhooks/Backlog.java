@@ -58,6 +58,12 @@ interface Backlog {
   /// @return null if this node has no stored messages to send, as on a follower of a cluster
   @Nullable Waiting waiting();
 
+  /// Like [#waiting], but does not wait for [#refresh] to notice that another node sends the
+  /// messages. It is too expensive to call for each event.
+  default @Nullable Waiting waitingNow() {
+    return waiting();
+  }
+
   /// Reads consecutive messages, beginning with the one at `from`.
   ///
   /// @return an empty list if that message is not available

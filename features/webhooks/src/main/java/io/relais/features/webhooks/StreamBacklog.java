@@ -77,7 +77,20 @@ final class StreamBacklog implements Backlog {
 
   @Override
   public @Nullable Waiting waiting() {
-    StreamState stream = isOnDuty && !isClosed ? store.streams().get(name) : null;
+    return waitingIn(isOnDuty && !isClosed ? store.streams().get(name) : null);
+  }
+
+  @Override
+  public @Nullable Waiting waitingNow() {
+    StreamState stream = isClosed ? null : store.streams().get(name);
+    boolean isInCharge =
+        stream != null
+            && stream.wanted().containsKey(store.requester())
+            && store.isInCharge(stream.wanted().keySet());
+    return isInCharge ? waitingIn(stream) : null;
+  }
+
+  private static @Nullable Waiting waitingIn(@Nullable StreamState stream) {
     StreamState.Position at =
         stream == null ? null : stream.followers().get(WebhookStreams.FOLLOWER);
     return stream == null || at == null || stream.wanted().isEmpty()

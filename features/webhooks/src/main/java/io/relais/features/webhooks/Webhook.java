@@ -217,7 +217,7 @@ public final class Webhook implements AutoCloseable {
 
   public WebhookState state() {
     LastError error = tally.lastError;
-    Backlog.Waiting stored = backlog.waiting();
+    Backlog.Waiting stored = backlog.waitingNow();
     return new WebhookState(
         queue.sizeInMemory() + (stored == null ? 0 : stored.below() - stored.from()),
         tally.sent.get(),

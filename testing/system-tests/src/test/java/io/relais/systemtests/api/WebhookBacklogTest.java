@@ -14,6 +14,7 @@ import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.storage.Command;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
 import java.util.ArrayList;
@@ -261,6 +262,44 @@ class WebhookBacklogTest {
     publish(nodes.clients(names.getFirst()).connected(MQTT_5).timeout(TIMEOUT), 60, 70);
 
     awaitAccepted(70);
+  }
+
+  @Test
+  @Tag("cluster")
+  void a_new_leader_reports_the_backlog_at_once() {
+    nodes.embed();
+    nodes.start(List.of(webhookAnd(nodes.members("a", "b", "c"))), "a", "b", "c");
+    publish(nodes.clients("a").connected(MQTT_5).timeout(TIMEOUT), 0, 60);
+
+    for (String name : List.of("a", "b", "c")) {
+      // a write that the node acknowledges shows that it has applied the messages before it
+      nodes.connect(name, name, Connecting::persistent);
+      String target = Api.json("{'node': '%s'}".formatted(name));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> nodes.api(name).post("/api/v1/cluster/transfer", target).status() == 200);
+
+      boolean ledBefore = leads(name);
+      long queued = queuedOn(name);
+      if (ledBefore && leads(name)) { // a busy machine can cause another election
+        assertThat(queued).as("the backlog on %s", name).isEqualTo(60);
+      }
+    }
+  }
+
+  private boolean leads(String node) {
+    return "leader".equals(nodes.status(node, "role").get(node));
+  }
+
+  private long queuedOn(String node) {
+    return nodes
+        .api(node)
+        .get("/api/v1/webhooks")
+        .get("items")
+        .valueStream()
+        .filter(item -> item.get("node").asString().equals(node))
+        .mapToLong(item -> item.get("queuedEvents").asLong())
+        .sum();
   }
 
   private boolean hasBacklog(String node) {
