@@ -57,11 +57,10 @@ final class StreamBacklog implements Backlog {
   @Override
   public void refresh() {
     StreamState stream = store.streams().get(name);
+    isOnDuty = isInChargeOf(stream);
     if (stream == null || !stream.wanted().containsKey(store.requester())) {
-      isOnDuty = false;
       return;
     }
-    isOnDuty = store.isInCharge(stream.wanted().keySet());
     if (streamSeenNanos == null) {
       streamSeenNanos = clock.nanos();
     } else if (clock.nanos() - streamSeenNanos >= OVERLAP.toNanos()) {
@@ -83,11 +82,13 @@ final class StreamBacklog implements Backlog {
   @Override
   public @Nullable Waiting waitingNow() {
     StreamState stream = isClosed ? null : store.streams().get(name);
-    boolean isInCharge =
-        stream != null
-            && stream.wanted().containsKey(store.requester())
-            && store.isInCharge(stream.wanted().keySet());
-    return isInCharge ? waitingIn(stream) : null;
+    return isInChargeOf(stream) ? waitingIn(stream) : null;
+  }
+
+  private boolean isInChargeOf(@Nullable StreamState stream) {
+    return stream != null
+        && stream.wanted().containsKey(store.requester())
+        && store.isInCharge(stream.wanted().keySet());
   }
 
   private static @Nullable Waiting waitingIn(@Nullable StreamState stream) {
