@@ -80,8 +80,20 @@ class ReleasedMemoryTest {
   }
 
   @ParameterizedTest
-  @MethodSource("cases")
+  @MethodSource("mainCases")
   void the_live_heap_does_not_grow_with_the_number_of_cycles(Case tested) {
+    check(tested);
+  }
+
+  /// Small leftovers need many more cycles to show than those that keep a long name.
+  @Tag("release")
+  @ParameterizedTest
+  @MethodSource("casesWithShortNames")
+  void the_live_heap_does_not_grow_with_many_cycles_of_short_names(Case tested) {
+    check(tested);
+  }
+
+  private static void check(Case tested) {
     IntConsumer cycle = tested.prepare.apply(tested.toString(), tested.names);
     IntStream.range(0, tested.cycles).forEach(cycle);
     long before = node.liveHeap().bytes();
@@ -102,16 +114,22 @@ class ReleasedMemoryTest {
             });
   }
 
-  static List<Case> cases() {
-    List<Case> all = new ArrayList<>();
-    for (Names names : List.of(Names.SHORT, Names.LONG)) {
-      int cycles = names == Names.SHORT ? 1_000 : 30;
-      addConnections(all, names, cycles);
-      addSubscriptions(all, names, cycles);
-      all.add(new Case("aliases", names, cycles, 0, ReleasedMemoryTest::aliases));
-      all.add(new Case("retained", names, cycles, RETAINED_BYTES, ReleasedMemoryTest::retained));
-    }
+  static List<Case> mainCases() {
+    List<Case> all = cases(Names.LONG, 30);
     addRequests(all);
+    return all;
+  }
+
+  static List<Case> casesWithShortNames() {
+    return cases(Names.SHORT, 1_000);
+  }
+
+  private static List<Case> cases(Names names, int cycles) {
+    List<Case> all = new ArrayList<>();
+    addConnections(all, names, cycles);
+    addSubscriptions(all, names, cycles);
+    all.add(new Case("aliases", names, cycles, 0, ReleasedMemoryTest::aliases));
+    all.add(new Case("retained", names, cycles, RETAINED_BYTES, ReleasedMemoryTest::retained));
     return all;
   }
 
