@@ -176,12 +176,12 @@ class StoreCheckTest {
 
   @Test
   void a_record_of_an_unknown_table_is_detected() {
-    put(new byte[] {'z', 1}, new byte[] {1});
+    put(new byte[] {'~', 1}, new byte[] {1});
     put(new byte[] {'A'}, new byte[] {1});
 
     assertThat(StoreCheck.check(tables).damages())
         .extracting(StoreCheck.Damage::where)
-        .containsExactly("the record [65]", "the record [122, 1]");
+        .containsExactly("the record [65]", "the record [126, 1]");
   }
 
   @Test
