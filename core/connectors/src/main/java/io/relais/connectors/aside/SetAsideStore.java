@@ -13,14 +13,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The set-aside messages of one destination in the store. All methods but [#list] block.
 ///
-/// Owner: any thread; this object's lock guards the lane. Limits: each request to the store fails
-/// after [#TIMEOUT_SECONDS], but can still take effect.
+/// Owner: any thread; this object's lock guards the lane. Limits: a query fails after
+/// [#TIMEOUT_SECONDS]. A command waits as long as the store has a quorum, because it can still take
+/// effect after a failure, and a second attempt would then add its messages twice.
 public final class SetAsideStore {
   private static final long TIMEOUT_SECONDS = 10;
 
@@ -73,7 +75,7 @@ public final class SetAsideStore {
         : messages;
   }
 
-  List<SetAsideMessage> read(long from, long below, int limit)
+  public List<SetAsideMessage> read(long from, long below, int limit)
       throws IOException, InterruptedException {
     return query(state -> state.readSetAside(destination, from, below, limit));
   }
@@ -82,25 +84,28 @@ public final class SetAsideStore {
     if (!store.hasQuorum()) {
       throw new IOException("the cluster has no quorum");
     }
-    if (this.<Outcome>await(result -> lane.submit(command, result))
+    if (this.<Outcome>await(result -> lane.submit(command, result), store::hasQuorum)
         instanceof Outcome.Refused refused) {
       throw new IOException(refused.why());
     }
   }
 
   private <T> T query(Function<KeptState, T> query) throws IOException, InterruptedException {
-    return await(result -> lane.lookNow(query, result));
+    return await(result -> lane.lookNow(query, result), () -> false);
   }
 
-  private <T> T await(Consumer<Consumer<T>> request) throws IOException, InterruptedException {
+  private <T> T await(Consumer<Consumer<T>> request, BooleanSupplier waitsLonger)
+      throws IOException, InterruptedException {
     var response = new ArrayBlockingQueue<T>(1);
     synchronized (this) {
       request.accept(response::add);
       lane.flush();
     }
-    T result = response.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    if (result == null) {
-      throw new IOException("the store did not respond within %d s".formatted(TIMEOUT_SECONDS));
+    T result;
+    while ((result = response.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)) == null) {
+      if (!waitsLonger.getAsBoolean()) {
+        throw new IOException("the store did not respond within %d s".formatted(TIMEOUT_SECONDS));
+      }
     }
     return result;
   }

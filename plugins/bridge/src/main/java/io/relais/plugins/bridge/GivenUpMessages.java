@@ -17,6 +17,7 @@ import io.relais.storage.SetAsideMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class GivenUpMessages implements Outflow.SetAside, AutoCloseable {
 
   private final Store store;
   private final SetAsideStore setAside;
+  private final RetainedCopies copies;
   private final Clock clock;
   private final Worker worker;
   private final ArrayDeque<GivenUp> waiting = new ArrayDeque<>();
@@ -48,6 +50,7 @@ final class GivenUpMessages implements Outflow.SetAside, AutoCloseable {
             store,
             store.lane(Runnable::run),
             new Destination(Destination.BRIDGE, thread.backlogName()));
+    copies = new RetainedCopies(setAside);
     worker = Worker.virtual("bridge-" + thread.name() + "-set-aside", this::step);
     worker.start();
   }
@@ -95,7 +98,13 @@ final class GivenUpMessages implements Outflow.SetAside, AutoCloseable {
     // Only one command, so that a refusal leaves no message both stored and waiting.
     List<GivenUp> batch = Parts.of(oldest, givenUp -> givenUp.message.bytes()).getFirst();
     try {
-      setAside.add(batch.stream().map(GivenUp::message).toList(), "", null);
+      List<SetAsideMessage> added = new ArrayList<>();
+      for (GivenUp givenUp : batch) {
+        if (!copies.isCopy(givenUp.message.message())) {
+          added.add(givenUp.message);
+        }
+      }
+      setAside.add(added, "", null);
     } catch (IOException e) {
       problem = e.getMessage();
       return RETRY;

@@ -590,6 +590,28 @@ class BridgeTest {
   }
 
   @Test
+  void a_refused_retained_value_is_not_set_aside_again_on_each_connection() throws IOException {
+    startMosquitto(acl("topic write there/good"));
+    String outgoing = "bridges.b. url=%s topics.0.filter=+ topics.0.remote-prefix=there/";
+    startRelais(outgoing, mosquitto.url());
+    awaitConnected(api, "bridges", "b", true);
+    connectLocal().publishRetained("a", "on", 1).publish("good", "1", 1);
+    awaitState("'rejected':1,'backlog':0");
+    relais.close();
+
+    startRelais(outgoing, mosquitto.url());
+    awaitConnected(api, "bridges", "b", true);
+    connectLocal()
+        .publishRetained("b", "on", 1)
+        .publishRetained("b", "on", 1)
+        .publish("good", "2", 1);
+
+    awaitState("'rejected':3,'backlog':0");
+    assertThat(api.get("/api/v1/set-aside/bridge/b").content().findValuesAsString("topic"))
+        .containsExactly("a", "b", "b");
+  }
+
+  @Test
   void a_backlog_survives_a_wrong_acl_and_its_first_message_can_be_skipped() throws IOException {
     startMosquitto(acl(""));
     startBridge("");
