@@ -84,8 +84,26 @@ public final class Admission {
         StoredSession session = sessions.get(c.clientId());
         yield session == null ? null : tenantRefusal(session.queue.tenant(), c.message());
       }
+      case Command.SetAside c -> refusal(c);
       default -> null;
     };
+  }
+
+  /// Messages with QoS 1 or 2 only move from a backlog, so they may exceed a tenant's limit.
+  private @Nullable Outcome refusal(Command.SetAside command) {
+    MountUsage tenant = usage.mounts.byPrefix.get(command.mountPoint());
+    long newBytes =
+        command.messages().stream()
+            .map(SetAsideMessage::message)
+            .filter(message -> message.qos() == 0)
+            .mapToLong(Message::bytes)
+            .sum();
+    return tenant == null || tenant.bytesMax() == 0 || newBytes == 0 || tenant.hasRoomFor(newBytes)
+        ? null
+        : new Outcome.Refused(
+            ReasonCode.QUOTA_EXCEEDED,
+            DropReason.TENANT_FULL,
+            "its tenant has reached its limit of %d (stored-bytes)".formatted(tenant.bytesMax()));
   }
 
   /// Reports a command that the node has refused, so that value alarms still see a QoS 0 message.

@@ -486,14 +486,15 @@ public sealed interface Command {
       long triedBelow,
       long[] delivered,
       List<SetAsideMessage.Refusal> refused,
-      @Nullable Written written)
+      List<Written> written)
       implements Command {}
 
   /// Points to add to the `written` counter of a stream's reader.
   record Written(long stream, String follower, long points) {}
 
   /// Moves the first set-aside messages in a range of IDs to the end of a bridge's queue. The
-  /// outcome is [Outcome.Discarded] with their number, or `Found(false)` if there is no session.
+  /// outcome is [Outcome.Discarded] with their number, or `Found(false)` if there is no session. It
+  /// is refused if the queue has no room for the first message.
   record RequeueSetAside(String destination, String clientId, long from, long below)
       implements Command {}
 

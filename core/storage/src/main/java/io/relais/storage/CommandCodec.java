@@ -567,11 +567,11 @@ public final class CommandCodec {
         to,
         c.refused(),
         (out, refusal) -> out.u8(refusal.id()).sized(refusal.reason()).sized(refusal.retryState()));
-    Command.Written written = c.written();
-    to.u1(written == null ? 0 : 1);
-    if (written != null) {
-      to.u8(written.stream()).sized(written.follower()).variable(written.points());
-    }
+    list(
+        to,
+        c.written(),
+        (out, written) ->
+            out.u8(written.stream()).sized(written.follower()).variable(written.points()));
   }
 
   private static Command.SettleSetAside settleSetAside(ByteReader from) {
@@ -583,7 +583,7 @@ public final class CommandCodec {
         list(
             from,
             reader -> new SetAsideMessage.Refusal(reader.u8(), reader.string(), reader.sized())),
-        from.u1() == 0 ? null : new Command.Written(from.u8(), from.string(), from.variable()));
+        list(from, reader -> new Command.Written(reader.u8(), reader.string(), reader.variable())));
   }
 
   private static Command.Parting parting(int ordinal) {

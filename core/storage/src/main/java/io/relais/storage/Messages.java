@@ -508,10 +508,20 @@ final class Messages {
     return new Outcome.Found(true);
   }
 
-  /// Returns a message to the end of a queue that it has left. The message was accepted before, so
-  /// it may exceed the limits.
-  void queueAgain(StoredSession session, Message message, int[] ids) {
-    enqueue(session, message, 0, Math.max(1, message.qos()), message.retain(), ids);
+  /// Returns a message to the end of a queue that it has left. Such messages fill at most half of a
+  /// limited queue, so that new messages neither displace them nor are refused.
+  ///
+  /// @return false if there is no room
+  boolean queueAgain(StoredSession session, Message message, int[] ids) {
+    Queue queue = session.queue;
+    boolean hasRoom =
+        queue.count() == 0
+            || (queue.count() < usage.limits().queueMessages() / 2
+                && queue.bytes() + message.bytes() < usage.limits().queueBytes() / 2);
+    if (hasRoom) {
+      enqueue(session, message, 0, Math.max(1, message.qos()), message.retain(), ids);
+    }
+    return hasRoom;
   }
 
   // ---- acknowledgements

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The messages that sinks, bridges and webhooks have given up on. Each stays until a retry has
@@ -34,6 +35,12 @@ public final class SetAsideLists {
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.NO_ROOM,
           "An earlier retry is not finished; wait for it, or retry all messages");
+
+  private static final Outcome QUEUE_FULL =
+      new Outcome.Refused(
+          ReasonCode.QUOTA_EXCEEDED,
+          DropReason.QUEUE_FULL,
+          "the queue of the bridge is at half of its limit; retry the rest when it has drained");
 
   private final Batch batch;
   private final Usage usage;
@@ -137,14 +144,12 @@ public final class SetAsideLists {
       change.request = new Request(request.number(), c.triedBelow(), request.below());
     }
     change.save();
-    if (c.written() != null) {
-      streams.onWritten(c.written());
-    }
+    c.written().forEach(streams::onWritten);
     return Outcome.DONE;
   }
 
   Outcome discard(Command.DiscardSetAside c) {
-    return new Outcome.Discarded(removePage(c.destination(), c.from(), c.below()).size());
+    return removePage(c.destination(), c.from(), c.below(), unused -> true);
   }
 
   Outcome requeue(Command.RequeueSetAside c) {
@@ -155,20 +160,26 @@ public final class SetAsideLists {
     if (!usage.haveTablesReserve()) {
       return Usage.TABLES_FULL;
     }
-    List<SetAsideMessage> page = removePage(c.destination(), c.from(), c.below());
-    page.forEach(entry -> messages.queueAgain(session, entry.message(), new int[] {RETRY_MARK}));
-    return new Outcome.Discarded(page.size());
+    return removePage(
+        c.destination(),
+        c.from(),
+        c.below(),
+        message -> messages.queueAgain(session, message, new int[] {RETRY_MARK}));
   }
 
-  private List<SetAsideMessage> removePage(String destination, long from, long below) {
+  /// @param takes gets each message before it is removed, and returns false if it has no room
+  private Outcome removePage(String destination, long from, long below, Predicate<Message> takes) {
     batch.makeChangesVisible();
     List<SetAsideMessage> page = read(destination, from, below, REMOVED_MAX);
-    if (!page.isEmpty()) {
-      var change = new Change(get(destination));
-      page.forEach(message -> change.remove(message.id()));
+    var change = new Change(get(destination));
+    int removed = 0;
+    while (removed < page.size() && takes.test(page.get(removed).message())) {
+      change.remove(page.get(removed++).id());
+    }
+    if (removed > 0) {
       change.save();
     }
-    return page;
+    return removed == 0 && !page.isEmpty() ? QUEUE_FULL : new Outcome.Discarded(removed);
   }
 
   /// Reads the messages of a range of IDs, in order, until a limit or [#PAGE_BYTES] is reached.

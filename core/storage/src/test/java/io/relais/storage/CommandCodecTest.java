@@ -126,14 +126,14 @@ class CommandCodecTest {
                     new byte[] {1})),
             new Command.Followed(7, "s", 4, 3, 2, 1)),
         new Command.RetrySetAside("sink/s", 1, 9),
-        new Command.SettleSetAside("webhook/w", -1, 4, new long[0], List.of(), null),
+        new Command.SettleSetAside("webhook/w", -1, 4, new long[0], List.of(), List.of()),
         new Command.SettleSetAside(
             "sink/s",
             2,
             4,
             new long[] {1, 2},
             List.of(new SetAsideMessage.Refusal(3, "why", new byte[] {1})),
-            new Command.Written(7, "s", 2)),
+            List.of(new Command.Written(7, "s", 2))),
         new Command.RequeueSetAside("bridge/b", "$bridge/b", 1, 9),
         new Command.DiscardSetAside("sink/s", 1, 9));
   }

@@ -64,12 +64,12 @@ class SetAsideListsTest {
   }
 
   private static Command delivered(long request, long triedBelow, long... ids) {
-    return new Command.SettleSetAside(SINK, request, triedBelow, ids, List.of(), null);
+    return new Command.SettleSetAside(SINK, request, triedBelow, ids, List.of(), List.of());
   }
 
   private static Command refusedAgain(long id, String reason) {
     var refusal = new SetAsideMessage.Refusal(id, reason, SetAsideMessage.NO_STATE);
-    return new Command.SettleSetAside(SINK, -1, 0, new long[0], List.of(refusal), null);
+    return new Command.SettleSetAside(SINK, -1, 0, new long[0], List.of(refusal), List.of());
   }
 
   private static Command publish(String topic, String payload, boolean retain) {
@@ -116,7 +116,7 @@ class SetAsideListsTest {
     batch(command, command);
     batch(
         new Command.SettleSetAside(
-            SINK, -1, 0, new long[] {2}, List.of(), new Command.Written(7, "s", 1)));
+            SINK, -1, 0, new long[] {2}, List.of(), List.of(new Command.Written(7, "s", 1))));
 
     assertThat(messages()).map(message -> message.origin().offset()).containsExactly(0L);
     assertThat(requireNonNull(state.streams().get("r")).followers())
@@ -194,6 +194,37 @@ class SetAsideListsTest {
                 entry.message().topic() + " " + entry.retain() + " " + entry.subscriptionIds()[0])
         .containsExactly("a true 1", "b false 1");
     assertThat(state.setAside().all()).isEmpty();
+  }
+
+  @Test
+  void a_retry_fills_only_half_of_a_limited_queue_so_that_new_messages_displace_none() {
+    batch(
+        new Command.SetLimits(new StoreLimits(100, 1 << 20, false, 10, 10, 1 << 30, 10, 1 << 30)));
+    batch(new Command.Claim("b", "n", 1, false, true, Command.NEVER, 20, null), add(500));
+    var requeue = new Command.RequeueSetAside(SINK, "b", 0, ALL);
+
+    assertThat(batch(requeue)).isEqualTo(new Outcome.Discarded(50));
+
+    assertThat(batch(requeue)).isInstanceOf(Outcome.Refused.class);
+    assertThat(list().messages()).isEqualTo(450);
+  }
+
+  @Test
+  void a_tenant_at_its_limit_can_set_aside_only_what_it_has_stored_already() {
+    var tenant = new MountUsage();
+    tenant.limit(5_000, false);
+    state.countFor(Map.of("acme/", tenant));
+    var event = refused(0, Message.of("t", new byte[3_000], 0, false));
+    var ofEvent = new Command.SetAside(SINK, "acme/", List.of(event), null);
+    state.admission().begin(Admission.ROOM_IS_LOGGED);
+    assertThat(state.admission().refusal(ofEvent)).isNull();
+    batch(ofEvent);
+
+    state.admission().begin(Admission.ROOM_IS_LOGGED);
+
+    assertThat(state.admission().refusal(ofEvent)).isInstanceOf(Outcome.Refused.class);
+    var ofBacklog = new Command.SetAside(SINK, "acme/", refused(1, 3_000), null);
+    assertThat(state.admission().refusal(ofBacklog)).isNull();
   }
 
   @Test

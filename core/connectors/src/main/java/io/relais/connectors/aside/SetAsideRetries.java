@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +45,7 @@ public final class SetAsideRetries {
   ///
   /// @param acceptedItems includes the accepted points of messages that were refused in part
   public record Answered(
-      int tried, List<Refusal> refusals, long acceptedItems, Command.@Nullable Written written)
+      int tried, List<Refusal> refusals, long acceptedItems, List<Command.Written> written)
       implements Result {}
 
   /// No message is known to have arrived.
@@ -75,7 +74,7 @@ public final class SetAsideRetries {
       List<SetAsideMessage> page = store.read(step.from(), step.below(), step.items());
       if (page.isEmpty()) {
         schedule.onEnd(step);
-        settle(list, step, step.below(), List.of(), new Answered(0, List.of(), 0, null));
+        settle(list, step, step.below(), List.of(), new Answered(0, List.of(), 0, List.of()));
       } else {
         Result result = sender.send(page, step.items());
         onResult(list, step, page.subList(0, result.tried()), result);
@@ -103,9 +102,13 @@ public final class SetAsideRetries {
       case Failed failed when tried.size() > 1 -> schedule.onFailure(failed.tried);
       case Failed failed -> {
         schedule.onFailureOfOne(step, below);
-        String reason = String.valueOf(failed.cause.getMessage());
+        // An outage must not replace the reason for which the server has refused the message.
+        String reason =
+            step.purpose() == Purpose.REQUESTED
+                ? String.valueOf(failed.cause.getMessage())
+                : last.reason();
         var refusal = new Refusal(last.id(), reason, last.retryState());
-        settle(list, step, below, tried, new Answered(1, List.of(refusal), 0, null));
+        settle(list, step, below, tried, new Answered(1, List.of(refusal), 0, List.of()));
       }
     }
   }

@@ -88,7 +88,7 @@ class SetAsideRetriesTest {
       }
     }
     return new SetAsideRetries.Answered(
-        messages.size(), refusals, messages.size() - refusals.size(), null);
+        messages.size(), refusals, messages.size() - refusals.size(), List.of());
   }
 
   private void run(SetAsideRetries retries, int seconds) throws InterruptedException {
@@ -132,6 +132,14 @@ class SetAsideRetriesTest {
     run(retries, 300);
     assertThat(requests).isGreaterThan(requestsBefore);
     assertThat(setAside.list()).isSameAs(before);
+  }
+
+  @Test
+  void an_outage_does_not_replace_the_reasons() throws Exception {
+    add(0, "a", "b");
+    fails = _ -> true;
+    run(retries(true), 600);
+    assertThat(left()).containsExactly("a: at first", "b: at first");
   }
 
   @Test

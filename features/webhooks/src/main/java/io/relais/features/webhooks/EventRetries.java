@@ -73,6 +73,6 @@ final class EventRetries {
     }
     int accepted = page.size() - refusals.size();
     sent.addAndGet(accepted);
-    return new SetAsideRetries.Answered(page.size(), refusals, accepted, null);
+    return new SetAsideRetries.Answered(page.size(), refusals, accepted, List.of());
   }
 }

@@ -320,14 +320,16 @@ public final class Follower implements Worker.Task {
     return hasWritten || firstBatches > FIRST_BATCHES_MAX;
   }
 
-  /// Retries wait while the sink is down, because they would only replace the stored reasons.
   private boolean retryRefused() throws InterruptedException {
     return refused != null
         && task.isOnDuty.getAsBoolean()
         && !worker.isStopped()
-        && places.values().stream()
-            .noneMatch(place -> place.delivery.state() == DeliveryMachine.State.PAUSED)
-        && refused.retry(rules);
+        && refused.retry(rules, this::isPaused);
+  }
+
+  private boolean isPaused(String rule) {
+    Place place = places.get(rule);
+    return place != null && place.delivery.state() == DeliveryMachine.State.PAUSED;
   }
 
   private void maintain() throws InterruptedException {

@@ -22,17 +22,21 @@ import io.relais.storage.StreamState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// Sets aside the messages that a sink has given up on, and writes them to the sink again.
 ///
 /// Owner: the thread of the sink's [Follower].
 final class RefusedMessages {
+  private static final String EARLIER = ". Earlier: ";
+
   private final Follower.Task task;
   private final Sink sink;
   private final Store store;
@@ -84,68 +88,115 @@ final class RefusedMessages {
     setAside.add(messages, "", followed);
   }
 
-  /// Sends at most one batch.
+  /// Sends at most one batch for each rule.
   ///
   /// @param rules the rules that send to the sink
+  /// @param isPaused whether the new messages of a rule are failing, so that a retry would fail too
   /// @return whether anything was due
-  boolean retry(List<ActiveRule> rules) throws InterruptedException {
-    return retries.step((messages, pointsMax) -> send(ofOneStream(messages), rules, pointsMax));
+  boolean retry(List<ActiveRule> rules, Predicate<String> isPaused) throws InterruptedException {
+    return retries.step(
+        (messages, pointsMax) -> new Page(rules, isPaused).send(messages, pointsMax));
   }
 
-  private static List<SetAsideMessage> ofOneStream(List<SetAsideMessage> messages) {
-    long stream = messages.getFirst().origin().stream();
-    return messages.stream().takeWhile(message -> message.origin().stream() == stream).toList();
-  }
+  /// The messages of one step. The rules of a sink share its list, but each needs its own batch.
+  private final class Page {
+    /// One rule can fail while the others work. A second failure suggests an outage.
+    private static final int FAILURES_MAX = 2;
 
-  private SetAsideRetries.Result send(
-      List<SetAsideMessage> messages, List<ActiveRule> rules, int pointsMax)
-      throws InterruptedException {
-    SetAsideMessage.Origin origin = messages.getFirst().origin();
-    ActiveRule active =
-        rules.stream()
-            .filter(candidate -> candidate.rule().name().equals(origin.name()))
-            .findFirst()
-            .orElse(null);
-    if (active == null) {
-      String reason = "The rule %s does not send to this sink".formatted(origin.name());
-      List<SetAsideMessage.Refusal> all =
-          messages.stream().map(message -> refusal(message, reason)).toList();
-      return new SetAsideRetries.Answered(messages.size(), all, 0, null);
+    private final Map<String, ActiveRule> rules = new HashMap<>();
+    private final Predicate<String> isPaused;
+    private final Map<Long, Attempt> attempts = new LinkedHashMap<>(); // by stream
+    private final List<SetAsideMessage.Refusal> refusals = new ArrayList<>();
+    private final List<Command.Written> written = new ArrayList<>();
+    private int tried;
+    private int items;
+    private long bytes;
+
+    Page(List<ActiveRule> rules, Predicate<String> isPaused) {
+      rules.forEach(active -> this.rules.put(active.rule().name(), active));
+      this.isPaused = isPaused;
     }
-    var attempt = new Attempt(active, origin.stream());
-    try {
-      // Sink promises this call before the first write. It also opens a plugin's sink.
-      var unused = sink.offset(origin.name(), origin.stream());
-      for (int i = 0; i < messages.size() && !attempt.isFull(pointsMax); i++) {
-        attempt.add(messages.get(i));
+
+    SetAsideRetries.Result send(List<SetAsideMessage> messages, int pointsMax)
+        throws InterruptedException {
+      List<IOException> failures = new ArrayList<>();
+      try {
+        while (tried < messages.size() && items < pointsMax && bytes < Follower.BATCH_BYTES) {
+          add(messages.get(tried++));
+        }
+      } catch (IOException | RuntimeException e) {
+        return new SetAsideRetries.Failed(tried, failureOf(e));
       }
-      return attempt.write();
-    } catch (Sink.TryLater e) {
-      return new SetAsideRetries.Failed(messages.size(), e);
-    } catch (IOException | RuntimeException e) {
-      return new SetAsideRetries.Failed(
-          Math.max(1, attempt.tried), new IOException(forOperators.apply(e), e));
+      for (Attempt attempt : attempts.values()) {
+        try {
+          if (failures.size() < FAILURES_MAX
+              && failures.stream().noneMatch(Sink.TryLater.class::isInstance)) {
+            attempt.write();
+            continue;
+          }
+        } catch (IOException | RuntimeException e) {
+          failures.add(failureOf(e));
+        }
+        attempt.sources.values().forEach(message -> refuse(message, message.reason()));
+      }
+      if (written.isEmpty() && !failures.isEmpty()) {
+        return new SetAsideRetries.Failed(tried, failures.getLast());
+      }
+      long accepted = written.stream().mapToLong(Command.Written::points).sum();
+      return new SetAsideRetries.Answered(tried, refusals, accepted, written);
+    }
+
+    private void add(SetAsideMessage message) throws IOException {
+      SetAsideMessage.Origin origin = message.origin();
+      ActiveRule active = rules.get(origin.name());
+      if (active == null) {
+        refuseUnsent(message, "The rule %s does not send to this sink".formatted(origin.name()));
+      } else if (isPaused.test(origin.name())) {
+        refuse(message, message.reason());
+      } else {
+        Attempt attempt = attempts.get(origin.stream());
+        if (attempt == null) {
+          // Sink promises this call before the first write. It also opens a plugin's sink.
+          var unused = sink.offset(origin.name(), origin.stream());
+          attempt = new Attempt(this, active, origin.stream());
+          attempts.put(origin.stream(), attempt);
+        }
+        attempt.add(message);
+      }
+    }
+
+    private void refuse(SetAsideMessage message, String reason) {
+      refusals.add(new SetAsideMessage.Refusal(message.id(), reason, message.retryState()));
+    }
+
+    /// Keeps the server's reason after the new one.
+    private void refuseUnsent(SetAsideMessage message, String why) {
+      int earlier = message.reason().indexOf(EARLIER);
+      String ofServer =
+          earlier < 0 ? EARLIER + message.reason() : message.reason().substring(earlier);
+      refuse(message, why + ofServer);
     }
   }
 
-  private static SetAsideMessage.Refusal refusal(SetAsideMessage message, String reason) {
-    return new SetAsideMessage.Refusal(message.id(), reason, message.retryState());
+  private IOException failureOf(Exception cause) {
+    return cause instanceof Sink.TryLater later
+        ? later
+        : new IOException(forOperators.apply(cause), cause);
   }
 
   /// One batch of set-aside messages.
   private final class Attempt {
+    private final Page page;
     private final ActiveRule active;
     private final long stream;
     private final EntryReader reader;
     private final NamedFilter filter;
     private final TreeMap<Long, Batch.Entry> entries = new TreeMap<>(); // by offset
     private final Map<Long, SetAsideMessage> sources = new HashMap<>(); // by offset
-    private final List<SetAsideMessage.Refusal> refusals = new ArrayList<>();
-    private int tried;
     private int items;
-    private long bytes;
 
-    Attempt(ActiveRule active, long stream) {
+    Attempt(Page page, ActiveRule active, long stream) {
+      this.page = page;
       this.active = active;
       this.stream = stream;
       // The rule has counted the errors of these messages already.
@@ -153,12 +204,7 @@ final class RefusedMessages {
       filter = new NamedFilter(active.rule().filter());
     }
 
-    boolean isFull(int pointsMax) {
-      return items >= pointsMax || bytes >= Follower.BATCH_BYTES;
-    }
-
     void add(SetAsideMessage message) {
-      tried++;
       SetAsideMessage.Origin origin = message.origin();
       var entry = new StreamBlock.Entry(origin.offset(), origin.arrivalMillis(), message.message());
       RetryState state = RetryState.read(message.retryState());
@@ -166,11 +212,11 @@ final class RefusedMessages {
       try {
         all = reader.read(entry, topic -> state.births().getOrDefault(topic, ""));
       } catch (Unreadable problem) {
-        refusals.add(refusal(message, "The rule cannot read it: " + problem.getMessage()));
+        page.refuseUnsent(message, "The rule cannot read it: " + problem.getMessage());
         return;
       }
       if (all == null || (all.isEmpty() && sink.needsPoints())) {
-        refusals.add(refusal(message, "The rule does not take any value from it"));
+        page.refuseUnsent(message, "The rule does not take any value from it");
         return;
       }
       List<Integer> positions =
@@ -186,13 +232,15 @@ final class RefusedMessages {
       entries.put(
           entry.offset(), new StreamBatch.Recorded(entry, filter, points, logMillis, positions));
       sources.put(entry.offset(), message);
-      items += sink.needsPoints() ? points.size() : 1;
-      bytes += points.stream().mapToLong(PointSize::of).sum();
+      int added = sink.needsPoints() ? points.size() : 1;
+      items += added;
+      page.items += added;
+      page.bytes += points.stream().mapToLong(PointSize::of).sum();
     }
 
-    SetAsideRetries.Result write() throws IOException, InterruptedException {
+    void write() throws IOException, InterruptedException {
       if (entries.isEmpty()) {
-        return new SetAsideRetries.Answered(tried, refusals, 0, null);
+        return;
       }
       Batch batch = batch();
       var result = new BatchResult(batch);
@@ -200,11 +248,10 @@ final class RefusedMessages {
       for (BatchResult.Refusal refused : result.refusals()) {
         SetAsideMessage source = requireNonNull(sources.get(refused.entry().offset()));
         RetryState state = RetryState.read(source.retryState()).plus(refused.accepted());
-        refusals.add(new SetAsideMessage.Refusal(source.id(), refused.reason(), state.bytes()));
+        page.refusals.add(
+            new SetAsideMessage.Refusal(source.id(), refused.reason(), state.bytes()));
       }
-      long accepted = result.accepted(items);
-      return new SetAsideRetries.Answered(
-          tried, refusals, accepted, new Command.Written(stream, task.key(), accepted));
+      page.written.add(new Command.Written(stream, task.key(), result.accepted(items)));
     }
 
     /// The batch ends at the sink's current offset, so that a sink that stores this offset does not

@@ -38,6 +38,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests [RefusedMessages] through a [Follower], with a sink that bisects like the built-in ones.
 /// Each point has one number, and the server refuses negative numbers unless a test says otherwise.
@@ -59,6 +61,7 @@ class RefusedMessagesTest {
   private Predicate<Point> refuses = point -> number(point) < 0;
   private boolean isOnDuty = true;
   private boolean isDown;
+  private String ruleWithoutTable = "";
 
   private final class Server implements Sink {
     private final Bisector<Point> bisector = Bisector.ofPoints(1 << 20);
@@ -66,6 +69,9 @@ class RefusedMessagesTest {
     @Override
     public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
       batches.add(batch);
+      if (batch.measurement().equals(ruleWithoutTable)) {
+        throw new IOException("no table");
+      }
       Bisector.writePoints(bisector, batch, this::insert, rejections);
     }
 
@@ -88,7 +94,11 @@ class RefusedMessagesTest {
                 Effects.class.getClassLoader(), new Class<?>[] {Effects.class}, (_, _, _) -> true);
     store.start(StoreLimits.defaults(), noEffects);
     submit(
-        new Command.WantStreams("", List.of(new Command.WantedStream("r", 1, "+", List.of("s")))));
+        new Command.WantStreams(
+            "",
+            List.of(
+                new Command.WantedStream("r", 1, "+", List.of("s")),
+                new Command.WantedStream("q", 2, "q/+", List.of("s")))));
     follower = newFollower();
   }
 
@@ -105,14 +115,17 @@ class RefusedMessagesTest {
   }
 
   private List<ActiveRule> rules(String filter) {
-    return List.of(
-        new ActiveRule(
-            Rule.of("r", filter, "s"),
-            errors,
-            new NoLibraries(),
-            new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
-            Map.of(),
-            new SeriesKeyCache(0)));
+    return List.of(rule("r", filter), rule("q", "q/{device}"));
+  }
+
+  private ActiveRule rule(String name, String filter) {
+    return new ActiveRule(
+        Rule.of(name, filter, "s"),
+        errors,
+        new NoLibraries(),
+        new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
+        Map.of(),
+        new SeriesKeyCache(0));
   }
 
   private static int number(Point point) {
@@ -213,7 +226,8 @@ class RefusedMessagesTest {
     runTwoMinutes();
     follower.setRules(List.of());
     runTwoMinutes();
-    assertThat(list().reason()).isEqualTo("The rule r does not send to this sink");
+    assertThat(list().reason())
+        .isEqualTo("The rule r does not send to this sink. Earlier: no partition");
 
     follower.setRules(rules("{site}"));
     runTwoMinutes();
@@ -263,6 +277,52 @@ class RefusedMessagesTest {
     runTwoMinutes();
 
     assertThat(batches).isEmpty();
+    assertThat(list().reason()).isEqualTo("no partition");
+  }
+
+  /// Sets aside messages that belong to the two rules in turn.
+  private void setAsideInTurn(int pairs) throws InterruptedException {
+    for (int i = 0; i < pairs; i++) {
+      publish("a", IntStream.of(-1, 1));
+      publish("q/a", IntStream.of(-2, 2));
+      clock.advance(Duration.ofSeconds(1));
+      follower.step();
+    }
+    runTwoMinutes();
+    assertThat(list().messages()).isEqualTo(2L * pairs);
+    accepted.clear();
+    batches.clear();
+  }
+
+  @Test
+  void the_messages_of_several_rules_arrive_in_a_few_batches() throws Exception {
+    setAsideInTurn(200);
+
+    refuses = _ -> false;
+    runTwoMinutes();
+
+    assertThat(accepted).hasSize(400);
+    assertThat(batches).hasSizeLessThan(20);
+    assertThat(position().written()).isEqualTo(400);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_rule_that_fails_neither_holds_up_another_nor_loses_its_reasons(boolean hasNewMessage)
+      throws Exception {
+    setAsideInTurn(5);
+    ruleWithoutTable = "q";
+    if (hasNewMessage) {
+      publish("q/a", "3");
+    }
+
+    refuses = _ -> false;
+    for (int i = 0; i < 10; i++) {
+      runTwoMinutes();
+    }
+
+    assertThat(accepted).containsExactly(-1, -1, -1, -1, -1);
+    assertThat(list().messages()).isEqualTo(5);
     assertThat(list().reason()).isEqualTo("no partition");
   }
 
