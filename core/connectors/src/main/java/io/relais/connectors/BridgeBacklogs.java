@@ -5,7 +5,6 @@ import io.relais.broker.administration.Administration;
 import io.relais.broker.administration.BacklogNames;
 import io.relais.broker.administration.ConfiguredNames;
 import io.relais.cluster.Store;
-import io.relais.connectors.aside.Destination;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.KeptSession;
 import io.relais.storage.StoredSubscription;

@@ -1,5 +1,6 @@
 package io.relais.connectors.aside;
 
+import io.relais.connectors.Destination;
 import io.relais.connectors.Remote;
 import io.relais.connectors.aside.RetrySchedule.Purpose;
 import io.relais.connectors.aside.RetrySchedule.Step;

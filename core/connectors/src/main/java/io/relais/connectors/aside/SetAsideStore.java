@@ -2,6 +2,7 @@ package io.relais.connectors.aside;
 
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
+import io.relais.connectors.Destination;
 import io.relais.storage.Command;
 import io.relais.storage.KeptState;
 import io.relais.storage.Message;

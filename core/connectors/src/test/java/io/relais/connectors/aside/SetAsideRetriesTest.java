@@ -3,6 +3,7 @@ package io.relais.connectors.aside;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.cluster.Store;
+import io.relais.connectors.Destination;
 import io.relais.runtime.ManualClock;
 import io.relais.spi.Sink;
 import io.relais.storage.Command;

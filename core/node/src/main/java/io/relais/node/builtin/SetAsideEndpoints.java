@@ -8,7 +8,7 @@ import io.relais.api.SetAsideChange;
 import io.relais.broker.Broker;
 import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
-import io.relais.connectors.aside.Destination;
+import io.relais.connectors.Destination;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.NodeScope;

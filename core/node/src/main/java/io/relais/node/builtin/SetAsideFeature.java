@@ -1,7 +1,7 @@
 package io.relais.node.builtin;
 
 import io.relais.cluster.Store;
-import io.relais.connectors.aside.Destination;
+import io.relais.connectors.Destination;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Feature;

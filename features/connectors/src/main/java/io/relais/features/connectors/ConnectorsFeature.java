@@ -3,7 +3,7 @@ package io.relais.features.connectors;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorStatus;
 import io.relais.connectors.Connectors;
-import io.relais.connectors.aside.Destination;
+import io.relais.connectors.Destination;
 import io.relais.connectors.message.SourceConnector;
 import io.relais.connectors.message.SourcePublisher;
 import io.relais.node.FeatureFactory;

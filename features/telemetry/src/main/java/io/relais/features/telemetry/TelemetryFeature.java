@@ -5,7 +5,7 @@ import io.relais.api.Explanation;
 import io.relais.api.HistoryStatus;
 import io.relais.broker.settings.BrokerSettings;
 import io.relais.cluster.Store;
-import io.relais.connectors.aside.Destination;
+import io.relais.connectors.Destination;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.alarm.EndedAlarms;
 import io.relais.features.telemetry.alarm.RuleConditions;

@@ -4,7 +4,7 @@ import io.relais.broker.administration.BacklogNames;
 import io.relais.broker.administration.StreamFilters;
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
-import io.relais.connectors.aside.Destination;
+import io.relais.connectors.Destination;
 import io.relais.protocol.Mount;
 import io.relais.runtime.Worker;
 import io.relais.storage.ClusterFormats;

@@ -1,7 +1,7 @@
 package io.relais.features.webhooks;
 
 import io.relais.cluster.Store;
-import io.relais.connectors.aside.Destination;
+import io.relais.connectors.Destination;
 import io.relais.node.FeatureFactory;
 import io.relais.node.FileCheck;
 import io.relais.node.config.Configuration;

@@ -2,8 +2,8 @@ package io.relais.plugins.bridge;
 
 import io.relais.cluster.Store;
 import io.relais.connectors.ConnectorThread;
+import io.relais.connectors.Destination;
 import io.relais.connectors.Remote;
-import io.relais.connectors.aside.Destination;
 import io.relais.connectors.aside.SetAsideStore;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;

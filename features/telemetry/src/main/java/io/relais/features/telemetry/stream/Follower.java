@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
-import io.relais.connectors.aside.Destination;
+import io.relais.connectors.Destination;
 import io.relais.connectors.aside.SetAsideStore;
 import io.relais.rules.Failures;
 import io.relais.rules.LastError;

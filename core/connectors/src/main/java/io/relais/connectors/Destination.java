@@ -1,4 +1,4 @@
-package io.relais.connectors.aside;
+package io.relais.connectors;
 
 /// A sink, bridge or webhook that can have set-aside messages.
 ///
