@@ -141,16 +141,17 @@ abstract class SqlSinkTest {
     try (EmbeddedRelais relais = recipe.start(settings())) {
       Recipe.publish(relais, "sensors/a", List.of(older, "{\"ts\": 1750000003, \"temp\": 3}"));
       Recipe.publish(relais, "sensors/A", List.of(older));
-      awaitReadings(3);
+      Recipe.publish(relais, "sensors/a ", List.of(older));
+      awaitReadings(4);
       Recipe.publish(
           relais,
           "sensors/a",
           List.of(older, "{\"ts\": 1750000002, \"temp\": 2}", "{\"ts\": 1750000004, \"hum\": 4}"));
-      awaitReadings(5);
+      awaitReadings(6);
     }
 
     assertThat(query("SELECT device, temp, round(extract(second FROM time)) FROM latest"))
-        .containsExactlyInAnyOrder("a|3|43", "A|1|41");
+        .containsExactlyInAnyOrder("a|3|43", "A|1|41", "a |1|41");
   }
 
   private void awaitReadings(int count) {
