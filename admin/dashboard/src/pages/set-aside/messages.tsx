@@ -28,6 +28,7 @@ export function Messages({ list, onChange }: { list: SetAside; onChange(): void 
   };
   const retrying = useAction((message: SetAsideMessage) => retry(list, message).finally(refresh));
   const columns: Column<SetAsideMessage>[] = [
+    { key: "id", title: "ID", width: "5.5rem", wide: true, cell: ({ id }) => String(id) },
     { key: "time", title: common.time, width: "12rem", wide: true, cell: ({ setAsideAt }) => <Time of={setAsideAt} /> },
     {
       key: "topic",

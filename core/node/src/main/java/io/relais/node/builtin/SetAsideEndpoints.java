@@ -190,7 +190,7 @@ record SetAsideEndpoints(
     }
     if (listOf(destination.key()).next() == 1 && !isConfigured.test(destination)) {
       throw ApiException.notFound(
-          "The %s has no set-aside messages; 'relais ctl set-aside' lists the names that have"
+          "The %s has no set-aside messages; 'relais ctl set-aside' lists the destinations that have some"
               .formatted(destination));
     }
     return destination;

@@ -23,6 +23,7 @@ final class WebhookCommands implements Callable<Integer> {
         Lists.ALL,
         "name",
         "url",
+        "problem",
         "queuedEvents",
         "sentEvents",
         "retries",
