@@ -14,6 +14,7 @@ import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.ReplayPosition;
+import io.relais.storage.SetAsideMessage;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.StoredSubscription;
 import io.relais.storage.table.HeapTables;
@@ -96,6 +97,9 @@ class LongListsTest {
     List<Message> messages = nCopies(COUNT, MESSAGE);
     List<Command.WantedStream> streams =
         nCopies(COUNT, new Command.WantedStream(NAME, 1, "t", List.of()));
+    var setAside =
+        new SetAsideMessage(
+            0, 0, NAME, SetAsideMessage.Origin.UNKNOWN, MESSAGE, SetAsideMessage.NO_STATE);
     long[] sequences = new long[ENTRY_BYTES_MAX];
     return List.of(
         new Command.Disown("n2", 1, names),
@@ -116,6 +120,8 @@ class LongListsTest {
         new Command.Together(nCopies(COUNT, new Command.DropUser(NAME))),
         new Command.WantStreams("n1", streams),
         new Command.WantFeatureStreams("$f/", "n1", streams),
+        new Command.SetAside("sink/s", "", nCopies(COUNT, setAside), null),
+        new Command.SettleSetAside("sink/s", -1, 0, sequences, List.of(), List.of()),
         new Command.Republish(0, new Command.Followed(1, "f", 1, 0, 0, 0), messages),
         new Command.WantReplayStreams("n1", streams),
         new Command.TrimReplayStreams(1, nCopies(ENTRY_BYTES_MAX, new Command.Cutoff(1, 1))),

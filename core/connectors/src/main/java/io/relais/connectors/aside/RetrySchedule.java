@@ -85,9 +85,7 @@ final class RetrySchedule {
   /// Random samples soon find a large repaired part of a long list. The samples between them walk
   /// through the list, so that each message gets its turn.
   private long sampleStart(SetAsideList list) {
-    if (list.messages() <= Math.min(items, SAMPLE_ITEMS)) {
-      return list.first();
-    }
+    isSampleRandom &= list.messages() > Math.min(items, SAMPLE_ITEMS);
     if (isSampleRandom) {
       return random.nextLong(list.first(), list.next());
     }

@@ -1,5 +1,7 @@
 package io.relais.connectors.aside;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.connectors.Destination;
 import io.relais.connectors.Remote;
 import io.relais.connectors.aside.RetrySchedule.Purpose;
@@ -7,6 +9,7 @@ import io.relais.connectors.aside.RetrySchedule.Step;
 import io.relais.runtime.Clock;
 import io.relais.spi.Sink;
 import io.relais.storage.Command;
+import io.relais.storage.Parts;
 import io.relais.storage.SetAsideList;
 import io.relais.storage.SetAsideMessage;
 import io.relais.storage.SetAsideMessage.Refusal;
@@ -18,13 +21,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Retries the set-aside messages of a sink or webhook as the [RetrySchedule] says, and records the
 /// results in the store.
 ///
-/// Owner: the thread that sends to the destination. Limits: one page of messages is in memory.
+/// Owner: the thread that sends to the destination. Any thread may call [#problem]. Limits: one
+/// page of messages is in memory.
 public final class SetAsideRetries {
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideRetries.class);
 
@@ -54,6 +59,7 @@ public final class SetAsideRetries {
 
   private final SetAsideStore store;
   private final RetrySchedule schedule;
+  private volatile @Nullable String requestFailure;
 
   /// @param isAutomatic whether messages are also retried without an operator's request
   /// @param itemsMax the number of points or events in a full batch
@@ -67,6 +73,9 @@ public final class SetAsideRetries {
   /// @return whether anything was due
   public boolean step(Sender sender) throws InterruptedException {
     SetAsideList list = store.list();
+    if (!list.isRetrying()) {
+      requestFailure = null;
+    }
     Step step = schedule.next(list);
     if (step == null) {
       return false;
@@ -90,8 +99,17 @@ public final class SetAsideRetries {
     return true;
   }
 
+  /// Returns why the retry that an operator has requested is waiting, or null.
+  public @Nullable String problem() {
+    return requestFailure;
+  }
+
   private void onResult(SetAsideList list, Step step, List<SetAsideMessage> tried, Result result)
       throws IOException, InterruptedException {
+    requestFailure =
+        step.purpose() == Purpose.REQUESTED && result instanceof Failed failure
+            ? String.valueOf(failure.cause.getMessage())
+            : null;
     SetAsideMessage last = tried.getLast();
     long below = last.id() + 1;
     switch (result) {
@@ -101,13 +119,10 @@ public final class SetAsideRetries {
       }
       case Failed(int unused, Sink.TryLater later) -> schedule.pause(later.pause());
       case Failed failed when tried.size() > 1 -> schedule.onFailure(failed.tried);
-      case Failed failed -> {
+      case Failed unused -> {
         schedule.onFailureOfOne(step, below);
         // An outage must not replace the reason for which the server has refused the message.
-        String reason =
-            step.purpose() == Purpose.REQUESTED
-                ? String.valueOf(failed.cause.getMessage())
-                : last.reason();
+        String reason = requireNonNullElse(requestFailure, last.reason());
         var refusal = new Refusal(last.id(), reason, last.retryState());
         settle(list, step, below, tried, new Answered(1, List.of(refusal), 0, List.of()));
       }
@@ -135,6 +150,15 @@ public final class SetAsideRetries {
         changed.add(new Refusal(message.id(), reason, refusal.retryState()));
       }
     }
+    // An entry of a cluster's log has room for only so many reasons.
+    List<List<Refusal>> parts =
+        Parts.of(
+            changed, refusal -> (long) refusal.reason().length() + refusal.retryState().length);
+    for (int i = 1; i < parts.size(); i++) {
+      store.submit(
+          new Command.SettleSetAside(
+              list.destination(), -1, 0, new long[0], parts.get(i), List.of()));
+    }
     boolean isRequested = step.purpose() == Purpose.REQUESTED;
     if (isRequested || delivered.length > 0 || !changed.isEmpty()) {
       store.submit(
@@ -143,7 +167,7 @@ public final class SetAsideRetries {
               isRequested ? list.request().number() : -1,
               triedBelow,
               delivered,
-              changed,
+              parts.isEmpty() ? List.of() : parts.getFirst(),
               answer.written));
     }
   }

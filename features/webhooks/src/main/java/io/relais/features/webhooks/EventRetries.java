@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Sends a webhook's set-aside events again when an operator requests it.
 ///
@@ -45,6 +46,11 @@ final class EventRetries {
   /// @return whether anything was due
   boolean step() throws InterruptedException {
     return retries.step((messages, unused) -> send(messages));
+  }
+
+  /// May be called from any thread.
+  @Nullable String problem() {
+    return retries.problem();
   }
 
   private SetAsideRetries.Result send(List<SetAsideMessage> page) throws InterruptedException {

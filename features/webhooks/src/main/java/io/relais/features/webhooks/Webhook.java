@@ -71,7 +71,7 @@ public final class Webhook implements AutoCloseable {
   private volatile WebhookSettings settings;
   private volatile WebhookSender sender;
   private WebhookClient client;
-  private @Nullable EventRetries retries;
+  private volatile @Nullable EventRetries retries;
   private long reportedQueueFull; // this and the next field: guarded by this object's lock
   private long reportedGivenUp;
   private long announcedBelow; // owned by the applier
@@ -187,7 +187,12 @@ public final class Webhook implements AutoCloseable {
       backlog.refresh();
       Duration pause = sender.step();
       outage.update(problem());
-      if (retries != null && backlog.retriesSetAside() && !sender.isPaused() && retries.step()) {
+      EventRetries current = retries;
+      if (current != null && backlog.retriesSetAside() && !sender.isPaused() && current.step()) {
+        String failure = current.problem();
+        if (failure != null) {
+          tally.lastError = new LastError(failure, clock.instant());
+        }
         return Duration.ZERO;
       }
       return pause.compareTo(DUTY_POLL) < 0 ? pause : DUTY_POLL;
@@ -232,7 +237,11 @@ public final class Webhook implements AutoCloseable {
   /// Returns why the webhook sends nothing or why its events are delayed, or null if it is working.
   public @Nullable String problem() {
     String unknownTenant = settings.scope().problem();
-    return unknownTenant == null ? sender.problem() : unknownTenant;
+    String problem = unknownTenant == null ? sender.problem() : unknownTenant;
+    EventRetries current = retries;
+    return problem == null && current != null && backlog.retriesSetAside()
+        ? current.problem()
+        : problem;
   }
 
   /// Returns the number of events that a stop would lose.

@@ -34,9 +34,13 @@ class SetAsideTest {
   @AutoClose private EmbeddedRelais relais;
   private final List<JsonNode> accepted = new CopyOnWriteArrayList<>();
   private volatile String refusedWord = "bad";
+  private volatile boolean isBusy;
   private Api api;
 
   private Response respond(Request request) {
+    if (isBusy) {
+      return new Response(503);
+    }
     if (request.body().contains(refusedWord)) {
       return new Response(422);
     }
@@ -122,9 +126,13 @@ class SetAsideTest {
     start(WEBHOOK);
     refusedWord = "very";
     accepted.clear();
+    isBusy = true;
 
     api.post("/api/v1/set-aside/webhook/s/retry", "").is(200);
+    Flows.awaitState(api, "webhooks", "'problem':'it responded with status 503'");
+    isBusy = false;
 
+    Flows.awaitState(api, "webhooks", "'problem':null");
     awaitSetAside("'messages':1,");
     awaitSetAside("'retrying':false");
     assertThat(accepted)

@@ -37,6 +37,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -807,7 +808,8 @@ public final class Follower implements Worker.Task {
         .map(Place::outage)
         .filter(Objects::nonNull)
         .findFirst()
-        .orElse(upkeep.problem());
+        .or(() -> Optional.ofNullable(upkeep.problem()))
+        .orElse(refused != null && task.isOnDuty.getAsBoolean() ? refused.problem() : null);
   }
 
   /// Returns why the messages of a rule are waiting for this sink, or null if they are not.

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Sets aside the messages that a sink has given up on, and writes them to the sink again.
 ///
@@ -96,6 +97,11 @@ final class RefusedMessages {
   boolean retry(List<ActiveRule> rules, Predicate<String> isPaused) throws InterruptedException {
     return retries.step(
         (messages, pointsMax) -> new Page(rules, isPaused).send(messages, pointsMax));
+  }
+
+  /// May be called from any thread.
+  @Nullable String problem() {
+    return retries.problem();
   }
 
   /// The messages of one step. The rules of a sink share its list, but each needs its own batch.

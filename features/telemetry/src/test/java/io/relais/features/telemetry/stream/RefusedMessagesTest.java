@@ -2,6 +2,7 @@ package io.relais.features.telemetry.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.limit.MessageLimits;
@@ -324,6 +325,19 @@ class RefusedMessagesTest {
     assertThat(accepted).containsExactly(-1, -1, -1, -1, -1);
     assertThat(list().messages()).isEqualTo(5);
     assertThat(list().reason()).isEqualTo("no partition");
+  }
+
+  @Test
+  void a_message_that_fills_a_sample_does_not_hide_the_next_one() throws Exception {
+    publish("a", IntStream.range(0, 10).mapToObj("m,k=%d v=-1"::formatted).collect(joining("\n")));
+    publish("a", IntStream.of(-2, 1));
+    runTwoMinutes();
+
+    refuses = point -> number(point) == -1;
+    runTwoMinutes();
+    runTwoMinutes();
+
+    assertThat(accepted).containsExactly(1, -2);
   }
 
   @Test
