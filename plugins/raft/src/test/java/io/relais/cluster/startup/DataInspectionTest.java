@@ -269,7 +269,13 @@ class DataInspectionTest {
   @Test
   void a_log_must_reach_the_checkpoint_unless_it_is_empty() throws IOException {
     copy(samples.current().resolve("n2"), data);
-    assertThat(outcome()).isEqualTo('i'); // opening the node creates a checkpoint at the last entry
+    // The sample's log can end with entries that are uncommitted, or that only Raft has applied.
+    // Without the mark, the first start applies all others, and the second creates their
+    // checkpoint.
+    apply(FileFault.MISSING, "log/.*/synced", "n2");
+    apply(FileFault.MISSING, "log/tables", "n2");
+    assertThat(outcome()).isEqualTo('i');
+    assertThat(outcome()).isEqualTo('i');
 
     apply(FileFault.CUT_AT_RECORD, "log/.*/log_inprogress_.*", "n2");
     assertThat(outcome()).isEqualTo('d');
