@@ -1,6 +1,7 @@
 package io.relais.connectors;
 
 import io.relais.broker.administration.Administration;
+import io.relais.cluster.Store;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import java.io.IOException;
@@ -16,9 +17,8 @@ import tools.jackson.databind.json.JsonMapper;
 public final class SourcePosition {
   private static final String COLLECTION = "sources";
 
-  /// @param reachedAtMillis separate from `position`, so that version 1 can still parse the
-  ///   position
-  private record Saved(String address, String position, @Nullable Long reachedAtMillis) {}
+  /// @param reachedAt separate from `position`, so that version 1 can still parse the position
+  private record Saved(String address, String position, @Nullable PastTime reachedAt) {}
 
   private final String name;
   private final String address;
@@ -40,15 +40,18 @@ public final class SourcePosition {
   }
 
   public @Nullable Instant reachedAt() {
-    Long millis = current == null ? null : current.reachedAtMillis;
-    return millis == null ? null : Instant.ofEpochMilli(millis);
+    PastTime time = current == null ? null : current.reachedAt;
+    return time == null ? null : time.corrected(broker.store().calendar());
   }
 
   /// Starts saving a position. Waits for the previous save but not for this one, so that this
   /// position can be synced to disk together with the next messages.
   public void save(String position, @Nullable Instant reachedAt)
       throws IOException, InterruptedException {
-    var next = new Saved(address, position, reachedAt == null ? null : reachedAt.toEpochMilli());
+    Store store = broker.store();
+    PastTime time =
+        reachedAt == null ? null : PastTime.of(reachedAt, store.calendar(), store.logTimeMillis());
+    var next = new Saved(address, position, time);
     if (!next.equals(current)) {
       await();
       current = next;

@@ -164,6 +164,7 @@ public interface Source {
     }
 
     /// Returns the time that [#savePosition(String, Instant)] stored with the current [#position].
+    /// If the system clock has been corrected since, the time is corrected too.
     ///
     /// @return The time, or null if no position is stored, or it was stored without a time.
     default @Nullable Instant positionReachedAt() {
