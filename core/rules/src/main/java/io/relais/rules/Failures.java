@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks the delivery failures of a sink, bridge, source or webhook. It holds the most recent
 /// messages that were given up on, and the number of messages that are still to be skipped at an
@@ -18,6 +19,7 @@ public final class Failures {
   private final InstantSource clock;
   private int skips;
   private boolean isWaiting;
+  private @Nullable String skipObstacle;
 
   public Failures(InstantSource clock) {
     this.clock = clock;
@@ -58,8 +60,19 @@ public final class Failures {
 
   /// Sets whether a message that could not be delivered is waiting for a retry. Only then does
   /// [#skip] accept a request.
-  public synchronized void setWaiting(boolean waiting) {
+  public void setWaiting(boolean waiting) {
+    setWaiting(waiting, null);
+  }
+
+  /// @param obstacle why no message can be set aside, which a skip requires, or null
+  public synchronized void setWaiting(boolean waiting, @Nullable String obstacle) {
     isWaiting = waiting;
+    skipObstacle = obstacle;
+  }
+
+  /// Returns why a skip would have no effect although messages are held up, or null.
+  public synchronized @Nullable String skipObstacle() {
+    return skipObstacle;
   }
 
   /// Records an operator's request to skip this many messages, replacing any pending skip request.

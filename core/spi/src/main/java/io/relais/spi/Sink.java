@@ -192,8 +192,8 @@ public interface Sink extends AutoCloseable {
   /// has them.
   ///
   /// To avoid duplicates, store [Batch#nextOffset] in the same transaction as the data, and return
-  /// it here. The default implementation returns 0. Keep the default if your destination can refuse
-  /// single messages: after a crash, Relais would skip those that it has not set aside yet.
+  /// it here. Report a batch's refusals before you commit that transaction. After a failure, Relais
+  /// then repeats such a batch instead of skipping it. The default implementation returns 0.
   ///
   /// @param measurement The name of the data rule, as in [Batch#measurement].
   /// @param stream The ID of the rule's stream, as in [Batch#stream].

@@ -34,6 +34,10 @@ public record SetAsideMessage(
     return new SetAsideMessage(id, atMillis, reason, origin, other, retryState);
   }
 
+  public SetAsideMessage withRetryState(byte[] other) {
+    return new SetAsideMessage(id, atMillis, reason, origin, message, other);
+  }
+
   /// Writes everything but the ID, which is part of the record's key.
   public void write(ByteWriter to) {
     to.variable(atMillis).sized(reason).sized(retryState).sized(origin.name);

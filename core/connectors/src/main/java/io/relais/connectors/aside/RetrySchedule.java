@@ -43,6 +43,7 @@ final class RetrySchedule {
   private long request;
   private boolean isInPass;
   private long passFrom; // where the current pass continues, or an interrupted one resumes
+  private long passBelow; // excludes later messages, which can arrive faster than a pass runs
   private long sampleFrom;
   private boolean isSampleRandom;
 
@@ -75,7 +76,7 @@ final class RetrySchedule {
       return new Step(Purpose.REQUESTED, list.request().from(), list.request().below(), size);
     }
     if (isInPass) {
-      return new Step(Purpose.PASS, passFrom, list.next(), size);
+      return new Step(Purpose.PASS, passFrom, passBelow, size);
     }
     return isAutomatic
         ? new Step(Purpose.SAMPLE, sampleStart(list), list.next(), Math.min(size, SAMPLE_ITEMS))
@@ -106,11 +107,12 @@ final class RetrySchedule {
   void onAnswer(Step step, long triedBelow, boolean hasAccepted, boolean hasRefused) {
     items = (int) Math.min(2L * items, hasRefused ? SEARCH_ITEMS : itemsMax);
     advance(step, triedBelow);
-    if (hasAccepted) {
+    if (hasAccepted || step.purpose() == Purpose.REQUESTED) {
       pauses = 0;
     }
     if (step.purpose() == Purpose.SAMPLE) {
       isInPass = hasAccepted;
+      passBelow = step.below();
       if (!hasAccepted) {
         pause(Duration.ZERO);
       }

@@ -121,7 +121,7 @@ public final class SetAsideRetries {
       case Failed failed when tried.size() > 1 -> schedule.onFailure(failed.tried);
       case Failed unused -> {
         schedule.onFailureOfOne(step, below);
-        // An outage must not replace the reason for which the server has refused the message.
+        // Only a requested retry replaces the reason, so that an outage does not erase them all.
         String reason = requireNonNullElse(requestFailure, last.reason());
         var refusal = new Refusal(last.id(), reason, last.retryState());
         settle(list, step, below, tried, new Answered(1, List.of(refusal), 0, List.of()));

@@ -4,36 +4,25 @@ import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
 import io.relais.connectors.Destination;
 import io.relais.storage.Command;
-import io.relais.storage.KeptState;
 import io.relais.storage.Message;
-import io.relais.storage.Outcome;
 import io.relais.storage.Parts;
 import io.relais.storage.SetAsideList;
 import io.relais.storage.SetAsideMessage;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The set-aside messages of one destination in the store. All methods but [#list] block.
 ///
-/// Owner: any thread; this object's lock guards the lane. Limits: a query fails after
-/// [#TIMEOUT_SECONDS]. A command waits as long as the store has a quorum, because it can still take
-/// effect after a failure, and a second attempt would then add its messages twice.
+/// Owner: any thread. Limits: those of [BlockingLane].
 public final class SetAsideStore {
-  private static final long TIMEOUT_SECONDS = 10;
-
   private final Store store;
-  private final Lane lane;
+  private final BlockingLane lane;
   private final String destination;
 
   public SetAsideStore(Store store, Lane lane, Destination destination) {
     this.store = store;
-    this.lane = lane;
+    this.lane = new BlockingLane(store, lane);
     this.destination = destination.key();
   }
 
@@ -72,42 +61,21 @@ public final class SetAsideStore {
   public List<Message> unlessOutdated(List<Message> messages)
       throws IOException, InterruptedException {
     return messages.stream().anyMatch(Message::retain)
-        ? query(state -> messages.stream().map(state::unlessOutdated).toList())
+        ? lane.query(state -> messages.stream().map(state::unlessOutdated).toList())
         : messages;
   }
 
   public List<SetAsideMessage> read(long from, long below, int limit)
       throws IOException, InterruptedException {
-    return query(state -> state.readSetAside(destination, from, below, limit));
+    return lane.query(state -> state.readSetAside(destination, from, below, limit));
+  }
+
+  /// Moves the reader of a stream past messages that need not be set aside any more.
+  public void pass(Command.Followed followed) throws IOException, InterruptedException {
+    submit(followed);
   }
 
   void submit(Command command) throws IOException, InterruptedException {
-    if (!store.hasQuorum()) {
-      throw new IOException("the cluster has no quorum");
-    }
-    if (this.<Outcome>await(result -> lane.submit(command, result), store::hasQuorum)
-        instanceof Outcome.Refused refused) {
-      throw new IOException(refused.why());
-    }
-  }
-
-  private <T> T query(Function<KeptState, T> query) throws IOException, InterruptedException {
-    return await(result -> lane.lookNow(query, result), () -> false);
-  }
-
-  private <T> T await(Consumer<Consumer<T>> request, BooleanSupplier waitsLonger)
-      throws IOException, InterruptedException {
-    var response = new ArrayBlockingQueue<T>(1);
-    synchronized (this) {
-      request.accept(response::add);
-      lane.flush();
-    }
-    T result;
-    while ((result = response.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)) == null) {
-      if (!waitsLonger.getAsBoolean()) {
-        throw new IOException("the store did not respond within %d s".formatted(TIMEOUT_SECONDS));
-      }
-    }
-    return result;
+    lane.submit(command);
   }
 }

@@ -147,6 +147,22 @@ class RetryScheduleTest {
   }
 
   @Test
+  void a_pass_ends_although_refused_messages_arrive_faster_than_it_runs() {
+    add(100);
+    refuses = id -> id > 100;
+    clock.advance(Duration.ofMinutes(1));
+
+    int steps = 0;
+    while (steps < 100 && step()) {
+      steps++;
+      add(5_000);
+    }
+
+    assertThat(accepted).hasSize(100);
+    assertThat(steps).isLessThan(10);
+  }
+
+  @Test
   void without_automatic_retries_only_a_request_tries_each_message_once() {
     schedule = schedule(false);
     add(100);

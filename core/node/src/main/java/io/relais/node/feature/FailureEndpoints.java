@@ -61,6 +61,10 @@ public record FailureEndpoints(
 
   private Skipping skip(Call call, AuditLog audit) {
     int count = call.number("count", 1, 1, SKIPS_MAX);
+    String obstacle = failures(call).skipObstacle();
+    if (obstacle != null) {
+      throw ApiException.conflict(obstacle);
+    }
     if (!failures(call).skip(count)) {
       throw ApiException.conflict(
           "No message is blocking the %s '%s'".formatted(kind, call.path("name")));

@@ -27,6 +27,7 @@ final class BatchResult implements Sink.Rejections {
   record Refusal(StreamBlock.Entry entry, String reason, List<Point> accepted) {}
 
   private final Batch batch;
+  private final Runnable onFirstRefusal;
   private final IdentityHashMap<Point, Batch.Entry> origins = new IdentityHashMap<>();
   private final Map<Long, Map.Entry<Batch.Entry, String>> refusals =
       new TreeMap<>(); // each refused message and its reason, by offset
@@ -36,8 +37,9 @@ final class BatchResult implements Sink.Rejections {
   long refused; // the part of `rejected` that was reported with refuse(), and so may be retried
   @Nullable String reason;
 
-  BatchResult(Batch batch) {
+  BatchResult(Batch batch, Runnable onFirstRefusal) {
     this.batch = batch;
+    this.onFirstRefusal = onFirstRefusal;
   }
 
   @Override
@@ -64,6 +66,9 @@ final class BatchResult implements Sink.Rejections {
   }
 
   private void note(Batch.Entry message, String refusalReason) {
+    if (refused == 0) {
+      onFirstRefusal.run();
+    }
     add(1, refusalReason);
     refused++;
     refusals.putIfAbsent(message.offset(), Map.entry(message, refusalReason));

@@ -44,6 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -176,6 +177,7 @@ public final class Follower implements Worker.Task {
   private final Sink sink;
   private final Repair repair;
   private final @Nullable RefusedMessages refused;
+  private final @Nullable RefusalMarks marks;
   private final Store store;
   private final Lane lane;
   private final Worker worker;
@@ -215,6 +217,7 @@ public final class Follower implements Worker.Task {
     this.rules = List.of();
     this.lane = store.lane(Runnable::run);
     var setAside = new SetAsideStore(store, lane, new Destination(Destination.SINK, task.name));
+    this.marks = setsAside ? RefusalMarks.of(sink, task.key, store) : null;
     this.refused =
         setsAside
             ? new RefusedMessages(task, sink, store, setAside, clock, this::forOperators)
@@ -314,7 +317,8 @@ public final class Follower implements Worker.Task {
     writeTogether(small);
     places.keySet().retainAll(followed);
     hasWritten |= retryRefused();
-    failures.setWaiting(isWaiting());
+    failures.setWaiting(
+        isWaiting(), firstProblem(place -> place.failedCommit.problem()).orElse(null));
     if (!worker.isStopped() && task.isOnDuty.getAsBoolean()) {
       outage.update(problem());
     }
@@ -497,6 +501,10 @@ public final class Follower implements Worker.Task {
     return places.values().stream().anyMatch(place -> place.delivery.problem() != null);
   }
 
+  private Optional<String> firstProblem(Function<Place, @Nullable String> problem) {
+    return places.values().stream().map(problem).filter(Objects::nonNull).findFirst();
+  }
+
   private void skipFirst(Place place, String reason) throws InterruptedException {
     failures.takeSkip();
     long below = place.offset + 1;
@@ -506,7 +514,7 @@ public final class Follower implements Worker.Task {
       failures.onSkipped(entry.message().topic(), entry.message().payload(), reason);
       skipped.add(new BatchResult.Refusal(entry, reason, List.of()));
     }
-    place.commits.put(below, () -> advance(place, skipped, followed(place, below, 0, 0, 1)));
+    place.commits.put(below, advancing(place, skipped, followed(place, below, 0, 0, 1)));
   }
 
   /// Returns the offset up to which the sink has the data rule's messages. After a crash, this can
@@ -522,7 +530,8 @@ public final class Follower implements Worker.Task {
     if (sinkOffset <= end) {
       endsAtStart.remove(place.stream);
     }
-    return Math.min(sinkOffset, Math.min(end, place.end));
+    boolean mayHideRefusal = marks != null && place.offset < marks.below(place.stream);
+    return mayHideRefusal ? 0 : Math.min(sinkOffset, Math.min(end, place.end));
   }
 
   /// Ensures that the buffered messages in `place.page` begin within the given range of offsets,
@@ -599,7 +608,7 @@ public final class Follower implements Worker.Task {
         place,
         send.limit(batch.nextOffset() - send.from()),
         batch,
-        new BatchResult(batch),
+        new BatchResult(batch, marks == null ? () -> {} : () -> marks.mark(batch)),
         count,
         unread,
         bytes,
@@ -659,14 +668,16 @@ public final class Follower implements Worker.Task {
     Batch batch = prepared.batch;
     BatchResult result = prepared.result;
     endsAtStart.remove(place.stream);
+    List<BatchResult.Refusal> refusals = result.refusals();
+    long written = result.accepted(prepared.points);
+    Commit advance =
+        advancing(
+            place,
+            refusals,
+            followed(place, batch.nextOffset(), prepared.unread, written, result.rejected));
     Commit commit =
         () -> {
-          List<BatchResult.Refusal> refusals = result.refusals();
-          long written = result.accepted(prepared.points);
-          advance(
-              place,
-              refusals,
-              followed(place, batch.nextOffset(), prepared.unread, written, result.rejected));
+          advance.run();
           place.upToMillis = batch.lastMillis();
           String reason = result.reason;
           if (reason != null) {
@@ -698,14 +709,17 @@ public final class Follower implements Worker.Task {
     return new Command.Followed(place.stream, task.key, offset, unread, written, rejected);
   }
 
-  private void advance(Place place, List<BatchResult.Refusal> refusals, Command.Followed followed)
-      throws IOException, InterruptedException {
+  private Commit advancing(
+      Place place, List<BatchResult.Refusal> refusals, Command.Followed followed) {
     if (refused == null || refusals.isEmpty()) {
-      advance(place, followed);
-    } else {
-      refused.add(place.active.rule().name(), place.reader, refusals, followed);
-      place.offset = followed.offset();
+      return () -> advance(place, followed);
     }
+    RefusedMessages.GivenUp givenUp =
+        refused.giveUp(place.active, place.reader, refusals, followed);
+    return () -> {
+      givenUp.settle();
+      place.offset = followed.offset();
+    };
   }
 
   private void advance(Place place, Command.Followed followed) {
@@ -804,10 +818,7 @@ public final class Follower implements Worker.Task {
 
   /// Returns why the sink is currently failing, or null if it is working.
   public @Nullable String problem() {
-    return places.values().stream()
-        .map(Place::outage)
-        .filter(Objects::nonNull)
-        .findFirst()
+    return firstProblem(Place::outage)
         .or(() -> Optional.ofNullable(upkeep.problem()))
         .orElse(refused != null && task.isOnDuty.getAsBoolean() ? refused.problem() : null);
   }

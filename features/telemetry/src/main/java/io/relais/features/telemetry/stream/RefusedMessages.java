@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the thread of the sink's [Follower].
 final class RefusedMessages {
   private static final String EARLIER = ". Earlier: ";
+  private static final int SAMPLE_POINTS = 8;
 
   private final Follower.Task task;
   private final Sink sink;
@@ -63,30 +64,106 @@ final class RefusedMessages {
     retries = new SetAsideRetries(setAside, clock, true, task.batchPoints());
   }
 
-  /// Stores the messages, and moves the sink's offset in the same step.
-  ///
   /// @param refusals in the order of their offsets
-  void add(
-      String rule,
+  /// @param followed moves the sink's offset past the batch
+  GivenUp giveUp(
+      ActiveRule active,
       EntryReader reader,
       List<BatchResult.Refusal> refusals,
-      Command.Followed followed)
-      throws IOException, InterruptedException {
+      Command.Followed followed) {
     List<SetAsideMessage> messages = new ArrayList<>();
     for (BatchResult.Refusal refusal : refusals) {
       StreamBlock.Entry entry = refusal.entry();
       var state = new RetryState(Set.of(), reader.birthsOf(entry)).plus(refusal.accepted());
       messages.add(
           new SetAsideMessage(
-              0,
+              entry.offset(), // tells the messages apart until the store assigns their IDs
               clock.millis(),
               Remote.oneLine(refusal.reason()),
               new SetAsideMessage.Origin(
-                  rule, followed.stream(), entry.offset(), entry.arrivalMillis()),
+                  active.rule().name(), followed.stream(), entry.offset(), entry.arrivalMillis()),
               entry.message(),
               state.bytes()));
     }
-    setAside.add(messages, "", followed);
+    return new GivenUp(active, messages, followed);
+  }
+
+  /// The refused messages of one batch, which the sink's offset must not pass before each of them
+  /// is set aside or has arrived.
+  final class GivenUp {
+    private final ActiveRule active;
+    private final TreeMap<Long, SetAsideMessage> messages = new TreeMap<>(); // by offset
+    private Command.Followed followed;
+
+    private GivenUp(ActiveRule active, List<SetAsideMessage> refused, Command.Followed followed) {
+      this.active = active;
+      this.followed = followed;
+      refused.forEach(message -> messages.put(message.id(), message));
+    }
+
+    /// Sets the messages aside, and moves the sink's offset in the same step. If the store cannot
+    /// take them, they are sent again, because the server may have been repaired.
+    ///
+    /// @throws IOException if the caller must try again later
+    void settle() throws IOException, InterruptedException {
+      if (!messages.isEmpty()) {
+        try {
+          setAside.add(List.copyOf(messages.values()), "", followed);
+          return;
+        } catch (IOException e) {
+          if (!store.hasQuorum() || !task.isOnDuty().getAsBoolean() || !resend()) {
+            throw e;
+          }
+        }
+      }
+      setAside.pass(followed);
+    }
+
+    /// Starts with a sample, and stops when the server refuses a whole attempt.
+    ///
+    /// @return whether all messages have arrived
+    private boolean resend() throws InterruptedException {
+      messages.headMap(storedOffset(followed.stream())).clear(); // these are set aside
+      for (int points = SAMPLE_POINTS; !messages.isEmpty(); points = task.batchPoints()) {
+        List<SetAsideMessage> left = List.copyOf(messages.values());
+        var result = new Page(List.of(active), unused -> false).send(left, points);
+        if (!(result instanceof SetAsideRetries.Answered answer)) {
+          return false;
+        }
+        onAnswer(left.subList(0, answer.tried()), answer);
+        if (answer.acceptedItems() == 0 && !answer.refusals().isEmpty()) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    private void onAnswer(List<SetAsideMessage> tried, SetAsideRetries.Answered answer) {
+      Map<Long, SetAsideMessage.Refusal> refusals = new HashMap<>();
+      answer.refusals().forEach(refusal -> refusals.put(refusal.id(), refusal));
+      for (SetAsideMessage message : tried) {
+        SetAsideMessage.Refusal refusal = refusals.get(message.id());
+        if (refusal == null) {
+          messages.remove(message.id());
+        } else {
+          messages.put(message.id(), message.withRetryState(refusal.retryState()));
+        }
+      }
+      followed =
+          new Command.Followed(
+              followed.stream(),
+              followed.follower(),
+              followed.offset(),
+              followed.unread(),
+              followed.written() + answer.acceptedItems(),
+              followed.rejected());
+    }
+  }
+
+  private long storedOffset(long stream) {
+    StreamState state = store.streams().withId(stream);
+    StreamState.Position at = state == null ? null : state.followers().get(task.key());
+    return at == null ? 0 : at.offset();
   }
 
   /// Sends at most one batch for each rule.
@@ -218,7 +295,8 @@ final class RefusedMessages {
       try {
         all = reader.read(entry, topic -> state.births().getOrDefault(topic, ""));
       } catch (Unreadable problem) {
-        page.refuseUnsent(message, "The rule cannot read it: " + problem.getMessage());
+        // Omit the details, because they can quote the payload, and viewers see the last reason.
+        page.refuseUnsent(message, "The rule cannot read it (%s)".formatted(problem.reason()));
         return;
       }
       if (all == null || (all.isEmpty() && sink.needsPoints())) {
@@ -249,7 +327,7 @@ final class RefusedMessages {
         return;
       }
       Batch batch = batch();
-      var result = new BatchResult(batch);
+      var result = new BatchResult(batch, () -> {});
       sink.write(batch, result);
       for (BatchResult.Refusal refused : result.refusals()) {
         SetAsideMessage source = requireNonNull(sources.get(refused.entry().offset()));
@@ -263,13 +341,11 @@ final class RefusedMessages {
     /// The batch ends at the sink's current offset, so that a sink that stores this offset does not
     /// move it backwards.
     private Batch batch() {
-      StreamState state = store.streams().withId(stream);
-      StreamState.Position at = state == null ? null : state.followers().get(task.key());
       return new StreamBatch(
           active.rule().name(),
           stream,
           entries.firstKey(),
-          Math.max(entries.lastKey() + 1, at == null ? 0 : at.offset()),
+          Math.max(entries.lastKey() + 1, storedOffset(stream)),
           entries.firstEntry().getValue().arrivalMillis(),
           entries.lastEntry().getValue().arrivalMillis(),
           entries.values().stream().flatMap(entry -> entry.points().stream()).toList(),

@@ -80,7 +80,7 @@ public final class UnrecordedMessages {
                 entry.arrivalMillis(),
                 points,
                 List.of());
-        alarms.write(batch, new BatchResult(batch));
+        alarms.write(batch, new BatchResult(batch, () -> {}));
       }
     } catch (Unreadable problem) {
       message.active.errors().onUnreadable(entry, problem);

@@ -63,8 +63,9 @@ class RefusedMessagesTest {
   private boolean isOnDuty = true;
   private boolean isDown;
   private String ruleWithoutTable = "";
+  private Sink server = new Server();
 
-  private final class Server implements Sink {
+  private class Server implements Sink {
     private final Bisector<Point> bisector = Bisector.ofPoints(1 << 20);
 
     @Override
@@ -85,6 +86,27 @@ class RefusedMessagesTest {
       }
       points.forEach(point -> accepted.add(number(point)));
       return Bisector.Stored.ALL;
+    }
+  }
+
+  /// Commits its offset with each batch, as a plugin's sink can.
+  private final class ServerWithOffset extends Server {
+    long offset;
+    boolean losesResponse;
+
+    @Override
+    public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
+      super.write(batch, rejections);
+      offset = batch.nextOffset();
+      if (losesResponse) {
+        losesResponse = false;
+        throw new IOException("no response");
+      }
+    }
+
+    @Override
+    public long offset(String measurement, long stream) {
+      return measurement.equals("r") ? offset : 0;
     }
   }
 
@@ -110,7 +132,7 @@ class RefusedMessagesTest {
 
   private Follower newFollower() {
     var task = new Follower.Task("s", "s", 5_000, Duration.ofSeconds(1), () -> isOnDuty);
-    var created = new Follower(task, new Server(), store, clock);
+    var created = new Follower(task, server, store, clock);
     created.setRules(rules("{device}"));
     return created;
   }
@@ -120,8 +142,12 @@ class RefusedMessagesTest {
   }
 
   private ActiveRule rule(String name, String filter) {
+    return active(Rule.of(name, filter, "s"));
+  }
+
+  private ActiveRule active(Rule rule) {
     return new ActiveRule(
-        Rule.of(name, filter, "s"),
+        rule,
         errors,
         new NoLibraries(),
         new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
@@ -237,6 +263,21 @@ class RefusedMessagesTest {
   }
 
   @Test
+  void the_reason_does_not_quote_a_payload_that_a_changed_rule_cannot_read() throws Exception {
+    publish("a", "{\"v\":-1,\"w\":\"private\"}");
+    publish("a", "1");
+    runTwoMinutes();
+
+    var timed =
+        new Rule("r", "{device}", List.of("s"), null, List.of(), false, "w", null, List.of());
+    follower.setRules(List.of(active(timed)));
+    runTwoMinutes();
+
+    assertThat(list().reason())
+        .isEqualTo("The rule cannot read it (invalid-time). Earlier: no partition");
+  }
+
+  @Test
   void a_sparkplug_message_is_read_with_the_birth_that_preceded_it() throws Exception {
     follower.setRules(rules("spBv1.0/g/NDATA/e"));
     refuses = point -> number(point) == 5;
@@ -340,8 +381,32 @@ class RefusedMessagesTest {
     assertThat(accepted).containsExactly(1, -2);
   }
 
-  @Test
-  void a_full_list_holds_up_the_sink_and_loses_nothing() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void the_offset_that_a_sink_stores_does_not_skip_a_refused_message(boolean restarts)
+      throws Exception {
+    var withOffset = new ServerWithOffset();
+    server = withOffset;
+    follower = newFollower();
+    withOffset.losesResponse = true;
+    publish("a", IntStream.of(1, -1, 2));
+    follower.step();
+    assertThat(withOffset.offset).isEqualTo(3);
+
+    if (restarts) {
+      follower = newFollower();
+    }
+    runTwoMinutes();
+    assertThat(list().messages()).isOne();
+
+    withOffset.losesResponse = true;
+    publish("a", "3");
+    runTwoMinutes();
+    assertThat(accepted).as("the offset counts again").containsOnlyOnce(3);
+  }
+
+  /// Leaves the messages -2 and 3 waiting behind a full list of twelve messages.
+  private void fillList() throws InterruptedException {
     for (int i = 0; i < 12; i++) {
       publish("a", "{\"v\":-1}" + " ".repeat(100_000));
       publish("a", "1");
@@ -353,7 +418,13 @@ class RefusedMessagesTest {
     publish("a", "3");
     runTwoMinutes();
     assertThat(follower.problem()).contains("no room for more", "no partition");
+    assertThat(follower.failures.skipObstacle()).isEqualTo(follower.problem());
     assertThat(position().offset()).isEqualTo(24);
+  }
+
+  @Test
+  void a_full_list_holds_up_the_sink_and_loses_nothing() throws Exception {
+    fillList();
 
     submit(new Command.DiscardSetAside("sink/s", 0, 12));
     runTwoMinutes();
@@ -361,5 +432,18 @@ class RefusedMessagesTest {
     assertThat(follower.problem()).isNull();
     assertThat(accepted).endsWith(2, 3).containsOnlyOnce(2);
     assertThat(list().messages()).isEqualTo(2);
+  }
+
+  @Test
+  void a_message_that_cannot_be_set_aside_arrives_after_the_repair() throws Exception {
+    fillList();
+
+    refuses = point -> number(point) == -1;
+    runTwoMinutes();
+
+    assertThat(accepted).endsWith(2, -2, 3).containsOnlyOnce(2, -2);
+    assertThat(follower.problem()).isNull();
+    assertThat(position().written()).isEqualTo(15);
+    assertThat(list().messages()).isEqualTo(12);
   }
 }
