@@ -59,6 +59,8 @@ final class BridgeConnection {
   private List<MqttLink> links = List.of();
   private final BrokerQuirks quirks;
   private @Nullable Running running;
+  // the outgoing entries for which this connection has requested the local retained messages
+  private volatile List<TopicMap> fetched = List.of();
 
   BridgeConnection(Bridge bridge, ConnectorThread thread, BrokerQuirks quirks)
       throws IOException, InterruptedException {
@@ -177,7 +179,9 @@ final class BridgeConnection {
             Math.min(bridge.window(), thread.broker().settings().limits().maxInflight()),
             line.link().limit(Property.RECEIVE_MAXIMUM, bridge.window()));
     try (MqttLink remote = line.link();
-        var givenUp = new GivenUpMessages(thread, clock);
+        var givenUp =
+            new GivenUpMessages(
+                administration.store(), thread.backlogName(), this::hasFetchedRetained, clock);
         MqttLink local =
             connectLocal(quirks.usesLargeWindow ? Outflow.LARGE_WINDOW_MESSAGES : windowOut)) {
       links = List.of(remote, local);
@@ -197,6 +201,10 @@ final class BridgeConnection {
       }
       disconnect(local, givenUp);
     }
+  }
+
+  private boolean hasFetchedRetained(String topic) {
+    return fetched.stream().anyMatch(map -> Topics.matches(map.filter(), topic));
   }
 
   private static void disconnect(MqttLink local, GivenUpMessages givenUp)
@@ -269,7 +277,10 @@ final class BridgeConnection {
         remote.disconnect();
       } catch (IOException e) {
         if (!shouldReconnectNow()) {
-          throw e;
+          String cause = remote.hasHungUp() ? out.causeOfHangUp() : null;
+          throw cause == null
+              ? e
+              : new IOException(e.getMessage() + " after a message. " + cause, e);
         }
       }
     }
@@ -319,8 +330,9 @@ final class BridgeConnection {
       // Do not resend the retained messages after the remote broker has closed the connection. If
       // one of them caused the close, it would do so again on every connection.
       if (!quirks.hasSentRetained || line.lacksSession()) {
-        subscribeLocally(
-            local, map -> known.contains(map.reversed().filter()) ? Filters.NEVER : Filters.ALWAYS);
+        fetched =
+            bridge.out().stream().filter(map -> !known.contains(map.reversed().filter())).toList();
+        subscribeLocally(local, map -> fetched.contains(map) ? Filters.ALWAYS : Filters.NEVER);
         quirks.hasSentRetained = true;
       }
       out.crossed.restart();

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// After a hang-up, the bridge sends one item at a time: a message, a subscription filter, or a
 /// feature such as QoS 2 or the retain flag. An item counts as refused once it has been the only
-/// item in flight during [#STRIKES_MAX] hang-ups.
+/// item in flight during [#STRIKES_MAX] hang-ups. Some brokers deny a topic in MQTT 5 and then hang
+/// up. One such [Denial] counts for all messages that are waiting on that topic.
 ///
 /// Owner: its lock. Limits: forgets everything once it tracks more than [#SUSPECTS_MAX] items.
 final class BrokerQuirks {
@@ -27,8 +28,14 @@ final class BrokerQuirks {
   /// closes are treated as an outage.
   private static final int QUICK_RECONNECTS_MAX = 20;
 
+  /// Why a message counts as refused without having been sent.
+  ///
+  /// @param isFinal whether the denial also replaces the message's last try
+  record Denial(String reason, boolean isFinal) {}
+
   private final String bridge;
   private final Map<Suspect, Integer> strikes = new HashMap<>();
+  private final Map<Suspect, Denial> denials = new HashMap<>();
   private final Set<Suspect> proven = new HashSet<>();
   private final Set<Suspect> lastTries = new HashSet<>();
   private int hangUps; // connections closed by the remote broker since it last accepted a message
@@ -47,7 +54,7 @@ final class BrokerQuirks {
   /// @param unanswered the number of unacknowledged messages
   /// @return whether to reconnect immediately
   synchronized boolean onHangUp(@Nullable Suspect culprit, int unanswered) {
-    if (strikes.size() + lastTries.size() > SUSPECTS_MAX) {
+    if (strikes.size() + lastTries.size() + denials.size() > SUSPECTS_MAX) {
       forget();
     }
     singleSendsLeft = Math.max(singleSendsLeft, Math.max(1, unanswered));
@@ -67,7 +74,20 @@ final class BrokerQuirks {
   }
 
   synchronized boolean refuses(Suspect suspect) {
-    return strikes.getOrDefault(suspect, 0) >= STRIKES_MAX;
+    return strikes.getOrDefault(suspect, 0) >= STRIKES_MAX || denials.containsKey(suspect);
+  }
+
+  synchronized void deny(Suspect message, Denial denial) {
+    denials.put(message, denial);
+  }
+
+  synchronized @Nullable Denial denialOf(Suspect message) {
+    return denials.get(message);
+  }
+
+  /// Reports that a denial has set a message aside. That is progress, so it is not an outage.
+  synchronized void onDenialFinal() {
+    hangUps = 0;
   }
 
   synchronized boolean isProven(Suspect feature) {
@@ -79,7 +99,10 @@ final class BrokerQuirks {
     strikes.remove(feature);
   }
 
-  synchronized void onMessageAccepted() {
+  synchronized void onMessageAccepted(Suspect message) {
+    if (denials.containsKey(message)) {
+      denials.clear(); // the permissions have changed
+    }
     hangUps = 0;
     singleSendsLeft = Math.max(0, singleSendsLeft - 1);
   }
@@ -104,12 +127,14 @@ final class BrokerQuirks {
 
   synchronized void forget(Suspect suspect) {
     strikes.remove(suspect);
+    denials.remove(suspect);
     lastTries.remove(suspect);
   }
 
   /// Forgets everything, because a broker that was down may come back with different settings.
   synchronized void forget() {
     strikes.clear();
+    denials.clear();
     proven.clear();
     lastTries.clear();
     hangUps = 0;

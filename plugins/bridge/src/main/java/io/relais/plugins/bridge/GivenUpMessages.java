@@ -1,7 +1,6 @@
 package io.relais.plugins.bridge;
 
 import io.relais.cluster.Store;
-import io.relais.connectors.ConnectorThread;
 import io.relais.connectors.Destination;
 import io.relais.connectors.Remote;
 import io.relais.connectors.aside.SetAsideStore;
@@ -20,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Sets aside the outgoing messages that one connection of a bridge has given up on. Each message
@@ -32,7 +32,7 @@ final class GivenUpMessages implements Outflow.SetAside, AutoCloseable {
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
   private static final int BATCH_MESSAGES = 1_000;
 
-  private record GivenUp(SetAsideMessage message, Runnable onStored) {}
+  private record GivenUp(SetAsideMessage message, boolean isRetry, Runnable onStored) {}
 
   private final Store store;
   private final SetAsideStore setAside;
@@ -42,16 +42,15 @@ final class GivenUpMessages implements Outflow.SetAside, AutoCloseable {
   private final ArrayDeque<GivenUp> waiting = new ArrayDeque<>();
   private volatile @Nullable String problem;
 
-  GivenUpMessages(ConnectorThread thread, Clock clock) {
+  /// @param isFetched whether this connection has requested the retained value of a topic
+  GivenUpMessages(Store store, String backlog, Predicate<String> isFetched, Clock clock) {
     this.clock = clock;
-    store = thread.broker().administration().store();
+    this.store = store;
     setAside =
         new SetAsideStore(
-            store,
-            store.lane(Runnable::run),
-            new Destination(Destination.BRIDGE, thread.backlogName()));
-    copies = new RetainedCopies(setAside);
-    worker = Worker.virtual("bridge-" + thread.name() + "-set-aside", this::step);
+            store, store.lane(Runnable::run), new Destination(Destination.BRIDGE, backlog));
+    copies = new RetainedCopies(setAside, isFetched);
+    worker = Worker.virtual("bridge-" + backlog + "-set-aside", this::step);
     worker.start();
   }
 
@@ -65,7 +64,7 @@ final class GivenUpMessages implements Outflow.SetAside, AutoCloseable {
             SetAsideMessage.Origin.UNKNOWN,
             toStore(message),
             SetAsideMessage.NO_STATE);
-    waiting.add(new GivenUp(entry, onStored));
+    waiting.add(new GivenUp(entry, Outflow.isRetry(message), onStored));
     worker.wake();
   }
 
@@ -100,7 +99,7 @@ final class GivenUpMessages implements Outflow.SetAside, AutoCloseable {
     try {
       List<SetAsideMessage> added = new ArrayList<>();
       for (GivenUp givenUp : batch) {
-        if (!copies.isCopy(givenUp.message.message())) {
+        if (givenUp.isRetry || !copies.isCopy(givenUp.message.message())) {
           added.add(givenUp.message);
         }
       }

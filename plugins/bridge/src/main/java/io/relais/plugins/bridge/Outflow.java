@@ -66,6 +66,12 @@ final class Outflow implements Flow {
           ReasonCode.SERVER_BUSY,
           ReasonCode.MESSAGE_RATE_TOO_HIGH);
 
+  /// The refusals that concern a message's topic, and so apply to other messages too.
+  private static final Set<ReasonCode> TOPIC_REASONS =
+      Set.of(ReasonCode.NOT_AUTHORIZED, ReasonCode.TOPIC_NAME_INVALID);
+
+  private record DeniedTopic(String topic, String reason, boolean wasLastTry) {}
+
   /// The callbacks that are notified of each message's outcome.
   record Counters(
       Runnable sent,
@@ -96,7 +102,7 @@ final class Outflow implements Flow {
   private static final class Pending {
     final Packet.Publish message;
     final Packet.Publish original;
-    final boolean isRetry; // an operator has moved it from the set-aside messages to the queue
+    final boolean isRetry;
     final Suspect id;
     final int bytes;
     Packet.Publish sent;
@@ -107,9 +113,7 @@ final class Outflow implements Flow {
     Pending(Packet.Publish message, Packet.Publish original) {
       this.message = message;
       this.original = original;
-      this.isRetry =
-          original.properties().intValue(Property.SUBSCRIPTION_IDENTIFIER, 0)
-              == SetAsideLists.RETRY_MARK;
+      this.isRetry = isRetry(original);
       this.id = Suspect.of(message);
       this.sent = message;
       this.bytes = 256 + PacketEncoder.size(message, ProtocolVersion.MQTT_5);
@@ -149,6 +153,8 @@ final class Outflow implements Flow {
   private boolean hasOverflowed;
   private boolean isAlone; // nothing else may be sent while the current message is in flight
   private long answeredNanos;
+  private @Nullable DeniedTopic denied; // set if the last acknowledgement has denied a topic
+  private long deniedNanos;
   // A retained QoS 0 message that was sent before the broker was known to support the retain flag.
   // If the broker closes the connection soon afterwards, that flag is assumed to be the cause.
   private @Nullable Pending untested;
@@ -183,6 +189,12 @@ final class Outflow implements Flow {
             : new TokenBucket(clock, burst, Duration.ofSeconds(1).dividedBy(bridge.rate()));
     hangUpRetry = new Interval(clock, HANG_UP_RETRY);
     hangUpRetry.endAfter(HANG_UP_RETRY);
+  }
+
+  /// Whether an operator has moved the message from the set-aside messages to the queue.
+  static boolean isRetry(Packet.Publish original) {
+    return original.properties().intValue(Property.SUBSCRIPTION_IDENTIFIER, 0)
+        == SetAsideLists.RETRY_MARK;
   }
 
   @Override
@@ -292,11 +304,11 @@ final class Outflow implements Flow {
         && delivery.next() instanceof Action.Send next) {
       Action.Send attempt = next.limit(1);
       Pending pending = pending(attempt);
-      if (pending.isRetry || quirks.isLastTry(pending.id)) {
+      if (isOnLastTry(pending)) {
         attempt = attempt.asLastTry();
       }
       boolean hangsUp = quirks.refuses(pending.id);
-      if (hangsUp && !isWorthAHangUp(attempt)) {
+      if (hangsUp && !isWorthAHangUp(attempt, pending)) {
         delivery.onSent(attempt);
         onFailure(attempt, hangUpAt(pending));
         continue;
@@ -318,9 +330,16 @@ final class Outflow implements Flow {
     }
   }
 
-  private boolean isWorthAHangUp(Action.Send attempt) {
-    return attempt.purpose() == Action.Purpose.LAST_TRY
-        || attempt.purpose() == Action.Purpose.REPEAT && hangUpRetry.tryStart();
+  private boolean isOnLastTry(Pending pending) {
+    return pending.isRetry || quirks.isLastTry(pending.id);
+  }
+
+  private boolean isWorthAHangUp(Action.Send attempt, Pending pending) {
+    if (attempt.purpose() == Action.Purpose.LAST_TRY) {
+      BrokerQuirks.Denial denial = quirks.denialOf(pending.id);
+      return denial == null || !denial.isFinal();
+    }
+    return attempt.purpose() == Action.Purpose.REPEAT && hangUpRetry.tryStart();
   }
 
   private Pending pending(Action.Send attempt) {
@@ -380,12 +399,18 @@ final class Outflow implements Flow {
     }
     inFlight.remove(packetId);
     answeredNanos = clock.nanos();
+    denied = null;
     if (TRANSIENT_REASONS.contains(reason)) {
       String refusal =
           to.name() + " has no room for messages: " + MqttLink.describe(reason, properties);
       onFailure(attempt, new Answer.NotNow(refusal, RETRY));
     } else if (reason.isError()) {
       String refusal = to.name() + " refused it: " + MqttLink.describe(reason, properties);
+      if (TOPIC_REASONS.contains(reason)) {
+        boolean isLastTry = attempt.purpose() == Action.Purpose.LAST_TRY;
+        denied = new DeniedTopic(pending(attempt).message.topic(), refusal, isLastTry);
+        deniedNanos = answeredNanos;
+      }
       onFailure(attempt, new Answer.Refused(refusal));
     } else {
       onAccepted(attempt);
@@ -402,6 +427,10 @@ final class Outflow implements Flow {
   }
 
   private Answer.Refused hangUpAt(Pending pending) {
+    BrokerQuirks.Denial denial = quirks.denialOf(pending.id);
+    if (denial != null) {
+      return new Answer.Refused(denial.reason());
+    }
     return new Answer.Refused(
         "%s closes the connection when sent a message of %d bytes"
             .formatted(to.name(), pending.message.payload().length));
@@ -412,7 +441,7 @@ final class Outflow implements Flow {
     delivery.onAnswer(attempt, Answer.TAKEN);
     counters.sent.run();
     counters.failures.cancelSkip();
-    quirks.onMessageAccepted();
+    quirks.onMessageAccepted(pending.id);
     largestAccepted = Math.max(largestAccepted, pending.bytes);
     if (pending.sent.retain() || untested != null && untested.sentAs < pending.sentAs) {
       onRetainAccepted();
@@ -483,6 +512,11 @@ final class Outflow implements Flow {
   /// @return whether to reconnect immediately
   synchronized boolean onHangUp(@Nullable Suspect request) {
     isPaused = true;
+    DeniedTopic cause = recentDenial();
+    if (cause != null) {
+      denyWaiting(cause);
+      return quirks.onHangUp(null, inFlight.size());
+    }
     if (untested != null) {
       // retained messages must be sent again, to test the retain flag
       quirks.hasSentRetained = false;
@@ -512,6 +546,33 @@ final class Outflow implements Flow {
     return reconnectsNow;
   }
 
+  private @Nullable DeniedTopic recentDenial() {
+    return clock.nanos() - deniedNanos < REACTION_NANOS ? denied : null;
+  }
+
+  /// Otherwise, each message of a denied topic would cost two connections.
+  private void denyWaiting(DeniedTopic cause) {
+    for (Pending pending : waiting.values()) {
+      if (pending.message.topic().equals(cause.topic)) {
+        boolean isFinal = cause.wasLastTry && isOnLastTry(pending);
+        quirks.deny(pending.id, new BrokerQuirks.Denial(cause.reason, isFinal));
+      }
+    }
+    if (cause.wasLastTry) {
+      quirks.onDenialFinal();
+    }
+  }
+
+  /// Returns the refusal that has preceded a hang-up, or null.
+  synchronized @Nullable String causeOfHangUp() {
+    DeniedTopic cause = recentDenial();
+    return cause == null ? null : withTopic(cause.reason, cause.topic);
+  }
+
+  private static String withTopic(String refusal, String topic) {
+    return refusal + "; its topic is " + Remote.oneLine(topic);
+  }
+
   // ---- called from the bridge's thread
 
   @Override
@@ -533,11 +594,11 @@ final class Outflow implements Flow {
     }
     pump();
     Pending first = blocker();
-    counters.failures.setWaiting(first != null);
+    counters.failures.setWaiting(first != null, setAside.problem());
     if (first == null || first.refusal == null || delivery.outage() == null) {
       return setAside.problem();
     }
-    return first.refusal + "; its topic is " + Remote.oneLine(first.message.topic());
+    return withTopic(first.refusal, first.message.topic());
   }
 
   /// Returns the oldest message if it was refused or its acknowledgement is overdue, and otherwise

@@ -138,11 +138,13 @@ class OutflowTest {
   private Function<Packet.Publish, ReasonCode> responder =
       message -> number(message) < 0 ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
   private Predicate<Packet.Publish> hangsUp = _ -> false;
+  private boolean hangsUpAfterRefusal;
   private int rate;
   private int lastId;
   private int lastOffered;
   private int sent;
   private int hangUps;
+  private int pauses; // hang-ups after which the bridge does not reconnect at once
   private Outflow flow;
 
   OutflowTest() {
@@ -223,22 +225,27 @@ class OutflowTest {
 
   private void playBroker(Packet packet) {
     switch (packet) {
-      case Packet.Publish message when hangsUp.test(message) -> {
-        hangUps++;
-        flow.onHangUp(null);
-        readAcknowledgements();
-        connect();
-      }
+      case Packet.Publish message when hangsUp.test(message) -> hangUp();
       case Packet.Publish message -> {
         ReasonCode reason = responder.apply(message);
         if (!reason.isError()) {
           accepted.add(message);
         }
         flow.onAnswer(message.packetId(), reason, Properties.NONE);
+        if (reason.isError() && hangsUpAfterRefusal) {
+          hangUp();
+        }
       }
       case Packet.Pubrel release -> flow.onComplete(release.packetId());
       default -> throw new AssertionError(packet);
     }
+  }
+
+  private void hangUp() {
+    assertThat(++hangUps).as("hang-ups").isLessThan(1_000);
+    pauses += flow.onHangUp(null) ? 0 : 1;
+    readAcknowledgements();
+    connect();
   }
 
   private void run(int seconds) throws InterruptedException {
@@ -359,6 +366,50 @@ class OutflowTest {
     run(1);
     assertDelivered(1);
     assertThat(rejected).containsExactly(-2, -1);
+  }
+
+  private void publishToTwoDeniedTopics() {
+    hangsUpAfterRefusal = true;
+    IntStream.range(0, 1_500).forEach(_ -> publish(-2, 0));
+  }
+
+  @Test
+  void a_broker_that_disconnects_after_each_denial_gets_one_message_per_topic() throws Exception {
+    publishToTwoDeniedTopics();
+    run(10);
+    assertThat(tick()).isEqualTo("there refused it: not authorized; its topic is -2");
+    assertThat(rejected).isEmpty();
+
+    publish(0, 1);
+    run(1);
+
+    assertDelivered(1);
+    assertThat(setAside.stored).hasSize(3_000).allMatch(entry -> entry.endsWith("not authorized"));
+    assertThat(hangUps).isLessThan(10);
+  }
+
+  @Test
+  void denied_messages_that_were_never_sent_arrive_in_order_after_the_repair() throws Exception {
+    publishToTwoDeniedTopics();
+    run(10);
+
+    responder = _ -> ReasonCode.SUCCESS;
+    run(30);
+
+    assertThat(accepted).map(Packet.Publish::packetId).hasSize(3_000).isSorted();
+    assertThat(rejected).isEmpty();
+  }
+
+  @Test
+  void a_retry_that_is_denied_with_disconnects_causes_no_pause() throws Exception {
+    hangsUpAfterRefusal = true;
+    IntStream.range(0, 1_000).forEach(_ -> retry(-1, false));
+
+    run(1);
+
+    assertThat(setAside.stored).hasSize(1_000);
+    assertThat(hangUps).isLessThanOrEqualTo(2 * 1_000 / WINDOW);
+    assertThat(pauses).isZero();
   }
 
   @ParameterizedTest

@@ -612,6 +612,38 @@ class BridgeTest {
   }
 
   @Test
+  void a_repeated_retained_value_is_set_aside_if_the_connection_forwards_no_copy()
+      throws IOException {
+    startMosquitto(acl("topic read #\ntopic write there/good"));
+    String both =
+        "bridges.b. url=%s topics.0.filter=+ topics.0.remote-prefix=there/ topics.0.direction=both";
+    for (int run = 1; run <= 2; run++) {
+      startRelais(both, mosquitto.url());
+      awaitConnected(api, "bridges", "b", true);
+      connectLocal().publishRetained("a", "on", 1).publish("good", "1", 1);
+      awaitState("'rejected':1,'backlog':0");
+      assertThat(api.get("/api/v1/set-aside/bridge/b").content().findValuesAsString("topic"))
+          .hasSize(run);
+      relais.close();
+    }
+  }
+
+  /// Without a limit for its queues, Mosquitto disconnects after each denial.
+  @Test
+  void a_message_arrives_behind_denied_ones_that_each_end_the_connection() throws IOException {
+    startMosquitto(acl("topic read #\ntopic write there/good"), "max_queued_messages 0");
+    startRelais(
+        "bridges.b. url=%s topics.0.filter=+ topics.0.remote-prefix=there/", mosquitto.url());
+    awaitConnected(api, "bridges", "b", true);
+
+    MqttSocket local = connectLocal();
+    Flows.publish(local, "a", 1, 0, 1_000);
+    local.publish("good", "1", 1);
+
+    awaitState("'sent':1,'rejected':1000,'backlog':0");
+  }
+
+  @Test
   void a_backlog_survives_a_wrong_acl_and_its_first_message_can_be_skipped() throws IOException {
     startMosquitto(acl(""));
     startBridge("");
