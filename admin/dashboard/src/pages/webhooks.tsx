@@ -92,7 +92,7 @@ export default function Webhooks() {
             },
             { key: "queued", title: words.queued, width: "6rem", end: true, wide: true, cell: (one) => num(one.queuedEvents) },
             { key: "sent", title: words.sent, width: "6rem", end: true, cell: (one) => num(one.sentEvents) },
-            { key: "dropped", title: words.dropped, width: "6.5rem", end: true, wide: true, cell: (one) => num(one.droppedQueueFull) },
+            { key: "dropped", title: words.dropped, width: "6.5rem", end: true, wide: true, cell: (one) => num(dropped(one)) },
             {
               key: "error",
               title: words.lastError,
@@ -184,18 +184,22 @@ function Actions({ of, editor }: { of: Webhook; editor: Editor }) {
       </div>
       {test.result}
       <FailureActions
-        ask={of.droppedFailed + of.droppedRefused > 0 && ((signal) => call("GET /webhooks/{name}/failures", { ...which, signal }))}
+        ask={dropped(of) > 0 && ((signal) => call("GET /webhooks/{name}/failures", { ...which, signal }))}
         skip={!!of.problem && of.queuedEvents > 0 && (() => call("POST /webhooks/{name}/skip", which))}
       />
     </>
   );
 }
 
+function dropped(of: Webhook): number {
+  return of.droppedQueueFull + of.droppedFailed + of.droppedRefused;
+}
+
 function HowIs({ of }: { of: Webhook }) {
   const words = t().system;
   return of.problem ? (
     <State tone="bad">{words.webhookFails}</State>
-  ) : of.droppedQueueFull > 0 ? (
+  ) : dropped(of) > 0 ? (
     <State tone="warn">{words.webhookDropped}</State>
   ) : (
     <State tone={of.sentEvents > 0 ? "good" : undefined}>{of.sentEvents > 0 ? words.webhookSends : words.webhookWaits}</State>

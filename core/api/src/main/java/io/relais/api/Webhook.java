@@ -23,12 +23,11 @@ import org.jspecify.annotations.Nullable;
 ///   started on the node.
 /// @param droppedQueueFull The number of events that this node has dropped because the webhook's
 ///   queue was full, counted since the webhook started on the node.
-/// @param droppedFailed The number of events that this node has given up on because all attempts to
-///   send them failed or an operator skipped them, counted since the webhook started on the node.
-///   Relais sets these events aside. A later retry does not reduce the number.
-/// @param droppedRefused The number of events that this node has given up on because the HTTP
-///   service refused them, counted since the webhook started on the node. Relais sets these events
-///   aside. A later retry does not reduce the number.
+/// @param droppedFailed The number of events that this node has dropped because all attempts to
+///   send them failed and they could not be set aside, counted since the webhook started on the
+///   node.
+/// @param droppedRefused The number of events that this node has dropped because the HTTP service
+///   refused them and they could not be set aside, counted since the webhook started on the node.
 /// @param lastError The webhook's most recent error on this node. Null if there was none.
 /// @param lastErrorAt When the webhook's most recent error on this node occurred. Null if there was
 ///   none.

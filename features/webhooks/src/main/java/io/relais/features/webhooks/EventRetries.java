@@ -4,10 +4,12 @@ import io.relais.connectors.aside.SetAsideRetries;
 import io.relais.connectors.aside.SetAsideStore;
 import io.relais.connectors.http.Requests;
 import io.relais.runtime.Clock;
+import io.relais.spi.Sink;
 import io.relais.spi.toolkit.Bisector;
 import io.relais.storage.Message;
 import io.relais.storage.SetAsideMessage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,7 +47,7 @@ final class EventRetries {
   ///
   /// @return whether anything was due
   boolean step() throws InterruptedException {
-    return retries.step((messages, unused) -> send(messages));
+    return scope.problem() == null && retries.step((messages, unused) -> send(messages));
   }
 
   /// May be called from any thread.
@@ -72,7 +74,9 @@ final class EventRetries {
                   new SetAsideMessage.Refusal(
                       page.get(events.indexOf(event)).id(), reason, SetAsideMessage.NO_STATE)));
     } catch (IOException e) {
-      return new SetAsideRetries.Failed(page.size(), e);
+      return page.size() > 1 || e instanceof Sink.TryLater
+          ? new SetAsideRetries.Failed(page.size(), e)
+          : afterFailureOf(page.getFirst(), e);
     } catch (RuntimeException e) {
       return new SetAsideRetries.Failed(
           page.size(), new IOException(WebhookSender.reportInternalError(name, e)));
@@ -80,5 +84,21 @@ final class EventRetries {
     int accepted = page.size() - refusals.size();
     sent.addAndGet(accepted);
     return new SetAsideRetries.Answered(page.size(), refusals, accepted, List.of());
+  }
+
+  /// Posts an empty array, to find out whether the event or the service is at fault. An outage must
+  /// not use up the event's turn, because nothing retries it later.
+  private SetAsideRetries.Result afterFailureOf(SetAsideMessage event, IOException failure)
+      throws InterruptedException {
+    String reason = String.valueOf(failure.getMessage());
+    try {
+      var unused = service.send(List.of());
+    } catch (Sink.TryLater later) {
+      return new SetAsideRetries.Failed(1, later);
+    } catch (IOException unused) {
+      return new SetAsideRetries.Failed(1, new Sink.TryLater(reason, Duration.ZERO));
+    }
+    var refusal = new SetAsideMessage.Refusal(event.id(), reason, SetAsideMessage.NO_STATE);
+    return new SetAsideRetries.Answered(1, List.of(refusal), 0, List.of());
   }
 }

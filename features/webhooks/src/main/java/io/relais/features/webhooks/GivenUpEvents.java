@@ -16,16 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// cannot do that, the QoS 1 and 2 messages of the [Backlog] wait, and the other events are
 /// dropped.
 ///
-/// Owner: the webhook's thread. Any thread may call [#problem], [#dropped] and [#dropReason].
-/// Limits: the events of one step of the sender, which does nothing else while events wait here.
+/// Owner: the webhook's thread. Any thread may call [#problem] and [#dropReason]. Limits: the
+/// events of one step of the sender, which does nothing else while events wait here.
 final class GivenUpEvents {
-  private record GivenUp(SetAsideMessage event, boolean isInBacklog) {}
+  private record GivenUp(SetAsideMessage event, boolean isInBacklog, AtomicLong drops) {}
 
   private final Backlog backlog;
   private final Clock clock;
   private final Retry retry;
   private final List<GivenUp> waiting = new ArrayList<>();
-  private final AtomicLong dropped = new AtomicLong();
   private volatile String dropReason = "";
 
   GivenUpEvents(Backlog backlog, Clock clock) {
@@ -34,9 +33,11 @@ final class GivenUpEvents {
     retry = new Retry(clock, Backoff.DEFAULT);
   }
 
-  void add(Occurrence event, String reason) {
+  /// @param drops counts the event if it is dropped
+  void add(Occurrence event, String reason, AtomicLong drops) {
     waiting.add(
-        new GivenUp(event.toSetAside(clock.millis(), Remote.oneLine(reason)), event.isStored()));
+        new GivenUp(
+            event.toSetAside(clock.millis(), Remote.oneLine(reason)), event.isStored(), drops));
   }
 
   /// @return whether no event is left
@@ -50,11 +51,13 @@ final class GivenUpEvents {
         waiting.subList(0, part.size()).clear();
       }
     } catch (IOException e) {
-      int before = waiting.size();
-      if (waiting.removeIf(givenUp -> !givenUp.isInBacklog)) {
-        dropReason = String.valueOf(e.getMessage());
-        dropped.addAndGet((long) before - waiting.size());
+      for (GivenUp givenUp : waiting) {
+        if (!givenUp.isInBacklog) {
+          dropReason = String.valueOf(e.getMessage());
+          givenUp.drops.incrementAndGet();
+        }
       }
+      waiting.removeIf(givenUp -> !givenUp.isInBacklog);
       retry.onFailure(String.valueOf(e.getMessage()));
     }
     if (waiting.isEmpty()) {
@@ -66,10 +69,6 @@ final class GivenUpEvents {
   /// Returns why messages wait to be set aside, or null.
   @Nullable String problem() {
     return retry.problem();
-  }
-
-  long dropped() {
-    return dropped.get();
   }
 
   String dropReason() {

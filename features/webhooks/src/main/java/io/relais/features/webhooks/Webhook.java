@@ -252,7 +252,7 @@ public final class Webhook implements AutoCloseable {
   /// Reports the events that were dropped since the last call.
   synchronized void reportDrops(DropAlarm alarm) {
     long full = queueFull.get();
-    long givenUp = tally.givenUp.dropped();
+    long givenUp = tally.failed.get() + tally.refused.get();
     alarm.onDropped(
         settings.name(), full - reportedQueueFull, "its queue is full (queue-events, or 64 MiB)");
     alarm.onDropped(settings.name(), givenUp - reportedGivenUp, tally.givenUp.dropReason());

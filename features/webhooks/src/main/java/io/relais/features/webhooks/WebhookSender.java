@@ -42,6 +42,7 @@ final class WebhookSender {
     final GivenUpEvents givenUp;
     final AtomicLong sent = new AtomicLong();
     final AtomicLong retries = new AtomicLong();
+    // These two count the events that were given up, but could not be set aside.
     final AtomicLong failed = new AtomicLong();
     final AtomicLong refused = new AtomicLong();
     volatile @Nullable LastError lastError;
@@ -93,6 +94,7 @@ final class WebhookSender {
   ///   arrives
   Duration step() throws InterruptedException {
     if (!commit()) {
+      tally.failures.setWaiting(false, tally.givenUp.problem());
       return PAUSE_MAX;
     }
     long now = clock.nanos();
@@ -220,8 +222,7 @@ final class WebhookSender {
       delivery.resume();
     }
     // Give up on the oldest events in memory while the service refuses them and the queue is nearly
-    // full.
-    // Otherwise, a new event that the service would accept could never be queued.
+    // full. Otherwise, a new event that the service would accept could never be queued.
     while (isRefused
         && queue.firstInMemory() < queue.end()
         && queue.isNearlyFull(settings.queueEvents())) {
@@ -252,9 +253,8 @@ final class WebhookSender {
 
   private void onGivenUp(Occurrence event, String reason, AtomicLong counter) {
     tally.failures.onRefused(event.message.topic(), event.message.payload(), reason);
-    tally.givenUp.add(event, reason);
+    tally.givenUp.add(event, reason, counter);
     tally.lastError = new LastError(reason, clock.instant());
-    counter.incrementAndGet();
     if (givenUpLog.tryStart()) {
       LOG.warn("The webhook {} is setting events aside: {}", settings.name(), reason);
     }
@@ -263,8 +263,7 @@ final class WebhookSender {
   private void onSkipped(Occurrence event, String reason) {
     tally.failures.takeSkip();
     tally.failures.onSkipped(event.message.topic(), event.message.payload(), reason);
-    tally.givenUp.add(event, reason);
-    tally.failed.incrementAndGet();
+    tally.givenUp.add(event, reason, tally.failed);
   }
 
   /// Whether the service is down, or has asked for a pause.

@@ -154,7 +154,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
     for (Webhook webhook : webhooks.all()) {
       Meters meters = all.of("webhook", webhook.settings().name());
       WebhookState state = webhook.state();
-      String dropped = "Events that a webhook has dropped or set aside";
+      String dropped = "Events that a webhook has dropped";
       meters.counter("events.sent", "Events that a webhook has sent", state.sent());
       meters.counter("events.dropped", dropped, state.droppedQueueFull(), "reason", "queue-full");
       meters.counter("events.dropped", dropped, state.droppedFailed(), "reason", "failed");

@@ -168,7 +168,7 @@ class WebhookSenderTest {
     offer(-210, 5);
     runTwoMinutes();
     assertThat(accepted).isEqualTo(numbers(5));
-    assertThat(tally.refused).hasValue(210);
+    assertThat(setAside()).hasSize(210);
     assertThat(queue.size()).isZero();
   }
 
@@ -176,11 +176,10 @@ class WebhookSenderTest {
   void a_queue_full_of_refused_events_makes_room() throws Exception {
     offer(-QUEUE_EVENTS, 0);
     runTwoMinutes();
-    assertThat(tally.refused).hasValue(101);
+    assertThat(setAside()).hasSize(101);
     offer(0, 1);
     runTwoMinutes();
     assertThat(accepted).containsExactly(0);
-    assertThat(tally.refused).hasValue(QUEUE_EVENTS);
     assertThat(setAside()).hasSize(QUEUE_EVENTS);
   }
 
@@ -199,7 +198,7 @@ class WebhookSenderTest {
     assertThat(accepted).isEqualTo(numbers(3));
     assertThat(failures()).containsExactly("-1 skipped: status 500");
     assertThat(setAside()).containsExactly("-1: status 500");
-    assertThat(tally.failed).hasValue(1);
+    assertThat(tally.failed).as("nothing is dropped").hasValue(0);
   }
 
   @Test
@@ -228,7 +227,6 @@ class WebhookSenderTest {
     }
     assertThat(accepted).containsExactly(0, 2);
     assertThat(tally.retries).hasValue(4);
-    assertThat(tally.failed).hasValue(1);
     assertThat(String.valueOf(tally.lastError)).contains("status 503, after 3 attempts");
     assertThat(setAside()).containsExactly("1: status 503, after 3 attempts");
   }
@@ -239,7 +237,7 @@ class WebhookSenderTest {
     offer(-1, 0);
     runTwoMinutes();
     assertThat(requests).hasSize(1);
-    assertThat(tally.refused).hasValue(1);
+    assertThat(setAside()).hasSize(1);
     assertThat(tally.retries).hasValue(0);
   }
 
@@ -254,7 +252,7 @@ class WebhookSenderTest {
     sender = sender(0);
     runTwoMinutes();
     assertThat(accepted).isEqualTo(numbers(101));
-    assertThat(tally.refused).hasValue(100);
+    assertThat(setAside()).hasSize(100);
   }
 
   @Test
@@ -276,8 +274,7 @@ class WebhookSenderTest {
 
     assertThat(accepted).isEqualTo(numbers(3));
     assertThat(tally.sent).hasValue(3);
-    assertThat(tally.refused).hasValue(100);
-    assertThat(tally.failed).hasValue(0);
+    assertThat(setAside()).hasSize(100).allMatch(event -> event.endsWith("status 400"));
   }
 
   @Test
@@ -322,7 +319,7 @@ class WebhookSenderTest {
     offer(-1, 2);
     runTwoMinutes();
     assertThat(accepted).isEqualTo(numbers(2));
-    assertThat(tally.failed).hasValue(1);
+    assertThat(setAside()).hasSize(1);
   }
 
   @Test
@@ -374,7 +371,7 @@ class WebhookSenderTest {
     runTwoMinutes();
 
     assertThat(accepted).isEqualTo(numbers(5));
-    assertThat(tally.refused).hasValue(2 * QUEUE_EVENTS);
+    assertThat(setAside()).hasSize(2 * QUEUE_EVENTS);
     assertThat(backlog.finishedBelow).isEqualTo(2 * QUEUE_EVENTS + 5);
   }
 
@@ -388,6 +385,7 @@ class WebhookSenderTest {
     runTwoMinutes();
     assertThat(backlog.finishedBelow).isZero();
     assertThat(sender.problem()).isEqualTo("no room");
+    assertThat(tally.failures.skipObstacle()).isEqualTo("no room");
 
     backlog.hasRoom = true;
     runTwoMinutes();
@@ -408,7 +406,8 @@ class WebhookSenderTest {
     runTwoMinutes();
 
     assertThat(accepted).isEqualTo(numbers(3));
-    assertThat(tally.givenUp.dropped()).isOne();
+    assertThat(tally.refused).hasValue(1);
+    assertThat(tally.failed).hasValue(0);
     assertThat(sender.problem()).isNull();
   }
 

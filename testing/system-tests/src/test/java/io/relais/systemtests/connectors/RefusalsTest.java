@@ -85,13 +85,17 @@ class RefusalsTest {
             .formatted(to, timeout));
   }
 
-  private void awaitDelivery(String list, int numbers, int dropped) {
+  private void awaitDelivery(String list, int numbers, int refused) {
     soon(() -> assertThat(accepted).isEqualTo(Flows.numbers(numbers)));
-    Flows.awaitState(
-        api,
-        list,
-        (list.equals("sinks") ? "'failed':%d,'backlog':0" : "'droppedRefused':%d,")
-            .formatted(dropped));
+    if (list.equals("sinks")) {
+      Flows.awaitState(api, list, "'failed':%d,'backlog':0".formatted(refused));
+    } else {
+      soon(
+          () ->
+              assertThat(api.get("/api/v1/set-aside/webhook/s?limit=1000").content().get("items"))
+                  .hasSize(refused));
+      Flows.awaitState(api, list, "'droppedFailed':0,'droppedRefused':0,");
+    }
   }
 
   @ParameterizedTest
