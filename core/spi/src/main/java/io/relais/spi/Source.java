@@ -164,7 +164,7 @@ public interface Source {
     }
 
     /// Returns the time that [#savePosition(String, Instant)] stored with the current [#position].
-    /// If the system clock has been corrected since, the time is corrected too.
+    /// If the system clock turns out to have been wrong then, the time is corrected.
     ///
     /// @return The time, or null if no position is stored, or it was stored without a time.
     default @Nullable Instant positionReachedAt() {

@@ -27,6 +27,8 @@ final class EventRetries {
   private final AtomicLong sent;
   private final Bisector<Occurrence> batches =
       new Bisector<>(Requests.BODY_BYTES, event -> event.message.bytes(), event -> event);
+  private long waitingId; // the last event that has waited for the end of an outage
+  private long sentBeforeWait;
 
   /// @param sent counts the events that the service accepts
   EventRetries(
@@ -86,8 +88,8 @@ final class EventRetries {
     return new SetAsideRetries.Answered(page.size(), refusals, accepted, List.of());
   }
 
-  /// Posts an empty array, to find out whether the event or the service is at fault. An outage must
-  /// not use up the event's turn, because nothing retries it later.
+  /// The event is at fault if the service responds to an empty array, or has accepted new events
+  /// meanwhile. An outage must not use up the event's turn, because nothing retries it later.
   private SetAsideRetries.Result afterFailureOf(SetAsideMessage event, IOException failure)
       throws InterruptedException {
     String reason = String.valueOf(failure.getMessage());
@@ -96,7 +98,11 @@ final class EventRetries {
     } catch (Sink.TryLater later) {
       return new SetAsideRetries.Failed(1, later);
     } catch (IOException unused) {
-      return new SetAsideRetries.Failed(1, new Sink.TryLater(reason, Duration.ZERO));
+      if (event.id() != waitingId || sent.get() == sentBeforeWait) {
+        waitingId = event.id();
+        sentBeforeWait = sent.get();
+        return new SetAsideRetries.Failed(1, new Sink.TryLater(reason, Duration.ZERO));
+      }
     }
     var refusal = new SetAsideMessage.Refusal(event.id(), reason, SetAsideMessage.NO_STATE);
     return new SetAsideRetries.Answered(1, List.of(refusal), 0, List.of());

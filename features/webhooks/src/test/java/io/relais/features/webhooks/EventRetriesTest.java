@@ -42,6 +42,7 @@ class EventRetriesTest {
   private final SetAsideStore setAside =
       new SetAsideStore(store, store.lane(Runnable::run), DESTINATION);
   private final List<Integer> accepted = new ArrayList<>();
+  private final AtomicLong sent = new AtomicLong();
   private Predicate<List<Integer>> fails = _ -> false;
 
   @BeforeEach
@@ -90,7 +91,7 @@ class EventRetriesTest {
             second,
             null,
             scope);
-    return new EventRetries(settings, setAside, this::post, new AtomicLong(), clock);
+    return new EventRetries(settings, setAside, this::post, sent, clock);
   }
 
   private void runTenMinutes(EventRetries retries) throws InterruptedException {
@@ -123,6 +124,18 @@ class EventRetriesTest {
     assertThat(accepted).containsExactly(99);
     assertThat(setAside.list().isRetrying()).isFalse();
     assertThat(setAside.list().reason()).isEqualTo("status 500");
+  }
+
+  @Test
+  void a_new_event_that_arrives_shows_that_a_service_without_empty_arrays_is_up() throws Exception {
+    EventRetries retries = retries(WebhookScope.WHOLE_BROKER);
+    fails = numbers -> numbers.isEmpty() || numbers.contains(0);
+    runTenMinutes(retries);
+
+    sent.incrementAndGet();
+    runTenMinutes(retries);
+
+    assertThat(accepted).hasSize(99);
   }
 
   @Test

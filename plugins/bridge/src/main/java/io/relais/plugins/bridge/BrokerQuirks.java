@@ -85,8 +85,8 @@ final class BrokerQuirks {
     return denials.get(message);
   }
 
-  /// Reports that a denial has set a message aside. That is progress, so it is not an outage.
-  synchronized void onDenialFinal() {
+  /// Counts as progress, so that a retry of many denied messages is not taken for an outage.
+  synchronized void onMessageSetAside() {
     hangUps = 0;
   }
 

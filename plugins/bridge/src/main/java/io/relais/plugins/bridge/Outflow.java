@@ -148,6 +148,7 @@ final class Outflow implements Flow {
   private long numbers;
   private long bytes;
   private long atMostOnceBytes;
+  private int unstored; // the messages that are given up, but not set aside yet
   private int largestAccepted;
   private boolean isPaused = true;
   private boolean hasOverflowed;
@@ -200,7 +201,7 @@ final class Outflow implements Flow {
   @Override
   public void offer(Packet.Publish message, Packet.Publish original) throws InterruptedException {
     var pending = new Pending(message, original);
-    if (pending.isRetry && message.retain()) {
+    if (message.retain() && isOnLastTry(pending)) { // later messages have overtaken it
       try {
         pending.isOutdated = !setAside.isStillRetained(original);
       } catch (IOException e) {
@@ -474,13 +475,20 @@ final class Outflow implements Flow {
 
   private void setAside(
       Pending pending, String reason, BiConsumer<Packet.Publish, String> counter) {
+    unstored++;
     setAside.add(
         pending.original,
         reason,
         () -> {
           counter.accept(pending.message, reason);
-          finish(pending);
+          onSetAside(pending);
         });
+  }
+
+  private synchronized void onSetAside(Pending pending) {
+    unstored--;
+    quirks.onMessageSetAside();
+    finish(pending);
   }
 
   private synchronized void finish(Pending pending) {
@@ -558,9 +566,6 @@ final class Outflow implements Flow {
         quirks.deny(pending.id, new BrokerQuirks.Denial(cause.reason, isFinal));
       }
     }
-    if (cause.wasLastTry) {
-      quirks.onDenialFinal();
-    }
   }
 
   /// Returns the refusal that has preceded a hang-up, or null.
@@ -624,8 +629,9 @@ final class Outflow implements Flow {
     if (usesLargeWindow) {
       return hasOverflowed && bytes == 0;
     }
-    return delivery.state() == DeliveryMachine.State.REFUSED
-        && waiting.size() >= window
+    int held = waiting.size() + (setAside.problem() == null ? 0 : unstored);
+    return held >= window
+        && (waiting.isEmpty() || delivery.state() == DeliveryMachine.State.REFUSED)
         && waiting.values().stream().allMatch(pending -> pending.refusal != null);
   }
 

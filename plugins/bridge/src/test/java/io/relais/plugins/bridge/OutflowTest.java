@@ -443,6 +443,52 @@ class OutflowTest {
   }
 
   @Test
+  void an_overtaken_retained_message_stays_outdated_on_the_next_connection() throws Exception {
+    hangsUpAfterRefusal = true;
+    publish(-1, 0);
+    publish(-2, 1, true);
+    run(1);
+
+    responder = message -> number(message) == -1 ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
+    setAside.outdated.add(-2);
+    publish(-2, 1, true);
+    run(1);
+
+    assertThat(accepted)
+        .map(message -> message.packetId() + " " + message.retain())
+        .containsExactly("3 true", "2 false");
+  }
+
+  @Test
+  void messages_that_cannot_be_set_aside_do_not_fill_the_window() throws Exception {
+    setAside.isFull = true;
+    for (int n = 0; n < 100; n++) {
+      publish(-1, 0);
+      publish(n, n + 1);
+    }
+
+    run(5);
+
+    assertThat(accepted).hasSize(100);
+    assertThat(session).hasSize(100);
+  }
+
+  @Test
+  void a_denied_retry_that_cannot_be_set_aside_does_not_reconnect_without_a_pause()
+      throws Exception {
+    hangsUpAfterRefusal = true;
+    setAside.isFull = true;
+    retry(-1, false);
+
+    while (pauses == 0) {
+      playSession();
+      playBroker(remote.packets.remove());
+    }
+
+    assertThat(hangUps).isEqualTo(21);
+  }
+
+  @Test
   void a_refused_message_stays_in_the_session_until_it_is_set_aside() throws Exception {
     setAside.isFull = true;
     publish(-1, 1);
