@@ -18,7 +18,8 @@ public final class SourcePosition {
   private static final String COLLECTION = "sources";
 
   /// @param reachedAt separate from `position`, so that version 1 can still parse the position
-  private record Saved(String address, String position, @Nullable PastTime reachedAt) {}
+  private record Saved(
+      String address, String position, @Nullable PastTime reachedAt, @Nullable Long checksum) {}
 
   private final String name;
   private final String address;
@@ -44,14 +45,18 @@ public final class SourcePosition {
     return time == null ? null : time.corrected(broker.store().calendar());
   }
 
+  public long checksum() {
+    return current == null || current.checksum == null ? 0 : current.checksum;
+  }
+
   /// Starts saving a position. Waits for the previous save but not for this one, so that this
   /// position can be synced to disk together with the next messages.
-  public void save(String position, @Nullable Instant reachedAt)
+  public void save(String position, @Nullable Instant reachedAt, long checksum)
       throws IOException, InterruptedException {
     Store store = broker.store();
     PastTime time =
         reachedAt == null ? null : PastTime.of(reachedAt, store.calendar(), store.logTimeMillis());
-    var next = new Saved(address, position, time);
+    var next = new Saved(address, position, time, checksum);
     if (!next.equals(current)) {
       await();
       current = next;

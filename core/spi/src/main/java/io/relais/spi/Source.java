@@ -149,26 +149,34 @@ public interface Source {
       throw new IOException("This context cannot store a position");
     }
 
-    /// Like [#savePosition(String)], and also stores when the source received the last record
-    /// before this position. If the external system later has a newer record before the position,
-    /// its data was lost or replaced, and the position no longer applies.
+    /// Like [#savePosition(String)], and also stores what identifies the last record before this
+    /// position. If the external system later has a newer or different record there, its data was
+    /// lost or replaced, and the position no longer applies.
     ///
     /// @param position A short string in a format of your choice.
-    /// @param reachedAt When the source reached the position.
+    /// @param reachedAt When the source received that record.
+    /// @param checksum A checksum of that record, or 0 if it is unknown.
     /// @throws IOException If the previous position could not be stored, or if this context cannot
     ///   store positions.
     /// @throws InterruptedException If the thread is interrupted.
-    default void savePosition(String position, Instant reachedAt)
+    default void savePosition(String position, Instant reachedAt, long checksum)
         throws IOException, InterruptedException {
       savePosition(position);
     }
 
-    /// Returns the time that [#savePosition(String, Instant)] stored with the current [#position].
-    /// If the system clock turns out to have been wrong then, the time is corrected.
+    /// Returns the time that was stored with the current [#position]. If the system clock turns out
+    /// to have been wrong then, the time is corrected.
     ///
     /// @return The time, or null if no position is stored, or it was stored without a time.
     default @Nullable Instant positionReachedAt() {
       return null;
+    }
+
+    /// Returns the checksum that was stored with the current [#position].
+    ///
+    /// @return The checksum, or 0 if none is stored.
+    default long positionChecksum() {
+      return 0;
     }
   }
 

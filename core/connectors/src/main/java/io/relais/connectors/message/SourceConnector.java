@@ -77,13 +77,18 @@ public record SourceConnector(String type, Source.Settings settings, SourcePubli
 
     @Override
     public void savePosition(String position) throws IOException, InterruptedException {
-      saved.save(position, null);
+      saved.save(position, null, 0);
     }
 
     @Override
-    public void savePosition(String position, Instant reachedAt)
+    public void savePosition(String position, Instant reachedAt, long checksum)
         throws IOException, InterruptedException {
-      saved.save(position, reachedAt);
+      saved.save(position, reachedAt, checksum);
+    }
+
+    @Override
+    public long positionChecksum() {
+      return saved.checksum();
     }
 
     @Override

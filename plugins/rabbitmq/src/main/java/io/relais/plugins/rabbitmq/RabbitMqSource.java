@@ -28,7 +28,7 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
   private static final int PREFETCH_MAX = 500;
   private static final long POLL_MILLIS = 250;
 
-  private record Tagged(long tag, SourceRecord arrival, Instant receivedAt) {
+  private record Tagged(long tag, SourceRecord arrival, Instant receivedAt, long checksum) {
     /// Returns the message's offset in a stream, or -1 if it has none.
     long offset() {
       String text = arrival.headers().getOrDefault(StreamOffset.HEADER, "");
@@ -97,7 +97,10 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
                 new Tagged(
                     delivery.getEnvelope().getDeliveryTag(),
                     arrival(delivery, context.payloadBytesMax()),
-                    clock.instant())),
+                    clock.instant(),
+                    inbox.isStream
+                        ? OffsetCheck.checksum(delivery.getEnvelope(), delivery.getBody())
+                        : 0)),
         unused -> inbox.cancelled.set(true));
     return inbox;
   }
@@ -122,7 +125,8 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
         inbox.delivered.drainTo(batch);
         BitSet rejected = context.publish(batch.stream().map(Tagged::arrival).toList());
         if (inbox.isStream && first.offset() >= 0) {
-          offset.onPublished(first.offset(), batch.getLast().offset(), batch.getLast().receivedAt);
+          Tagged last = batch.getLast();
+          offset.onPublished(first.offset(), last.offset(), last.receivedAt, last.checksum);
           rejected.clear(); // a stream does not support rejecting messages
         }
         acknowledge(channel, batch, rejected);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A source's position in a stream queue, which RabbitMQ does not track for AMQP consumers. The
 /// saved position is the next offset. Until the first message arrives, it is `@` followed by the
-/// time of the first connection. An offset is saved with the time at which the source reached it,
-/// for [OffsetCheck].
+/// time of the first connection. An offset is saved with the arrival time and the checksum of the
+/// message before it, for [OffsetCheck].
 record StreamOffset(String queue, Source.Context context) {
   static final String HEADER = "x-stream-offset";
 
@@ -57,12 +57,14 @@ record StreamOffset(String queue, Source.Context context) {
     return arguments().get(HEADER) instanceof Long next ? next : 0;
   }
 
-  void moveTo(long next, Instant reachedAt) throws IOException, InterruptedException {
-    context.savePosition(queue + "\n" + next, reachedAt);
+  void moveTo(long next, Instant reachedAt, long checksum)
+      throws IOException, InterruptedException {
+    context.savePosition(queue + "\n" + next, reachedAt, checksum);
   }
 
   /// @param receivedAt when the last message arrived
-  void onPublished(long first, long last, Instant receivedAt)
+  /// @param checksum that of the last message
+  void onPublished(long first, long last, Instant receivedAt, long checksum)
       throws IOException, InterruptedException {
     if (arguments().get(HEADER) instanceof Long expected && first > expected) {
       context.onLost(
@@ -70,6 +72,6 @@ record StreamOffset(String queue, Source.Context context) {
           "RabbitMQ deleted up to %d messages of the stream %s before Relais could read them"
               .formatted(first - expected, queue));
     }
-    moveTo(last + 1, receivedAt);
+    moveTo(last + 1, receivedAt, checksum);
   }
 }
