@@ -106,8 +106,11 @@ public final class SetAsideRetries {
 
   private void onResult(SetAsideList list, Step step, List<SetAsideMessage> tried, Result result)
       throws IOException, InterruptedException {
+    // If several messages fail together, one of them may be the cause while the server works.
     requestFailure =
-        step.purpose() == Purpose.REQUESTED && result instanceof Failed failure
+        step.purpose() == Purpose.REQUESTED
+                && result instanceof Failed failure
+                && (tried.size() == 1 || failure.cause instanceof Sink.TryLater)
             ? String.valueOf(failure.cause.getMessage())
             : null;
     SetAsideMessage last = tried.getLast();

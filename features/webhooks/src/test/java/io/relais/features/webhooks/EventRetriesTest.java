@@ -44,6 +44,7 @@ class EventRetriesTest {
   private final List<Integer> accepted = new ArrayList<>();
   private final AtomicLong sent = new AtomicLong();
   private Predicate<List<Integer>> fails = _ -> false;
+  private boolean hasBeenFailing;
 
   @BeforeEach
   void requestRetry() throws Exception {
@@ -97,6 +98,7 @@ class EventRetriesTest {
   private void runTenMinutes(EventRetries retries) throws InterruptedException {
     for (int i = 0; i < 6_000; i++) {
       retries.step();
+      hasBeenFailing |= retries.problem() != null;
       clock.advance(Duration.ofMillis(100));
     }
   }
@@ -122,6 +124,7 @@ class EventRetriesTest {
     runTenMinutes(retries(WebhookScope.WHOLE_BROKER));
 
     assertThat(accepted).containsExactly(99);
+    assertThat(hasBeenFailing).isFalse();
     assertThat(setAside.list().isRetrying()).isFalse();
     assertThat(setAside.list().reason()).isEqualTo("status 500");
   }

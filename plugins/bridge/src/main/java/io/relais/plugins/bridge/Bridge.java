@@ -104,14 +104,14 @@ public record Bridge(
 
   @Override
   public void prepare(ConnectorThread thread) throws IOException, InterruptedException {
-    new BridgeConnection(this, thread, new BrokerQuirks(thread.name())).prepare();
+    new BridgeConnection(this, thread, new BrokerQuirks(thread.name(), clock)).prepare();
     // Publish "disconnected", because after a crash the retained state may still say "connected".
     LocalState.publishState(this, thread, false);
   }
 
   @Override
   public Attempts open(ConnectorThread thread) {
-    var quirks = new BrokerQuirks(thread.name());
+    var quirks = new BrokerQuirks(thread.name(), clock);
     return () -> run(thread, quirks);
   }
 

@@ -250,7 +250,10 @@ final class BridgeConnection {
               remote,
               incoming,
               BridgeConnection.this::localProblem,
-              message -> arrived.add(message.topic(), message),
+              message -> {
+                out.onIncoming(message);
+                return arrived.add(message.topic(), message);
+              },
               in,
               thread);
       local.listen(outward.receiver(in));

@@ -1,5 +1,6 @@
 package io.relais.plugins.bridge;
 
+import io.relais.runtime.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,8 +14,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// After a hang-up, the bridge sends one item at a time: a message, a subscription filter, or a
 /// feature such as QoS 2 or the retain flag. An item counts as refused once it has been the only
-/// item in flight during [#STRIKES_MAX] hang-ups. Some brokers deny a topic in MQTT 5 and then hang
-/// up. One such [Denial] counts for all messages that are waiting on that topic.
+/// item in flight during [#STRIKES_MAX] hang-ups.
 ///
 /// Owner: its lock. Limits: forgets everything once it tracks more than [#SUSPECTS_MAX] items.
 final class BrokerQuirks {
@@ -28,14 +28,8 @@ final class BrokerQuirks {
   /// closes are treated as an outage.
   private static final int QUICK_RECONNECTS_MAX = 20;
 
-  /// Why a message counts as refused without having been sent.
-  ///
-  /// @param isFinal whether the denial also replaces the message's last try
-  record Denial(String reason, boolean isFinal) {}
-
   private final String bridge;
   private final Map<Suspect, Integer> strikes = new HashMap<>();
-  private final Map<Suspect, Denial> denials = new HashMap<>();
   private final Set<Suspect> proven = new HashSet<>();
   private final Set<Suspect> lastTries = new HashSet<>();
   private int hangUps; // connections closed by the remote broker since it last accepted a message
@@ -46,15 +40,18 @@ final class BrokerQuirks {
   boolean usesLargeWindow;
   boolean hasSentRetained;
 
-  BrokerQuirks(String bridge) {
+  final DeniedTopics deniedTopics;
+
+  BrokerQuirks(String bridge, Clock clock) {
     this.bridge = bridge;
+    deniedTopics = new DeniedTopics(clock);
   }
 
   /// @param culprit the only item that was in flight, or null if the cause is unknown
   /// @param unanswered the number of unacknowledged messages
   /// @return whether to reconnect immediately
   synchronized boolean onHangUp(@Nullable Suspect culprit, int unanswered) {
-    if (strikes.size() + lastTries.size() + denials.size() > SUSPECTS_MAX) {
+    if (strikes.size() + lastTries.size() > SUSPECTS_MAX) {
       forget();
     }
     singleSendsLeft = Math.max(singleSendsLeft, Math.max(1, unanswered));
@@ -74,20 +71,7 @@ final class BrokerQuirks {
   }
 
   synchronized boolean refuses(Suspect suspect) {
-    return strikes.getOrDefault(suspect, 0) >= STRIKES_MAX || denials.containsKey(suspect);
-  }
-
-  synchronized void deny(Suspect message, Denial denial) {
-    denials.put(message, denial);
-  }
-
-  synchronized @Nullable Denial denialOf(Suspect message) {
-    return denials.get(message);
-  }
-
-  /// Counts as progress, so that a retry of many denied messages is not taken for an outage.
-  synchronized void onMessageSetAside() {
-    hangUps = 0;
+    return strikes.getOrDefault(suspect, 0) >= STRIKES_MAX;
   }
 
   synchronized boolean isProven(Suspect feature) {
@@ -99,10 +83,7 @@ final class BrokerQuirks {
     strikes.remove(feature);
   }
 
-  synchronized void onMessageAccepted(Suspect message) {
-    if (denials.containsKey(message)) {
-      denials.clear(); // the permissions have changed
-    }
+  synchronized void onMessageAccepted() {
     hangUps = 0;
     singleSendsLeft = Math.max(0, singleSendsLeft - 1);
   }
@@ -127,14 +108,13 @@ final class BrokerQuirks {
 
   synchronized void forget(Suspect suspect) {
     strikes.remove(suspect);
-    denials.remove(suspect);
     lastTries.remove(suspect);
   }
 
   /// Forgets everything, because a broker that was down may come back with different settings.
   synchronized void forget() {
     strikes.clear();
-    denials.clear();
+    deniedTopics.clear();
     proven.clear();
     lastTries.clear();
     hangUps = 0;

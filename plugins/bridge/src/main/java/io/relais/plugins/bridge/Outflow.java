@@ -70,7 +70,7 @@ final class Outflow implements Flow {
   private static final Set<ReasonCode> TOPIC_REASONS =
       Set.of(ReasonCode.NOT_AUTHORIZED, ReasonCode.TOPIC_NAME_INVALID);
 
-  private record DeniedTopic(String topic, String reason, boolean wasLastTry) {}
+  private record DeniedTopic(String topic, String reason) {}
 
   /// The callbacks that are notified of each message's outcome.
   record Counters(
@@ -201,7 +201,10 @@ final class Outflow implements Flow {
   @Override
   public void offer(Packet.Publish message, Packet.Publish original) throws InterruptedException {
     var pending = new Pending(message, original);
-    if (message.retain() && isOnLastTry(pending)) { // later messages have overtaken it
+    if (pending.isRetry) {
+      quirks.deniedTopics.onRetry();
+    }
+    if (message.retain() && mayBeOvertaken(pending)) {
       try {
         pending.isOutdated = !setAside.isStillRetained(original);
       } catch (IOException e) {
@@ -215,6 +218,24 @@ final class Outflow implements Flow {
       giveUp(original, to.name() + " is too slow for QoS 0");
     } else if (message.qos() > 0) {
       dismiss(message.qos(), message.packetId());
+    }
+  }
+
+  /// Whether a newer value can have crossed in either direction since the message was first tried.
+  private boolean mayBeOvertaken(Pending pending) {
+    return isOnLastTry(pending) || pending.original.dup() && !bridge.in().isEmpty();
+  }
+
+  /// Called for each message from the remote broker, with the topic that it has there.
+  void onIncoming(Packet.Publish message) {
+    if (message.retain() && delivery.problem() != null) {
+      markRefusedAsOutdated(message.topic());
+    }
+  }
+
+  private synchronized void markRefusedAsOutdated(String topic) {
+    for (Pending pending : waiting.values()) {
+      pending.isOutdated |= pending.refusal != null && pending.message.topic().equals(topic);
     }
   }
 
@@ -308,7 +329,7 @@ final class Outflow implements Flow {
       if (isOnLastTry(pending)) {
         attempt = attempt.asLastTry();
       }
-      boolean hangsUp = quirks.refuses(pending.id);
+      boolean hangsUp = quirks.refuses(pending.id) || denialOf(pending) != null;
       if (hangsUp && !isWorthAHangUp(attempt, pending)) {
         delivery.onSent(attempt);
         onFailure(attempt, hangUpAt(pending));
@@ -336,11 +357,15 @@ final class Outflow implements Flow {
   }
 
   private boolean isWorthAHangUp(Action.Send attempt, Pending pending) {
-    if (attempt.purpose() == Action.Purpose.LAST_TRY) {
-      BrokerQuirks.Denial denial = quirks.denialOf(pending.id);
-      return denial == null || !denial.isFinal();
-    }
-    return attempt.purpose() == Action.Purpose.REPEAT && hangUpRetry.tryStart();
+    return switch (attempt.purpose()) {
+      case LAST_TRY -> denialOf(pending) == null || hangUpRetry.tryStart();
+      case REPEAT -> hangUpRetry.tryStart();
+      case NORMAL, PROBE, ISOLATE -> false;
+    };
+  }
+
+  private @Nullable String denialOf(Pending pending) {
+    return quirks.deniedTopics.reasonFor(pending.message.topic());
   }
 
   private Pending pending(Action.Send attempt) {
@@ -408,8 +433,7 @@ final class Outflow implements Flow {
     } else if (reason.isError()) {
       String refusal = to.name() + " refused it: " + MqttLink.describe(reason, properties);
       if (TOPIC_REASONS.contains(reason)) {
-        boolean isLastTry = attempt.purpose() == Action.Purpose.LAST_TRY;
-        denied = new DeniedTopic(pending(attempt).message.topic(), refusal, isLastTry);
+        denied = new DeniedTopic(pending(attempt).message.topic(), refusal);
         deniedNanos = answeredNanos;
       }
       onFailure(attempt, new Answer.Refused(refusal));
@@ -428,9 +452,9 @@ final class Outflow implements Flow {
   }
 
   private Answer.Refused hangUpAt(Pending pending) {
-    BrokerQuirks.Denial denial = quirks.denialOf(pending.id);
+    String denial = denialOf(pending);
     if (denial != null) {
-      return new Answer.Refused(denial.reason());
+      return new Answer.Refused(denial);
     }
     return new Answer.Refused(
         "%s closes the connection when sent a message of %d bytes"
@@ -442,7 +466,8 @@ final class Outflow implements Flow {
     delivery.onAnswer(attempt, Answer.TAKEN);
     counters.sent.run();
     counters.failures.cancelSkip();
-    quirks.onMessageAccepted(pending.id);
+    quirks.onMessageAccepted();
+    quirks.deniedTopics.onAccepted(pending.message.topic());
     largestAccepted = Math.max(largestAccepted, pending.bytes);
     if (pending.sent.retain() || untested != null && untested.sentAs < pending.sentAs) {
       onRetainAccepted();
@@ -487,7 +512,6 @@ final class Outflow implements Flow {
 
   private synchronized void onSetAside(Pending pending) {
     unstored--;
-    quirks.onMessageSetAside();
     finish(pending);
   }
 
@@ -522,8 +546,8 @@ final class Outflow implements Flow {
     isPaused = true;
     DeniedTopic cause = recentDenial();
     if (cause != null) {
-      denyWaiting(cause);
-      return quirks.onHangUp(null, inFlight.size());
+      return quirks.deniedTopics.add(cause.topic, cause.reason)
+          || quirks.onHangUp(null, inFlight.size());
     }
     if (untested != null) {
       // retained messages must be sent again, to test the retain flag
@@ -556,16 +580,6 @@ final class Outflow implements Flow {
 
   private @Nullable DeniedTopic recentDenial() {
     return clock.nanos() - deniedNanos < REACTION_NANOS ? denied : null;
-  }
-
-  /// Otherwise, each message of a denied topic would cost two connections.
-  private void denyWaiting(DeniedTopic cause) {
-    for (Pending pending : waiting.values()) {
-      if (pending.message.topic().equals(cause.topic)) {
-        boolean isFinal = cause.wasLastTry && isOnLastTry(pending);
-        quirks.deny(pending.id, new BrokerQuirks.Denial(cause.reason, isFinal));
-      }
-    }
   }
 
   /// Returns the refusal that has preceded a hang-up, or null.

@@ -126,7 +126,7 @@ class OutflowTest {
                       .get("b"))
               .connector();
   private final Failures failures = new Failures(clock);
-  private final BrokerQuirks quirks = new BrokerQuirks("b");
+  private final BrokerQuirks quirks = new BrokerQuirks("b", clock);
   private final FakeLink local = new FakeLink();
   private final FakeLink remote = new FakeLink();
   private final TreeMap<Integer, Packet.Publish> session = new TreeMap<>(); // keyed by packet ID
@@ -388,6 +388,53 @@ class OutflowTest {
     assertThat(hangUps).isLessThan(10);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void many_denied_topics_cost_one_connection_each_and_no_pause(boolean areMixed) throws Exception {
+    hangsUpAfterRefusal = true;
+    int allowed = 0;
+    for (int i = 0; i < 3_000; i++) {
+      publish(-1 - i % 30, 1, false);
+      if (areMixed || i == 2_999) {
+        publish(allowed++, 1, false);
+      }
+    }
+
+    run(5);
+
+    assertDelivered(allowed);
+    assertThat(setAside.stored).hasSize(3_000);
+    assertThat(hangUps).isEqualTo(30);
+    assertThat(pauses).isZero();
+  }
+
+  @Test
+  void a_retry_tries_a_denied_topic_again() throws Exception {
+    hangsUpAfterRefusal = true;
+    publish(-1, 1);
+    run(3);
+    responder = _ -> ReasonCode.SUCCESS;
+
+    retry(-1, false);
+    run(1);
+
+    assertThat(accepted).map(OutflowTest::number).containsExactly(0, -1);
+  }
+
+  @Test
+  void a_refused_retained_message_does_not_replace_a_newer_value_of_the_remote_broker()
+      throws Exception {
+    publish(-1, 1, true);
+    playSession();
+    playBroker(remote.packets.remove());
+
+    flow.onIncoming(new Packet.Publish(false, 1, true, "-1", 1, Properties.NONE, new byte[1]));
+    responder = _ -> ReasonCode.SUCCESS;
+    run(2);
+
+    assertThat(accepted).map(Packet.Publish::retain).containsExactly(false);
+  }
+
   @Test
   void denied_messages_that_were_never_sent_arrive_in_order_after_the_repair() throws Exception {
     publishToTwoDeniedTopics();
@@ -405,10 +452,10 @@ class OutflowTest {
     hangsUpAfterRefusal = true;
     IntStream.range(0, 1_000).forEach(_ -> retry(-1, false));
 
-    run(1);
+    run(10);
 
     assertThat(setAside.stored).hasSize(1_000);
-    assertThat(hangUps).isLessThanOrEqualTo(2 * 1_000 / WINDOW);
+    assertThat(hangUps).isOne();
     assertThat(pauses).isZero();
   }
 
@@ -451,6 +498,7 @@ class OutflowTest {
 
     responder = message -> number(message) == -1 ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
     setAside.outdated.add(-2);
+    run(301); // until the denial of -2 has expired
     publish(-2, 1, true);
     run(1);
 
@@ -474,18 +522,15 @@ class OutflowTest {
   }
 
   @Test
-  void a_denied_retry_that_cannot_be_set_aside_does_not_reconnect_without_a_pause()
+  void a_denied_retry_that_cannot_be_set_aside_does_not_reconnect_again_and_again()
       throws Exception {
     hangsUpAfterRefusal = true;
     setAside.isFull = true;
     retry(-1, false);
 
-    while (pauses == 0) {
-      playSession();
-      playBroker(remote.packets.remove());
-    }
+    run(20);
 
-    assertThat(hangUps).isEqualTo(21);
+    assertThat(hangUps).isOne();
   }
 
   @Test

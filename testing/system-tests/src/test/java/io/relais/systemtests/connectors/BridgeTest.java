@@ -40,6 +40,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -637,7 +638,7 @@ class BridgeTest {
     awaitConnected(api, "bridges", "b", true);
 
     MqttSocket local = connectLocal();
-    Flows.publish(local, "a", 1, 0, 1_000);
+    IntStream.range(0, 1_000).forEach(n -> local.publish("a" + n % 25, "1", 1));
     local.publish("good", "1", 1);
 
     awaitState("'sent':1,'rejected':1000,'backlog':0");
