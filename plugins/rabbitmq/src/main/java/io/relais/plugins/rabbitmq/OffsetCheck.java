@@ -34,17 +34,19 @@ record OffsetCheck(Channel channel, StreamOffset offset, Clock clock) {
 
   /// The first offsets that RabbitMQ has delivered, or [#NONE].
   ///
+  /// @param oldest for the beginning of the stream
   /// @param byAge for the time since the source read its last message. That is wrong if the clock
   ///   of Relais was set while Relais was stopped
   /// @param byDate for the date at which it read that message. That is wrong if the clocks of
-  ///   Relais and RabbitMQ differed then, so it proves nothing by itself
+  ///   Relais and RabbitMQ differed then, so it counts only if the whole stream looks newer
   /// @param byOffset for the offset of that message
   /// @param isOther whether the message at `byOffset` has another checksum
-  record Findings(long byAge, long byDate, long byOffset, boolean isOther) {
+  record Findings(long oldest, long byAge, long byDate, long byOffset, boolean isOther) {
     /// Returns the offset of the first message that may be unread.
     long unread(long next) {
       long newer = Math.min(byAge, byDate);
-      boolean isReplaced = byOffset == NONE || byOffset == next - 1 && isOther;
+      boolean isReplaced =
+          byOffset == NONE || byOffset == next - 1 && isOther || byDate == oldest && oldest < next;
       if (byAge >= next && !isReplaced) {
         return next;
       }
@@ -142,7 +144,11 @@ record OffsetCheck(Channel channel, StreamOffset offset, Clock clock) {
     }
     long saved = offset.context().positionChecksum();
     return new Findings(
-        firstByAge, firstByDate, byOffset.first, saved != 0 && saved != byOffset.checksum);
+        last.first,
+        firstByAge,
+        firstByDate,
+        byOffset.first,
+        saved != 0 && saved != byOffset.checksum);
   }
 
   /// Expresses a time as an age, which stays right if the clock of RabbitMQ differs from that of
