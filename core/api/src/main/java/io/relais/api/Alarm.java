@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param threshold The value at which the alarm is raised, in the same unit as `value`.
 /// @param raisedAt When the alarm was raised.
 /// @param clearedAt When the alarm was cleared. Null if it is still active.
-/// @param node The name of the node that raised the alarm. Null if an earlier release of Relais
-///   raised the alarm.
+/// @param node The name of the node that has last checked the alarm. Null while a new leader takes
+///   it over, and if an earlier release of Relais raised the alarm.
 /// @param watch For an active alarm that a data rule ([RuleDefinition]) has raised, the alarm
 ///   condition and the time series that meets it. Null for other alarms, for cleared alarms, and in
 ///   `$events` messages.

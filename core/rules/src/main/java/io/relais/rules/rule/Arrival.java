@@ -24,11 +24,15 @@ public record Arrival(Message message, long nanos, UnaryOperator<String> births)
   }
 
   public static Arrival of(StreamBlock.Entry entry, UnaryOperator<String> births) {
+    return new Arrival(entry.message(), nanosOf(entry.arrivalMillis(), entry.offset()), births);
+  }
+
+  /// Returns the time of a point that has none of its own.
+  public static long nanosOf(long arrivalMillis, long offset) {
     // Use the message's offset (its sequence number among the rule's stored messages) as the
     // sub-millisecond part, so that messages from the same millisecond get different times. Unlike
     // a clock, the offset gives the same time on every retry and on every node.
-    long nanos = entry.arrivalMillis() * NANOS_PER_MILLI + entry.offset() % NANOS_PER_MILLI;
-    return new Arrival(entry.message(), nanos, births);
+    return arrivalMillis * NANOS_PER_MILLI + offset % NANOS_PER_MILLI;
   }
 
   public static Arrival now(Message message, UnaryOperator<String> births) {

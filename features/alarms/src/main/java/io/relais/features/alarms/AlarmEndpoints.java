@@ -13,8 +13,10 @@ import io.relais.rest.Pages;
 import io.relais.runtime.problem.ApiException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -84,7 +86,10 @@ record AlarmEndpoints(
   }
 
   private Stream<Alarm> ofAllNodes() {
-    return Stream.concat(alarms.active().stream(), remote.active().stream());
+    Set<String> ids = new HashSet<>();
+    return Stream.of(alarms.active().stream(), remote.active().stream(), alarmLog.onValues())
+        .flatMap(source -> source)
+        .filter(alarm -> ids.add(alarm.id()));
   }
 
   private Alarm described(Alarm alarm) {

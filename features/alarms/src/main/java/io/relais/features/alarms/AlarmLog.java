@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: any thread. The alarms are kept in the store. Limits: [#KEPT_MAX] alarms, unless more
 /// than that are active.
-final class AlarmLog implements Alarms.Listener {
+final class AlarmLog implements AlarmHandover.Log {
   private static final Logger LOG = LoggerFactory.getLogger(AlarmLog.class);
   private static final String COLLECTION = "alarms";
   static final int KEPT_MAX = 1_000;
@@ -32,8 +32,8 @@ final class AlarmLog implements Alarms.Listener {
   private final Administration broker;
   private final DocumentCollection<Alarm> documents;
 
-  /// Clears all alarms that were active when the node stopped. Also clears the alarms of nodes that
-  /// no longer belong to the cluster.
+  /// Clears the node's own alarms that were active when it stopped. Also clears the alarms of nodes
+  /// that no longer belong to the cluster.
   AlarmLog(Administration broker) {
     this.broker = broker;
     this.documents = new DocumentCollection<>(broker, COLLECTION, Alarm.class);
@@ -51,27 +51,37 @@ final class AlarmLog implements Alarms.Listener {
     return !broker.store().isShared() || broker.store().node().equals(alarm.node());
   }
 
-  private Stream<Alarm> active() {
+  @Override
+  public List<Alarm> active() {
     // This runs every second, so skip cleared alarms without parsing them.
     return broker.store().documents().all(COLLECTION).entrySet().stream()
         .filter(entry -> !isCleared(entry.getValue()))
         .map(entry -> documents.get(entry.getKey()))
         .filter(Objects::nonNull)
-        .filter(alarm -> alarm.clearedAt() == null);
+        .filter(alarm -> alarm.clearedAt() == null)
+        .toList();
   }
 
   private Map<String, Alarm> ended(Predicate<Alarm> filter) {
     Instant now = Instant.ofEpochMilli(broker.store().logTimeMillis());
-    return active()
+    return active().stream()
+        .filter(
+            alarm ->
+                !Notifier.isOnValues(alarm) && (alarm.node() != null || !broker.store().isShared()))
         .filter(filter)
         .collect(Collectors.toMap(Alarm::id, alarm -> Alarms.cleared(alarm, now)));
   }
 
-  /// Active alarms of the other nodes in the cluster.
+  /// Active alarms of the other nodes in the cluster, except those on values.
   List<Alarm> ofOthers() {
     return broker.store().isShared()
-        ? active().filter(alarm -> !isLocal(alarm)).toList()
+        ? active().stream().filter(alarm -> !isLocal(alarm) && !Notifier.isOnValues(alarm)).toList()
         : List.of();
+  }
+
+  /// The active alarms on values, including those that no leader has resumed yet.
+  Stream<Alarm> onValues() {
+    return active().stream().filter(Notifier::isOnValues);
   }
 
   /// If the alarm reports that a node is gone, this also clears that node's alarms, because nothing
@@ -92,8 +102,8 @@ final class AlarmLog implements Alarms.Listener {
     storeAndPublish(alarm, "$events/alarm/cleared");
   }
 
-  /// Replaces the stored copy of an active alarm, without a log line or an event.
-  void update(Alarm alarm) {
+  @Override
+  public void update(Alarm alarm) {
     try {
       documents.putLater(alarm.id(), alarm);
     } catch (IllegalStateException e) {
@@ -155,6 +165,13 @@ final class AlarmLog implements Alarms.Listener {
 
   NavigableSet<String> newestFirst() {
     return documents.ids().descendingSet();
+  }
+
+  /// Returns the newest alarm on values for each incident key.
+  Map<String, Alarm> lastOnValues() {
+    return documents.all().values().stream()
+        .filter(Notifier::isOnValues)
+        .collect(Collectors.toMap(Incidents::key, alarm -> alarm, (older, newer) -> newer));
   }
 
   @Nullable Alarm get(String id) {

@@ -43,6 +43,13 @@ final class Alarms {
     void raised(Alarm alarm);
 
     void cleared(Alarm alarm);
+
+    /// Offers an alarm that is about to be raised as the continuation of an earlier one.
+    ///
+    /// @return the alarm under its earlier ID, or null if it is new
+    default @Nullable Alarm resume(Alarm alarm) {
+      return null;
+    }
   }
 
   private final LongSupplier nowMillis;
@@ -206,8 +213,11 @@ final class Alarms {
             Instant.ofEpochMilli(now),
             null,
             node);
-    listener.raised(alarm);
-    return alarm;
+    Alarm resumed = listener.resume(alarm);
+    if (resumed == null) {
+      listener.raised(alarm);
+    }
+    return resumed == null ? alarm : resumed;
   }
 
   private void clear(Alarm alarm) {

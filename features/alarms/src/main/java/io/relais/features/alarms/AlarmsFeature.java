@@ -22,6 +22,8 @@ import io.relais.rest.NodeRpc;
 import io.relais.runtime.Threads;
 import io.relais.runtime.Worker;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,6 +47,7 @@ public final class AlarmsFeature implements Feature {
   private final FeatureContext context;
   private final Store store;
   private final AlarmLog log;
+  private final AlarmHandover handover;
   private final Alarms alarms;
   private final AlarmUpdates updates;
   private final RemoteAlarms remote;
@@ -65,7 +68,8 @@ public final class AlarmsFeature implements Feature {
     store = context.broker().store();
     ApiParts api = context.api();
     log = new AlarmLog(context.broker());
-    alarms = new Alarms(store.node(), store::logTimeMillis, new TimeIds("%019d", store), log);
+    handover = new AlarmHandover(log, store::leads, context.clock());
+    alarms = new Alarms(store.node(), store::logTimeMillis, new TimeIds("%019d", store), handover);
     updates = new AlarmUpdates(context.clock().nanos());
     NodeRpc.Question<Boolean, Active> active =
         api.questions()
@@ -160,6 +164,20 @@ public final class AlarmsFeature implements Feature {
     return incidents.watches();
   }
 
+  /// Returns the last alarm of each open incident of a data rule.
+  public Map<Trouble.Origin, Alarm> openIncidents() {
+    Map<Trouble.Origin, Alarm> found = new HashMap<>();
+    Map<String, Alarm> last = incidents.open.isEmpty() ? Map.of() : log.lastOnValues();
+    last.forEach(
+        (key, alarm) -> {
+          Incidents.Incident incident = incidents.open.get(key);
+          if (incident != null && incident.origin() != null) {
+            found.put(incident.origin(), alarm);
+          }
+        });
+    return found;
+  }
+
   private Duration check() {
     kernel.check();
     ClusterView view = store.cluster();
@@ -190,7 +208,10 @@ public final class AlarmsFeature implements Feature {
   }
 
   private void checkFeatures() {
+    boolean knewValues = knowsValues();
     Map<String, Trouble.Origin> origins = features.check(context.registeredAlarms());
+    handover.afterChecks(
+        alarms.active(), knewValues && knowsValues(), Instant.ofEpochMilli(store.logTimeMillis()));
     List<Alarm> active =
         store.leads()
             ? Stream.concat(alarms.active().stream(), remote.active().stream()).toList()
@@ -198,6 +219,10 @@ public final class AlarmsFeature implements Feature {
     if (notifier.onActiveAlarms(active, origins)) {
       notifications.wake();
     }
+  }
+
+  private boolean knowsValues() {
+    return store.hasQuorum() && conditions.stream().allMatch(ValueConditions::isCurrent);
   }
 
   private void send(Runnable message) {

@@ -17,8 +17,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks, for each ongoing problem (an incident), which channels were notified and whether the
-/// alarm was acknowledged or muted. After a restart or a leader change, an alarm is raised again
-/// under a new ID, but it remains the same incident.
+/// alarm was acknowledged or muted. An alarm that is raised again under a new ID, as after a crash
+/// of its node, remains the same incident.
 ///
 /// Owner: any thread; calls may block. Only the leader's [Notifier] writes the [Incident] records.
 public final class Incidents {

@@ -19,12 +19,16 @@ public interface ValueConditions {
   ///   condition as a whole rather than one time series
   record Condition(List<String> channels, Alarm.@Nullable Watch watch) {}
 
-  /// @return null if the alarm condition was deleted, or the device whose values raised the alarm
-  ///   was removed
+  /// @return null if the alarm condition was deleted, or the series or device whose values raised
+  ///   the alarm was removed
   @Nullable Condition find(Trouble.Origin origin);
 
   /// Whether the values that caused an earlier alarm are known to be back to normal.
   boolean isNormal(Trouble.Origin origin);
+
+  /// Whether this node knows the state of all conditions, so that an alarm that it does not report
+  /// has ended. That takes a moment after a restart or a change of the leader.
+  boolean isCurrent();
 
   /// Returns the names of the notification channels that any alarm condition refers to.
   Set<String> channels();

@@ -92,6 +92,11 @@ class NotifierTest implements ValueConditions {
   }
 
   @Override
+  public boolean isCurrent() {
+    return true;
+  }
+
+  @Override
   public boolean isNormal(Trouble.Origin origin) {
     return isNormal;
   }

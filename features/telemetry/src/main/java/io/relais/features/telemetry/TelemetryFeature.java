@@ -98,6 +98,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
             data == null ? null : data.resolve(DataDirectory.HISTORY),
             context.memoryBytes(),
             settings,
+            alarms::openIncidents,
             context.clock());
     endedAlarms = new EndedAlarms(context.documents());
     if (context.isIsolated()) {
@@ -136,7 +137,9 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
     context.broker().documentChanges().follow(DeviceRuleStore.SINK_TAGS, this::refresh);
     context.limits(telemetry::limits);
     context.setsAside(Destination.SINK, () -> context.configuration().telemetry().sinks().keySet());
-    alarms.add(new RuleConditions(this::rules, telemetry::isNormal, telemetry::hasEnded));
+    alarms.add(
+        new RuleConditions(
+            this::rules, telemetry::isNormal, telemetry::hasEnded, telemetry::areAlarmsCurrent));
     context.routes(this::addTo);
     context.declares(boards.declarable());
     context.alarms(TelemetryHealth.ALARMS, this::troubles);

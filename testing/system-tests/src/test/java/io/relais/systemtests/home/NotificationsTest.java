@@ -7,10 +7,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.protocol.Packet;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,7 @@ import tools.jackson.databind.JsonNode;
 class NotificationsTest {
   private static final String WARM = "ntfy Freezer too warm: -4 °C for 1 second";
   private static final String NORMAL = "ntfy Freezer too warm: back to normal";
+  private static final String ALARMS = "(value-out-of-range|bridge-failing)";
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
@@ -171,6 +175,79 @@ class NotificationsTest {
     assertThat(alarm().path("acknowledgedBy").asString()).isEqualTo("admin");
     publish("freezer", -18);
     awaitNotifications(WARM, NORMAL);
+  }
+
+  @Test
+  @Tag("faults")
+  void an_alarm_that_hysteresis_holds_stays_the_same_through_an_edit_and_a_restart(
+      @TempDir Path data) {
+    restart("store=disk", "data=" + data);
+    watchByNtfy();
+    String rule =
+        "{'filter': 'freezer', 'fields': [{'from': 'value', 'unit': '°C'}], 'alarms': [{'name': 'Freezer too warm', 'field': 'value', 'above': -12, 'hysteresis': 3, 'durationSeconds': 1, 'channels': [%s]}]}";
+    api.put("/api/v1/rules/freezer", json(rule.formatted("'phone'"))).is(204);
+    publish("freezer", -4);
+    awaitNotifications(WARM);
+    String id = alarm().get("id").asString();
+    publish("freezer", -13);
+
+    api.put("/api/v1/channels/log", json("{'type': 'mqtt', 'to': 'alarms'}")).is(204);
+    api.put("/api/v1/rules/freezer", json(rule.formatted("'phone', 'log'"))).is(204);
+    soon(
+        () ->
+            assertThat(relais.administration().store().documents().all("notifications")).isEmpty());
+    restart("store=disk", "data=" + data);
+
+    soon(() -> assertThat(api.get("/metrics").body()).contains("{name=\"value-out-of-range\"} 1"));
+    assertThat(alarm().get("id").asString()).isEqualTo(id);
+    assertThat(services.messages).containsExactly(WARM);
+    publish("freezer", -15);
+    awaitNotifications(WARM, NORMAL);
+  }
+
+  @Test
+  @Tag("cluster")
+  void a_new_leader_takes_over_the_alarms_without_events() {
+    nodes.embed();
+    nodes.create("n1", "n2", "n3");
+    api = nodes.api("n1");
+    watchByNtfy();
+    String bridge =
+        "{'changes': {'bridges.b': {'url': 'mqtt://127.0.0.1:%d', 'topics': [{'filter': 'a'}]}}}";
+    api.send("PATCH", "/api/v1/configuration", json(bridge.formatted(ServerProcess.freePort())))
+        .is(200);
+    publish("freezer", -4);
+    awaitNotifications(WARM);
+    soon(() -> assertThat(alarms("id")).hasSize(2));
+    List<String> ids = alarms("id");
+    String next = alarm().get("node").asString().equals("n2") ? "n3" : "n2";
+    MqttSocket events =
+        nodes.connect("n1", "events", options -> options).subscribe("$events/alarm/#", 0);
+
+    soon(
+        () -> api.post("/api/v1/cluster/transfer", json("{'node': '%s'}".formatted(next))).is(200));
+
+    soon(() -> assertThat(alarms("node")).containsExactly(next, next));
+    assertThat(alarms("id")).isEqualTo(ids);
+    publish("freezer", -18);
+    awaitNotifications(WARM, NORMAL);
+    Packet.Publish first =
+        Stream.generate(events::receive)
+            .filter(event -> MqttSocket.text(event).matches(".*" + ALARMS + ".*"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(first.topic()).endsWith("cleared");
+    assertThat(MqttSocket.text(first)).contains("value-out-of-range", next);
+  }
+
+  /// Ignores the alarms that a busy machine can cause.
+  private List<String> alarms(String field) {
+    return api.get("/api/v1/alarms")
+        .get("items")
+        .valueStream()
+        .filter(alarm -> alarm.get("name").asString().matches(ALARMS))
+        .map(alarm -> alarm.get(field).asString(""))
+        .toList();
   }
 
   @Test

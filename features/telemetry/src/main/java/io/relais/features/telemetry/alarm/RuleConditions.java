@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -19,9 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Lets the notifications feature look up the alarm conditions of data rules.
 ///
-/// @param ended tests whether an alarm has ended because its device was removed
+/// @param ended tests whether an alarm has ended because its series or its device was removed
 public record RuleConditions(
-    Supplier<List<Rule>> rules, Predicate<Trouble.Origin> normal, Predicate<Trouble.Origin> ended)
+    Supplier<List<Rule>> rules,
+    Predicate<Trouble.Origin> normal,
+    Predicate<Trouble.Origin> ended,
+    BooleanSupplier current)
     implements ValueConditions {
   @Override
   public @Nullable Condition find(Trouble.Origin origin) {
@@ -43,6 +47,11 @@ public record RuleConditions(
   @Override
   public boolean isNormal(Trouble.Origin origin) {
     return normal.test(origin);
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return current.getAsBoolean();
   }
 
   @Override

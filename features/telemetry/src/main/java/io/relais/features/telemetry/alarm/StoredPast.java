@@ -2,6 +2,8 @@ package io.relais.features.telemetry.alarm;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.api.Alarm;
+import io.relais.node.feature.Trouble;
 import io.relais.rules.history.Aggregate;
 import io.relais.rules.history.Column;
 import io.relais.rules.history.History;
@@ -17,10 +19,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/// Supplies the threshold and silence alarms with the latest recorded values, after startup or a
-/// leader change.
-public record StoredPast(History history) implements ValueAlarms.Past {
+/// Supplies the threshold and silence alarms with the latest recorded values and the open
+/// incidents.
+public record StoredPast(History history, Supplier<Map<Trouble.Origin, Alarm>> openIncidents)
+    implements ValueAlarms.Past {
+  @Override
+  public Map<Trouble.Origin, Alarm> incidents() {
+    return openIncidents.get();
+  }
+
   @Override
   public List<Measurement> measurements() throws IOException {
     return history.queries().measurements();

@@ -2,9 +2,11 @@ package io.relais.features.telemetry.service;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.api.Alarm;
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Transfers;
 import io.relais.features.telemetry.alarm.EndedSeries;
+import io.relais.features.telemetry.alarm.StateDocuments;
 import io.relais.features.telemetry.alarm.StoredPast;
 import io.relais.features.telemetry.alarm.TelemetryHealth;
 import io.relais.features.telemetry.alarm.ValueAlarms;
@@ -64,6 +66,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +123,7 @@ public final class Telemetry implements AutoCloseable {
   private volatile List<Trouble> backlogs = List.of();
   private volatile TelemetrySettings settings;
   private boolean hasBegun;
+  private boolean wasLeader;
   private volatile boolean isApplied;
   private final AtomicBoolean checksStarted = new AtomicBoolean();
 
@@ -129,8 +133,14 @@ public final class Telemetry implements AutoCloseable {
   /// @param store the store, which must already be started
   /// @param folder the folder for the history, or null to keep that data in memory
   /// @param heapBytes how much of the heap the node may use
+  /// @param incidents supplies the last alarm of each open incident of a data rule
   public Telemetry(
-      Store store, @Nullable Path folder, long heapBytes, TelemetrySettings settings, Clock clock) {
+      Store store,
+      @Nullable Path folder,
+      long heapBytes,
+      TelemetrySettings settings,
+      Supplier<Map<Trouble.Origin, Alarm>> incidents,
+      Clock clock) {
     this.clock = clock;
     this.store = store;
     this.settings = settings;
@@ -161,7 +171,11 @@ public final class Telemetry implements AutoCloseable {
     freshness = new HistoryFreshness(store, historyFollower, repair, clock);
     tails = new StreamTails(store, keeper.ownHistory());
     alarms =
-        new ValueAlarms(new StoredPast(history), store::logTimeMillis, this::alarmLagMillis, clock);
+        new ValueAlarms(
+            new StoredPast(history, incidents),
+            new AlarmProgress(store, this::alarmFollower, historyFollower, freshness, clock),
+            StateDocuments.of(store),
+            clock);
     unrecorded = new UnrecordedMessages(alarms, store.births(), heapBytes);
     store.streams().whenNotRecorded(unrecorded::offer);
     alarmFollower =
@@ -188,6 +202,10 @@ public final class Telemetry implements AutoCloseable {
             store,
             clock,
             () -> false);
+  }
+
+  private Follower alarmFollower() {
+    return alarmFollower;
   }
 
   private boolean copyHistoryIfDue() throws InterruptedException {
@@ -259,12 +277,19 @@ public final class Telemetry implements AutoCloseable {
   }
 
   private void watchValues() {
+    boolean leads = store.leads();
     List<ActiveRule> watched =
         rules.values().stream()
-            .filter(active -> !active.rule().alarms().isEmpty() && store.leads())
+            .filter(active -> !active.rule().alarms().isEmpty() && leads)
             .toList();
-    if (!watched.equals(alarmFollower.rules())) {
+    boolean hasChanged = !watched.equals(alarmFollower.rules());
+    if (!leads) {
+      alarms.standBy();
+    } else if (hasChanged || !wasLeader) {
       alarms.watch(watched.stream().map(ActiveRule::rule).toList());
+    }
+    wasLeader = leads;
+    if (hasChanged) {
       unrecorded.watch(watched);
       alarmFollower.follow(watched);
     }
@@ -318,13 +343,6 @@ public final class Telemetry implements AutoCloseable {
     return Collections.min(
         List.of(
             store.syncDelay().multipliedBy(SYNCS_PER_COMMIT), settings.backlogAge().dividedBy(4)));
-  }
-
-  /// Returns how far the value alarms lag behind the newest messages of a rule.
-  private long alarmLagMillis(String rule) {
-    Duration delay = store.syncDelay();
-    long lagMax = delay.isZero() ? 0 : delay.plus(BATCH_TIME.multipliedBy(2)).toMillis();
-    return Math.clamp(clock.millis() - alarmFollower.upToMillis(rule), 0, lagMax);
   }
 
   /// Brings the history up to date for a query, and waits briefly for the write to finish.
@@ -687,13 +705,18 @@ public final class Telemetry implements AutoCloseable {
     return alarms.isNormal(origin);
   }
 
+  /// Whether [#troubles] has all active alarms on values.
+  public boolean areAlarmsCurrent() {
+    return alarms.isCurrent();
+  }
+
   /// Sets the series whose devices were removed, which ends their alarms. Series that are no longer
   /// in the set can raise alarms again.
   public void setEnded(EndedSeries series) {
     alarms.setEnded(series);
   }
 
-  /// Whether an earlier alarm has ended because its device was removed.
+  /// Whether an earlier alarm has ended because its series or its device was removed.
   public boolean hasEnded(Trouble.Origin origin) {
     return alarms.hasEnded(origin);
   }

@@ -2,7 +2,6 @@ package io.relais.features.telemetry.stream;
 
 import io.relais.features.telemetry.alarm.ValueAlarms;
 import io.relais.rules.rule.Unreadable;
-import io.relais.rules.sink.StreamBatch;
 import io.relais.spi.Point;
 import io.relais.storage.Births;
 import io.relais.storage.StreamBlock;
@@ -70,17 +69,7 @@ public final class UnrecordedMessages {
     try {
       List<Point> points = reader.read(entry);
       if (points != null) {
-        var batch =
-            new StreamBatch(
-                message.active.rule().name(),
-                message.stream,
-                entry.offset(),
-                entry.offset(),
-                entry.arrivalMillis(),
-                entry.arrivalMillis(),
-                points,
-                List.of());
-        alarms.write(batch, new BatchResult(batch, () -> {}));
+        alarms.onUnrecorded(message.active.rule().name(), message.stream, entry, points);
       }
     } catch (Unreadable problem) {
       message.active.errors().onUnreadable(entry, problem);

@@ -19,7 +19,7 @@ class RuleConditionsTest {
       SampleRules.air(
           "'fields': [{'from': 't', 'unit': 'K'}], 'alarms': [{'name': 'Hot', 'field': 't', 'above': 9, 'duration': '5m', 'channels': ['phone']}, {'name': 'Quiet', 'tags': ['room:attic'], 'silence': '1h', 'channels': ['mail']}]");
   private final RuleConditions conditions =
-      new RuleConditions(() -> List.of(rule), _ -> false, _ -> false);
+      new RuleConditions(() -> List.of(rule), _ -> false, _ -> false, () -> true);
 
   @ParameterizedTest
   @CsvSource({"Hot, phone, Hot (attic), K, 300", "Quiet, mail, Quiet, , 3600"})
@@ -37,7 +37,7 @@ class RuleConditionsTest {
 
   @Test
   void the_alarm_of_a_removed_device_is_not_found_so_that_its_incident_ends() {
-    var afterRemoval = new RuleConditions(() -> List.of(rule), _ -> false, _ -> true);
+    var afterRemoval = new RuleConditions(() -> List.of(rule), _ -> false, _ -> true, () -> true);
 
     assertThat(afterRemoval.find(new Trouble.Origin("air", "Hot", null))).isNull();
   }

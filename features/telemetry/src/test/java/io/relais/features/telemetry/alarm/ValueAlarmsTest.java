@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.node.feature.Trouble;
 import io.relais.rules.history.TagFilter;
 import io.relais.rules.rule.Rule;
-import io.relais.rules.sink.StreamBatch;
 import io.relais.runtime.ManualClock;
 import io.relais.spi.Point;
 import java.time.Duration;
@@ -23,31 +22,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ValueAlarmsTest {
   private static final long MINUTE = 60_000;
 
-  private long now = 1_000 * MINUTE;
-  private long lag;
-  private final ManualClock clock = new ManualClock();
-  private final ValueAlarms alarms = new ValueAlarms(List::of, () -> now, _ -> lag, clock);
+  private final AlarmNode node = new AlarmNode();
+  private final ManualClock clock = node.clock;
+  private final ValueAlarms alarms = node.alarms;
 
   private void watch(@Nullable Double above, Duration duration, @Nullable Duration silence) {
-    var condition = new Rule.Condition("check", "t", Map.of(), above, null, duration, silence);
-    alarms.watch(
-        List.of(
-            new Rule(
-                "fridge", "#", List.of(), null, List.of(), false, null, null, List.of(condition))));
+    node.watch("#", new Rule.Condition("check", "t", Map.of(), above, null, duration, silence));
   }
 
   private void send(String id, double value, long atMillis) {
-    var point =
-        new Point(
-            atMillis * 1_000_000,
-            new TreeMap<>(Map.of("id", id)),
-            List.of(Point.Field.of("t", value)));
-    alarms.write(
-        new StreamBatch("fridge", 1, 0, 1, now, now, List.of(point), List.of()), (_, _) -> {});
+    node.send(id, value, atMillis);
   }
 
   private List<String> after(long minutes) {
-    now += minutes * MINUTE;
+    node.pass(Duration.ofMinutes(minutes));
     return alarms.troubles().stream()
         .map(trouble -> trouble.subject() + ": " + trouble.message())
         .toList();
@@ -56,33 +44,30 @@ class ValueAlarmsTest {
   @Test
   void a_value_must_stay_beyond_the_threshold_for_the_whole_time() {
     watch(8.0, Duration.ofMinutes(5), null);
-    send("a", 9, now);
-    send("b", 9, now);
+    send("a", 9, clock.millis());
+    send("b", 9, clock.millis());
     assertThat(after(4)).isEmpty();
 
-    send("b", 8, now);
-    send("b", 9, now);
-    send("a", 1, now - 60 * MINUTE); // a late point, which must be ignored
+    send("b", 8, clock.millis());
+    send("b", 9, clock.millis());
+    send("a", 1, clock.millis() - 60 * MINUTE); // a late point, which must be ignored
 
     assertThat(after(1)).containsExactly("fridge/check id:a: t is 9, above 8 for 5m");
-    send("a", 7, now);
+    send("a", 7, clock.millis());
     assertThat(after(0)).isEmpty();
   }
 
   @Test
   void in_a_database_a_forecast_does_not_hide_the_current_value() {
     var condition = new Rule.Condition("check", "t", Map.of(), 8.0, null, Duration.ZERO, null);
-    alarms.watch(
-        List.of(
-            new Rule(
-                "fridge", "", List.of(), null, List.of(), false, null, null, List.of(condition))));
-    long tomorrow = now + 24 * 60 * MINUTE;
+    node.watch("", condition);
+    long tomorrow = clock.millis() + 24 * 60 * MINUTE;
 
     send("cold", 50, tomorrow);
-    send("cold", 2, now - 1_000);
+    send("cold", 2, clock.millis() - 1_000);
     send("cold", 50, tomorrow);
     send("warm", 1, tomorrow);
-    send("warm", 9, now - 1_000);
+    send("warm", 9, clock.millis() - 1_000);
     send("warm", 1, tomorrow);
     send("wrong-clock", 10, tomorrow);
 
@@ -95,26 +80,28 @@ class ValueAlarmsTest {
   private void end(Map<String, String> tags, @Nullable String field) {
     var series = new EndedSeries.Selector("fridge", tags, field);
     alarms.setEnded(
-        new EndedSeries(List.of(new EndedSeries.Ending("Freezer", now, now, List.of(series)))));
+        new EndedSeries(
+            List.of(
+                new EndedSeries.Ending(
+                    "Freezer", clock.millis(), clock.millis(), List.of(series)))));
   }
 
   @Test
   void an_ended_series_raises_no_alarm_until_it_gets_a_newer_point() {
     watch(null, Duration.ZERO, Duration.ofMinutes(2));
-    send("a", 1, now);
-    send("b", 1, now);
-    long beforeRemoval = now;
+    send("a", 1, clock.millis());
+    send("b", 1, clock.millis());
     assertThat(after(3)).hasSize(2);
     var origin = new Trouble.Origin("fridge", "check", new TreeMap<>(Map.of("id", "a")));
 
     end(Map.of("id", "a"), "other field");
     assertThat(after(0)).hasSize(2);
     end(Map.of("id", "a"), null);
-    send("a", 1, beforeRemoval);
+    send("a", 1, clock.millis()); // it has arrived before the removal, in the same millisecond
 
     assertThat(after(3)).containsExactly("fridge/check id:b: no value of t for 6m");
     assertThat(alarms.hasEnded(origin)).isTrue();
-    send("a", 1, now);
+    send("a", 1, clock.millis());
     assertThat(after(3)).hasSize(2);
     assertThat(alarms.hasEnded(origin)).isFalse();
   }
@@ -122,7 +109,7 @@ class ValueAlarmsTest {
   @Test
   void the_rule_of_a_removed_device_stays_quiet_when_its_series_is_forgotten() {
     watch(null, Duration.ZERO, Duration.ofMinutes(2));
-    send("a", 1, now);
+    send("a", 1, clock.millis());
 
     end(Map.of(), null);
 
@@ -135,42 +122,35 @@ class ValueAlarmsTest {
   @Test
   void messages_that_wait_for_a_sync_do_not_look_like_silence() {
     watch(null, Duration.ZERO, Duration.ofMinutes(2));
-    send("a", 1, now);
+    send("a", 1, clock.millis());
 
-    lag = 2 * MINUTE;
+    node.lag = 2 * MINUTE;
     assertThat(after(3)).isEmpty();
-    lag = 0;
+    node.lag = 0;
     assertThat(after(0)).containsExactly("fridge/check id:a: no value of t for 3m");
   }
 
   @Test
   void values_that_share_a_sync_keep_their_intervals() {
     watch(8.0, Duration.ofMinutes(1), null);
-    lag = 5 * MINUTE;
-    long first = clock.millis() - 3 * MINUTE;
-    List<Point> points = new ArrayList<>();
+    node.lag = 5 * MINUTE;
     for (int value : List.of(9, 9, 1)) {
-      points.add(
-          new Point(
-              (first + points.size() * MINUTE) * 1_000_000,
-              new TreeMap<>(),
-              List.of(Point.Field.of("t", value))));
+      node.record("a", Point.Field.of("t", value), null);
+      node.pass(Duration.ofMinutes(1));
     }
 
-    alarms.write(
-        new StreamBatch("fridge", 1, 0, 3, first, first + 2 * MINUTE, points, List.of()),
-        (_, _) -> {});
+    node.read();
 
-    assertThat(after(0)).containsExactly("fridge/check: t is 9, above 8 for 1m");
+    assertThat(after(0)).containsExactly("fridge/check id:a: t is 9, above 8 for 1m");
   }
 
   @Test
   void a_peak_between_two_checks_is_reported_once() {
     watch(8.0, Duration.ZERO, null);
 
-    send("a", 1, now + 600 * MINUTE); // a point from a device whose clock is wrong
-    send("a", 12.5, now);
-    send("a", 1, now);
+    send("a", 1, clock.millis() + 600 * MINUTE); // a point from a device whose clock is wrong
+    send("a", 12.5, clock.millis());
+    send("a", 1, clock.millis());
 
     assertThat(after(0)).containsExactly("fridge/check id:a: t is 12.5, above 8");
     assertThat(after(0)).isEmpty();
@@ -181,9 +161,9 @@ class ValueAlarmsTest {
     watch(null, Duration.ZERO, Duration.ofHours(1));
     assertThat(after(60)).containsExactly("fridge/check: no value of t for 1h");
 
-    send("a", 1, now);
+    send("a", 1, clock.millis());
     assertThat(after(59)).isEmpty();
-    send("b", 1, now);
+    send("b", 1, clock.millis());
 
     assertThat(after(1)).containsExactly("fridge/check id:a: no value of t for 1h");
     alarms.forget("fridge", new TagFilter(Map.of("id", Set.of("a"))));
@@ -194,7 +174,7 @@ class ValueAlarmsTest {
   void many_series_raise_a_limited_number_of_alarms() {
     watch(8.0, Duration.ZERO, null);
 
-    IntStream.range(0, 500).forEach(i -> send("d" + i, 9, now));
+    IntStream.range(0, 500).forEach(i -> send("d" + i, 9, clock.millis()));
 
     assertThat(after(0)).hasSize(21).last().asString().contains("500 series");
   }
@@ -202,10 +182,10 @@ class ValueAlarmsTest {
   @Test
   void an_active_alarm_stays_listed_even_if_new_alarms_sort_before_it() {
     watch(8.0, Duration.ZERO, null);
-    send("z", 9, now);
+    send("z", 9, clock.millis());
     List<String> first = after(0);
 
-    IntStream.range(0, 332).forEach(i -> send("d" + i, 9, now));
+    IntStream.range(0, 332).forEach(i -> send("d" + i, 9, clock.millis()));
 
     assertThat(after(0)).containsAll(first).last().asString().contains("and 313 more");
   }
@@ -219,15 +199,13 @@ class ValueAlarmsTest {
                     new Rule.Condition(
                         "c" + i, "t", Map.of(), (double) i, null, Duration.ZERO, null))
             .toList();
-    alarms.watch(
-        List.of(
-            new Rule("fridge", "#", List.of(), null, List.of(), false, null, null, conditions)));
-    IntStream.range(0, 25).forEach(i -> send("d" + i, 30, now));
+    node.watch("#", conditions.toArray(Rule.Condition[]::new));
+    IntStream.range(0, 25).forEach(i -> send("d" + i, 30, clock.millis()));
     assertThat(after(0))
         .hasSize(400 + 10 + 30)
         .endsWith("fridge/c29: and 24 more: 25 series meet this condition");
 
-    send("freezer", 31, now);
+    send("freezer", 31, clock.millis());
 
     assertThat(after(0)).contains("fridge/c30 id:freezer: t is 31, above 30");
   }
@@ -238,14 +216,11 @@ class ValueAlarmsTest {
     var condition =
         new Rule.Condition(
             "check", "t", Map.of(), 0.3, -0.3, Duration.ofMinutes(2), null, List.of(), 0.1);
-    alarms.watch(
-        List.of(
-            new Rule(
-                "fridge", "#", List.of(), null, List.of(), false, null, null, List.of(condition))));
+    node.watch("#", condition);
     List<Integer> raised = new ArrayList<>();
 
     for (double value : List.of(0.4, 0.25, 0.25, 0.4, 0.4, 0.25, 0.4, 0.25, 0.2, 0.25)) {
-      send("a", side * value, now);
+      send("a", side * value, clock.millis());
       raised.add(after(1).size());
     }
 

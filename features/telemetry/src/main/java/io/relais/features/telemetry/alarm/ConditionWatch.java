@@ -1,0 +1,304 @@
+package io.relais.features.telemetry.alarm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.api.Alarm;
+import io.relais.api.Json;
+import io.relais.features.alarms.ValueConditions;
+import io.relais.node.feature.Trouble;
+import io.relais.rules.history.Series;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
+import io.relais.spi.Point;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The series that one alarm condition watches, and their documents. The condition has a document
+/// of its own, with the limits for which the history's latest values have been evaluated.
+///
+/// Owner: the lock of [ValueAlarms]. Limits: a series has a document while its value is beyond a
+/// threshold and for a day afterwards, or while its silence is watched.
+final class ConditionWatch {
+  private static final long FORGET_AFTER_MILLIS = TimeUnit.DAYS.toMillis(30);
+
+  /// How long the proof of a recovery is kept, for a notification that is not queued yet.
+  private static final long RECOVERED_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+  /// The time that devices have to reconnect after startup before their silence raises an alarm.
+  private static final long GRACE_MILLIS = 60_000;
+
+  /// @param createdMillis when the condition was first watched, by the store's clock
+  private record Evaluated(String limits, long createdMillis) {}
+
+  final String id;
+  final Map<String, SeriesState> series = new TreeMap<>(); // by Series.key
+  private final StateDocuments documents;
+  private final long sinceMillis; // when this leader began to watch
+  private Rule rule;
+  private Rule.Condition condition;
+  private long createdMillis;
+  private @Nullable String evaluatedLimits;
+
+  ConditionWatch(Rule rule, Rule.Condition condition, StateDocuments documents, long nowMillis) {
+    this.rule = rule;
+    this.condition = condition;
+    this.documents = documents;
+    id = idOf(rule, condition);
+    sinceMillis = nowMillis;
+    createdMillis = nowMillis;
+  }
+
+  /// The ID stays the same through edits, unless the condition watches something else afterwards.
+  static String idOf(Rule rule, Rule.Condition condition) {
+    String identity =
+        String.join(
+            "\0",
+            rule.name(),
+            condition.name(),
+            requireNonNullElse(condition.field(), ""),
+            condition.silence() == null ? "value" : "silence");
+    return UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)).toString();
+  }
+
+  /// Returns the ID of the condition that a document belongs to.
+  static String idIn(String documentId) {
+    return documentId.split("/", 2)[0];
+  }
+
+  Rule rule() {
+    return rule;
+  }
+
+  Rule.Condition condition() {
+    return condition;
+  }
+
+  private String limits() {
+    return Stream.of(
+            rule.filter(),
+            new TreeMap<>(condition.tags()),
+            condition.above(),
+            condition.below(),
+            condition.hysteresis(),
+            condition.silence())
+        .map(String::valueOf)
+        .collect(Collectors.joining(" "));
+  }
+
+  /// Whether the limits are new, so that the latest values must decide about series that have no
+  /// new reading.
+  boolean hasNewLimits() {
+    return !limits().equals(evaluatedLimits);
+  }
+
+  Trouble.Origin origin(@Nullable SortedMap<String, String> tags) {
+    return new Trouble.Origin(rule.name(), condition.name(), tags);
+  }
+
+  /// Takes over the state of the previous leader or run.
+  ///
+  /// @param incidents the alarms of this condition whose incidents are open
+  void load(Map<Trouble.Origin, Alarm> incidents, long nowMillis, long wallMillis) {
+    String own = documents.all().get(id);
+    if (own != null) {
+      Evaluated evaluated = Json.MAPPER.readValue(own, Evaluated.class);
+      evaluatedLimits = evaluated.limits;
+      createdMillis = evaluated.createdMillis;
+    }
+    documents
+        .all()
+        .subMap(id + "/", id + "0")
+        .forEach(
+            (documentId, text) -> {
+              var saved = Json.MAPPER.readValue(text, SeriesState.Saved.class);
+              var state = new SeriesState(saved, nowMillis, wallMillis);
+              state.text = text;
+              series.put(documentId.substring(id.length() + 1), state);
+            });
+    incidents.forEach((origin, alarm) -> adopt(origin.tags(), alarm, nowMillis));
+    onEdit(nowMillis);
+  }
+
+  private void adopt(@Nullable SortedMap<String, String> tags, Alarm alarm, long nowMillis) {
+    Duration silence = condition.silence();
+    if (alarm.name().equals(ValueConditions.MISSING.name()) != (silence != null)) {
+      return;
+    }
+    if (tags != null) {
+      series.computeIfAbsent(
+          Series.key(tags), unused -> SeriesState.ofIncident(condition, alarm, nowMillis));
+    } else if (silence != null) {
+      createdMillis = Math.min(createdMillis, nowMillis - silence.toMillis());
+    }
+  }
+
+  void change(Rule nextRule, Rule.Condition nextCondition) {
+    rule = nextRule;
+    condition = nextCondition;
+  }
+
+  /// Applies changed limits to the series whose latest value is known.
+  void onEdit(long nowMillis) {
+    if (hasNewLimits()) {
+      var filter = new NamedFilter(rule.filter());
+      removeIf((key, unused) -> !filter.fits(Series.tags(key)) || !hasTags(Series.tags(key)));
+      series.forEach(
+          (key, state) -> {
+            state.onEdit(condition, nowMillis);
+            saveIfDue(key, state);
+          });
+    }
+  }
+
+  /// Records that the history's latest values have been evaluated with the current limits.
+  void onHistoryRead() {
+    evaluatedLimits = limits();
+    String text = Json.MAPPER.writeValueAsString(new Evaluated(evaluatedLimits, createdMillis));
+    if (!text.equals(documents.all().get(id))) {
+      documents.put(id, text);
+    }
+  }
+
+  private boolean hasTags(Map<String, String> tags) {
+    return tags.entrySet().containsAll(condition.tags().entrySet());
+  }
+
+  /// Returns the field of a point that the condition watches, or null if there is none.
+  Point.@Nullable Field fieldOf(Point point) {
+    for (Point.Field field : point.fields()) {
+      if (condition.field() == null || field.name().equals(condition.field())) {
+        return hasTags(point.tags()) ? field : null;
+      }
+    }
+    return null;
+  }
+
+  void saveIfDue(String key, SeriesState state) {
+    if (!state.isDirty()) {
+      return;
+    }
+    SeriesState.Saved saved = state.saved(condition);
+    boolean isNeeded =
+        state.text != null || saved.phase() != SeriesState.Phase.NORMAL || saved.isUnreported();
+    // Without a document, the next leader learns of a reporting series from the history.
+    if (isNeeded || condition.silence() != null && documents.hasSpareRoom()) {
+      state.text = Json.MAPPER.writeValueAsString(saved);
+      documents.put(id + "/" + key, state.text);
+    }
+  }
+
+  void removeIf(BiPredicate<String, SeriesState> isRemoved) {
+    for (var entries = series.entrySet().iterator(); entries.hasNext(); ) {
+      Map.Entry<String, SeriesState> entry = entries.next();
+      if (isRemoved.test(entry.getKey(), entry.getValue())) {
+        dropDocument(entry.getKey(), entry.getValue());
+        entries.remove();
+      }
+    }
+  }
+
+  private void dropDocument(String key, SeriesState state) {
+    if (state.text != null) {
+      state.text = null;
+      documents.put(id + "/" + key, null);
+    }
+  }
+
+  /// Returns the series whose alarm is raised, or was raised since the last call.
+  ///
+  /// @param isCurrent whether all earlier readings are applied, so that time may raise alarms
+  Map<String, SeriesState> check(long nowMillis, boolean isCurrent, EndedSeries ended) {
+    long limitMillis = requireNonNullElse(condition.silence(), condition.duration()).toMillis();
+    removeIf((unused, state) -> nowMillis - state.seenMillis() - FORGET_AFTER_MILLIS > limitMillis);
+    boolean countsTime = isCurrent && (condition.silence() == null || isGraceOver(nowMillis));
+    Map<String, SeriesState> met = new LinkedHashMap<>();
+    series.forEach(
+        (key, state) -> {
+          if (countsTime) {
+            state.onTime(condition, nowMillis);
+          }
+          if (state.check() && !hasEnded(ended, key, state)) {
+            met.put(key, state);
+          } else {
+            state.setListed(false);
+          }
+          maintainDocument(key, state, nowMillis);
+        });
+    return met;
+  }
+
+  private boolean isGraceOver(long nowMillis) {
+    long silenceMillis = requireNonNull(condition.silence()).toMillis();
+    return nowMillis - sinceMillis >= Math.min(silenceMillis, GRACE_MILLIS);
+  }
+
+  private void maintainDocument(String key, SeriesState state, long nowMillis) {
+    boolean isNormal = state.phase() == SeriesState.Phase.NORMAL;
+    long phaseMillis = nowMillis - state.sinceMillis();
+    if (isNormal && condition.silence() == null && phaseMillis > RECOVERED_MILLIS) {
+      dropDocument(key, state);
+    } else if (state.text != null
+        && !(isNormal && phaseMillis > RECOVERED_MILLIS)
+        && !state.text.equals(documents.all().get(id + "/" + key))) {
+      state.setDirty(); // the store has refused it, or a former leader has replaced it
+    }
+    saveIfDue(key, state);
+  }
+
+  /// Whether the device of a series was removed, and has not reported since.
+  boolean hasEnded(EndedSeries ended, String key, SeriesState state) {
+    return ended.hasAny(rule.name())
+        && ended.endedMillis(rule.name(), condition, Series.tags(key)) >= state.arrivalMillis();
+  }
+
+  /// Whether the condition has no series, because its device was removed.
+  boolean hasEnded(EndedSeries ended) {
+    return series.isEmpty()
+        && ended.endedMillis(rule.name(), condition, condition.tags()) != EndedSeries.NOT_ENDED;
+  }
+
+  /// @param met the result of [#check], after the listed series were chosen
+  List<Trouble> describe(Map<String, SeriesState> met, long nowMillis, EndedSeries ended) {
+    String name = rule.name() + "/" + condition.name();
+    Duration silence = condition.silence();
+    List<Trouble> found = new ArrayList<>();
+    met.forEach(
+        (key, state) -> {
+          saveIfDue(key, state);
+          if (state.isListed()) {
+            String subject = AlarmTexts.subject(name, Series.tags(key));
+            Trouble trouble =
+                silence == null
+                    ? AlarmTexts.beyond(subject, condition, state.breach())
+                    : AlarmTexts.silent(subject, condition, nowMillis - state.seenMillis());
+            found.add(trouble.from(origin(Series.tags(key))));
+          }
+        });
+    int listed = found.size();
+    if (met.size() > listed) {
+      String rest =
+          "and %d more: %d series meet this condition".formatted(met.size() - listed, met.size());
+      found.add(
+          new Trouble(found.getLast().kind(), name, met.size(), listed, rest).from(origin(null)));
+    } else if (silence != null
+        && series.isEmpty()
+        && nowMillis - createdMillis >= silence.toMillis()
+        && !hasEnded(ended)) {
+      found.add(AlarmTexts.silent(name, condition, nowMillis - createdMillis).from(origin(null)));
+    }
+    return found;
+  }
+}
