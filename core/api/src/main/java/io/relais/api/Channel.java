@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///   `https://ntfy.sh`, `telegram` uses `https://api.telegram.org`, and `slack` keeps its stored
 ///   URL. A `slack` URL is secret, so it is null in responses.
 /// @param to The recipient: the topic for `ntfy` and `mqtt`, the chat ID for `telegram`, or
-///   comma-separated addresses for `email`. Can be null or omitted only for `slack`.
+///   comma-separated addresses for `email`. Can be null or omitted only for `slack`, and for `ntfy`
+///   if `url` ends in the topic.
 /// @param from The sender address for `email`. If null or omitted, Relais uses `username` if that
 ///   contains `@`, and otherwise the first recipient. Null in responses for other channel types.
 /// @param username The user name for the ntfy or mail server. If null or omitted, no user name is

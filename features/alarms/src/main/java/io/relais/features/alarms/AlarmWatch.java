@@ -201,12 +201,11 @@ final class AlarmWatch {
       var certificate = listener.certificate();
       if (certificate != null && !isRenewed(listener.name())) {
         subjects.add(listener.name());
-        thresholds.onCertificate(
+        thresholds.onListenerCertificate(
             listener.name(),
             certificate.subject(),
             Objects.requireNonNullElse(certificate.validFrom(), Instant.EPOCH),
-            certificate.expiresAt(),
-            "replace its files, and Relais reads them without a restart");
+            certificate.expiresAt());
       }
     }
     alarms.keepOnly(NodeAlarm.CERTIFICATE_EXPIRES.kind, subjects);

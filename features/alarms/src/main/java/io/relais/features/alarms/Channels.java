@@ -24,6 +24,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The stored notification channels, with their secrets.
@@ -35,6 +37,7 @@ final class Channels {
 
   static final int CHANNELS_MAX = 20;
   private static final int TEXT_MAX = 2_000;
+  private static final Pattern NTFY_TOPIC_URL = Pattern.compile("https?://[^/]+/([\\w-]+)/?");
 
   private final DocumentStore store;
   private final DocumentCollection<Channel> documents;
@@ -139,7 +142,9 @@ final class Channels {
             .map(Channel::secret)
             .orElse("");
     String secret = text("secret", given.secret(), stored, check);
-    String to = text("to", given.to(), "", check);
+    Matcher topicUrl = NTFY_TOPIC_URL.matcher(url);
+    boolean hasTopic = given.type() == Channel.Kind.NTFY && topicUrl.matches();
+    String to = text("to", given.to(), hasTopic ? topicUrl.group(1) : "", check);
     String username = text("username", given.username(), "", check);
     String from =
         text("from", given.from(), username.contains("@") ? username : to.split(",", 2)[0], check);

@@ -3,6 +3,7 @@ package io.relais.features.alarms;
 import io.relais.runtime.delivery.Answer;
 import java.io.IOException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// Thrown when a channel's service has responded, but has not accepted the message.
 final class NotificationException extends IOException {
@@ -16,12 +17,17 @@ final class NotificationException extends IOException {
   /// Whether the service may ban an IP address that gets this response repeatedly.
   final boolean risksBan;
 
+  /// The new ID of a Telegram chat, or null.
+  final @Nullable String movedTo;
+
   private NotificationException(Answer.Failure response) {
-    this(response, false);
+    this(response, false, null);
   }
 
-  private NotificationException(Answer.Failure response, boolean risksBan) {
+  private NotificationException(
+      Answer.Failure response, boolean risksBan, @Nullable String movedTo) {
     super(response.reason());
+    this.movedTo = movedTo;
     this.risksBan = risksBan;
     this.response = response;
   }
@@ -39,14 +45,20 @@ final class NotificationException extends IOException {
           default ->
               status < 500 ? new Answer.Refused(reason) : new Answer.NotNow(reason, Duration.ZERO);
         },
-        status == 403 || status == 429);
+        status == 403 || status == 429,
+        null);
+  }
+
+  static NotificationException ofMovedChat(String chat) {
+    return new NotificationException(
+        new Answer.Refused("the chat has the new ID " + chat), false, chat);
   }
 
   /// Only codes of 500 and above are permanent failures (RFC 5321, 4.2.1). RFC 4954 defines the
   /// codes for authentication.
   static NotificationException ofSmtp(int code, boolean isAtLogin, String reason) {
     if (code < 500) {
-      return new NotificationException(new Answer.NotNow(reason, LIMIT_PAUSE), true);
+      return new NotificationException(new Answer.NotNow(reason, LIMIT_PAUSE), true, null);
     }
     return new NotificationException(
         isAtLogin || code == 530 ? new Answer.Unauthorized(reason) : new Answer.Refused(reason));

@@ -14,7 +14,9 @@ import io.relais.storage.Message;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Sends a notification to a channel's service.
 ///
@@ -51,8 +53,10 @@ final class NotificationSender {
       throw new IOException(Channels.LACKS_SECRET);
     }
     switch (channel.type()) {
-      case NTFY -> post(channel, WebMessage.forNtfy(channel, message));
-      case TELEGRAM -> post(channel, WebMessage.forTelegram(channel, message));
+      case NTFY -> {
+        return checkTopic(channel, post(channel, WebMessage.forNtfy(channel, message)));
+      }
+      case TELEGRAM -> sendToTelegram(channel, message);
       case SLACK -> post(channel, WebMessage.forSlack(channel, message));
       case EMAIL -> {
         try {
@@ -66,7 +70,35 @@ final class NotificationSender {
     return null;
   }
 
-  private void post(Channel channel, WebMessage message) throws IOException, InterruptedException {
+  /// The path of a URL can be that of a proxy or a topic. Only ntfy's response tells them apart.
+  private static Notification.@Nullable Partial checkTopic(Channel channel, JsonNode response) {
+    String topic = requireNonNull(channel.to());
+    return response.path("topic").asString(topic).equals(topic)
+        ? null
+        : new Notification.Partial(
+            "ntfy has sent the message to the topic in url, where each message replaces the last."
+                + " Remove the topic from url, and put it into to",
+            List.of(topic),
+            List.of());
+  }
+
+  /// A group gets a new ID when Telegram turns it into a supergroup. Telegram keeps naming that ID,
+  /// so the channel need not change.
+  private void sendToTelegram(Channel channel, Notification message)
+      throws IOException, InterruptedException {
+    try {
+      post(channel, WebMessage.forTelegram(channel, requireNonNull(channel.to()), message));
+    } catch (NotificationException e) {
+      if (e.movedTo == null) {
+        throw e;
+      }
+      post(channel, WebMessage.forTelegram(channel, e.movedTo, message));
+    }
+  }
+
+  /// @return the body of the response
+  private JsonNode post(Channel channel, WebMessage message)
+      throws IOException, InterruptedException {
     var endpoint = new Endpoint(URI.create(message.url()), message.headers(), null, httpTimeout);
     Object body = message.body();
     String hidden = message.hidden();
@@ -87,12 +119,17 @@ final class NotificationSender {
         String reason =
             requests.describe(response)
                 + (detail.isEmpty() ? "" : " (" + requests.quote(detail) + ")");
+        JsonNode newChat = response.json().at("/parameters/migrate_to_chat_id");
+        if (newChat.isIntegralNumber()) {
+          throw NotificationException.ofMovedChat(newChat.asString());
+        }
         long retryAfterSeconds = response.json().at("/parameters/retry_after").asLong(0);
         throw NotificationException.ofHttp(
             response.status(),
             retryAfterSeconds > 0 ? Duration.ofSeconds(retryAfterSeconds) : response.pause(),
             hidden.length() < 8 ? reason : reason.replace(hidden, "(secret)"));
       }
+      return response.json();
     }
   }
 

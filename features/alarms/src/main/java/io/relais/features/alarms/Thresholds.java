@@ -188,20 +188,40 @@ final class Thresholds {
         () -> "%d of %d %s (%s), %.0f%%".formatted(value, max, unit, limit, percent));
   }
 
+  /// A program renews a short-lived certificate, usually when a third of its lifetime is left.
+  void onListenerCertificate(String listener, String owner, Instant from, Instant at) {
+    Duration lifetime = Duration.between(from, at);
+    boolean isShort = lifetime.compareTo(limits.certificate().multipliedBy(5).dividedBy(2)) < 0;
+    Duration notice =
+        isShort && lifetime.isPositive() ? lifetime.dividedBy(4) : limits.certificate();
+    onCertificate(
+        listener,
+        owner,
+        from,
+        at,
+        notice,
+        "replace its files, and Relais reads them without a restart");
+  }
+
   void onCertificate(String subject, String owner, Instant from, Instant at, String advice) {
-    if (limits.certificate().isZero()) {
+    onCertificate(subject, owner, from, at, limits.certificate(), advice);
+  }
+
+  private void onCertificate(
+      String subject, String owner, Instant from, Instant at, Duration notice, String advice) {
+    if (notice.isZero()) {
       return;
     }
     Duration left = Duration.between(clock.instant(), at);
     boolean isEarly = from.isAfter(clock.instant());
-    boolean bad = isEarly || left.compareTo(limits.certificate()) < 0;
+    boolean bad = isEarly || left.compareTo(notice) < 0;
     alarms.report(
         NodeAlarm.CERTIFICATE_EXPIRES.kind,
         subject,
         bad,
         !bad,
         left.toHours() / 24.0,
-        (double) limits.certificate().toDays(),
+        notice.toHours() / 24.0,
         () ->
             isEarly
                 ? "the certificate chain for %s is not valid before %s; check the clock of this machine"

@@ -43,17 +43,22 @@ record WebMessage(String url, List<Endpoint.Header> headers, Object body, String
               case HIGH -> "high";
             }));
     Channels.link(channel).ifPresent(link -> headers.add(header("Click", link)));
-    return new WebMessage(root(channel) + topic, headers, message.text(), topic);
+    // People paste the URL of their topic. ntfy would take a second path segment for a sequence ID,
+    // and replace each notification with the next.
+    String root = root(channel);
+    boolean hasTopic = URI.create(root).getRawPath().endsWith("/" + topic + "/");
+    String url = hasTopic ? root.substring(0, root.length() - 1) : root + topic;
+    return new WebMessage(url, headers, message.text(), topic);
   }
 
-  static WebMessage forTelegram(Channel channel, Notification message) {
+  static WebMessage forTelegram(Channel channel, String chat, Notification message) {
     String token = requireNonNull(channel.secret());
     return new WebMessage(
         root(channel) + "bot" + token + "/sendMessage",
         List.of(),
         Map.of(
             "chat_id",
-            requireNonNull(channel.to()),
+            chat,
             "text",
             Channels.withLink(channel, withoutLinks(message.text())),
             "disable_notification",

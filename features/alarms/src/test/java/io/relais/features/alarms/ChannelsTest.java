@@ -31,6 +31,12 @@ class ChannelsTest {
   }
 
   @Test
+  void a_pasted_ntfy_url_supplies_the_missing_topic() {
+    assertThat(completed(Channel.Kind.NTFY, "https://ntfy.sh/home", null, null).to())
+        .isEqualTo("home");
+  }
+
+  @Test
   void the_url_of_a_chat_is_a_secret_too() {
     Channel chat = completed(Channel.Kind.SLACK, "https://example.com/T0/hush", null, "hush");
     assertThat(Channels.withoutSecrets(chat, null))

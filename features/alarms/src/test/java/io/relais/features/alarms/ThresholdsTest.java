@@ -169,6 +169,20 @@ class ThresholdsTest implements Alarms.Listener {
   }
 
   @Test
+  void a_six_day_certificate_of_a_listener_has_an_alarm_only_in_its_last_quarter() {
+    Instant from = clock.instant();
+    List<Integer> seen = new ArrayList<>();
+
+    for (int hour : List.of(0, 107, 109)) {
+      clock.set(from.plus(Duration.ofHours(hour)));
+      thresholds.onListenerCertificate("tls", "CN=a", from, from.plus(Duration.ofDays(6)));
+      seen.add(messages().size());
+    }
+
+    assertThat(seen).containsExactly(0, 0, 1);
+  }
+
+  @Test
   void a_burst_of_drops_names_its_commonest_cause_and_counts_for_a_minute() {
     var slow = new Cause("slow", "queue-full");
     List<Cause> sample = List.of(new Cause("other", "too-large"), slow, slow);

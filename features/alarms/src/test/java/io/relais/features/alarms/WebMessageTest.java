@@ -34,6 +34,14 @@ class WebMessageTest {
         .isEqualTo("\\# \\|\\|a\\_b\\|\\| <°@°1\\> \\[x] (https:°//y) & -4\nhttps://own/alarms");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"https://ntfy.sh", "https://ntfy.sh/home", "https://ntfy.sh/home/"})
+  void a_pasted_topic_url_does_not_get_the_topic_twice(String url) {
+    var message = new Notification("", Notification.Priority.LOW, "text", null);
+
+    assertThat(WebMessage.forNtfy(channel(url), message).url()).isEqualTo("https://ntfy.sh/home");
+  }
+
   @Test
   void ntfy_gets_title_priority_and_link_in_ascii_headers() {
     WebMessage request =

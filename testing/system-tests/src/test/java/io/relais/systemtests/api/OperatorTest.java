@@ -91,7 +91,7 @@ class OperatorTest {
   @Test
   void alarms_name_the_client_and_the_certificate() throws IOException, GeneralSecurityException {
     CertificateAuthority.Issued certificate =
-        CertificateAuthority.create("Our CA", Duration.ofDays(3)).issueNode("n1");
+        CertificateAuthority.create("Our CA", Duration.ofMinutes(15)).issueNode("n1");
     try (EmbeddedRelais relais =
             EmbeddedRelais.start(
                 "limits.queue-messages=1",

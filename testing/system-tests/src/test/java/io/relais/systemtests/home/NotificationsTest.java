@@ -116,6 +116,25 @@ class NotificationsTest {
   }
 
   @Test
+  void a_telegram_group_that_has_a_new_id_still_gets_its_messages() {
+    String channel = "{'type': 'telegram', 'url': '%s', 'to': '-7', 'secret': '1:right-token'}";
+
+    api.post("/api/v1/channels/phone/test", json(channel.formatted(services.url()))).is(200);
+
+    assertThat(services.messages).singleElement().asString().startsWith("telegram Test");
+  }
+
+  @Test
+  void an_ntfy_url_that_contains_another_topic_is_reported() {
+    String channel = "{'type': 'ntfy', 'url': '%s/cellar', 'to': 'home'}";
+
+    Api.Answer trial =
+        api.post("/api/v1/channels/phone/test", json(channel.formatted(services.url())));
+
+    assertThat(trial.text("problem")).contains("Remove the topic from url");
+  }
+
+  @Test
   void a_refused_address_is_reported_and_the_other_recipients_still_get_the_mail() {
     String channel =
         "{'type': 'email', 'url': '"

@@ -59,6 +59,10 @@ public final class StandIns implements AutoCloseable {
     String path = request.path();
     if (isDown) {
       return reply(429, "{'code': 42901, 'http': 429, 'error': 'limit reached'}");
+    } else if (path.startsWith("/bot") && body.contains("\"-7\"")) {
+      return reply(
+          400,
+          "{'ok': false, 'error_code': 400, 'parameters': {'migrate_to_chat_id': -1001234567890}}");
     } else if (path.equals("/bot1:right-token/sendMessage")
         && Json.MAPPER.readTree(body).has("chat_id")) {
       messages.add("telegram " + Json.MAPPER.readTree(body).get("text").asString());
@@ -75,7 +79,7 @@ public final class StandIns implements AutoCloseable {
       return reply(403, "{'code': 40301, 'http': 403, 'error': 'forbidden'}");
     } else {
       messages.add("ntfy " + body);
-      return reply(200, "{'event': 'message'}");
+      return reply(200, "{'event': 'message', 'topic': '%s'}".formatted(path.split("/", -1)[1]));
     }
   }
 
