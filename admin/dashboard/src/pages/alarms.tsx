@@ -6,13 +6,14 @@ import type { Alarm } from "../api/types";
 import { usePaged } from "../api/use";
 import { at, query, setQuery } from "../route";
 import { t } from "../text";
-import { bytes, duration, millis, pace, percent, value } from "../text/format";
+import { bytes, dateTime, duration, millis, pace, percent, value } from "../text/format";
 import {
   A,
   Ago,
   Badge,
   Button,
   Card,
+  cut,
   Dialog,
   Empty,
   Facts,
@@ -213,6 +214,10 @@ function lasted(of: Alarm): string {
   return duration((end - Date.parse(of.raisedAt)) / 1_000);
 }
 
+function named(of: Alarm): string {
+  return of.watch ? cut(of.watch.title, 200) : called(of);
+}
+
 function Past() {
   const words = t().system;
   const alarms = usePaged((page, signal) => call("GET /alarms/history", { query: page, signal }), [], 15_000);
@@ -234,12 +239,19 @@ function Past() {
           {
             key: "name",
             title: words.alarm,
-            cell: (one) => <A href={here("alarm", one.id)}>{called(one)}</A>,
+            cell: (one) => (
+              <span class="wrapped">
+                <A href={here("alarm", one.id)}>{named(one)}</A>
+                <span class="alarm-details quiet small">
+                  {!one.watch && !!one.subject && <span>{visible(one.subject)}</span>}
+                  <Time of={one.raisedAt} />
+                  {one.mutedUntil && <span>{t().notifications.mutedUntil(dateTime(one.mutedUntil))}</span>}
+                </span>
+              </span>
+            ),
           },
           { key: "state", title: t().common.state, width: "8rem", cell: state },
           { key: "severity", title: words.severity, width: "8rem", wide: true, cell: (one) => <Severity of={one.severity} /> },
-          { key: "subject", title: words.subject, wide: true, cell: (one) => <Name of={one.subject} mono /> },
-          { key: "raised", title: words.raised, width: "13rem", wide: true, cell: (one) => <Time of={one.raisedAt} /> },
           { key: "lasted", title: words.lasted, width: "9rem", end: true, wide: true, cell: (one) => lasted(one) },
           {
             key: "value",
@@ -257,7 +269,7 @@ function Past() {
         }
       />
       {open && (
-        <Dialog title={called(open)} onClose={() => setQuery({ alarm: "" })}>
+        <Dialog title={named(open)} onClose={() => setQuery({ alarm: "" })}>
           <div class="stack">
             <p lang="en">{visible(open.message)}</p>
             <Facts

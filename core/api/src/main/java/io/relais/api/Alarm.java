@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// @param clearedAt When the alarm was cleared. Null if it is still active.
 /// @param node The name of the node that has last checked the alarm. Null while a new leader takes
 ///   it over, and if an earlier release of Relais raised the alarm.
-/// @param watch For an active alarm that a data rule ([RuleDefinition]) has raised, the alarm
-///   condition and the time series that meets it. Null for other alarms, for cleared alarms, and in
-///   `$events` messages.
+/// @param watch For an alarm that a data rule ([RuleDefinition]) has raised, the alarm condition
+///   and the time series that meets it. Null for other alarms, for alarms that an earlier release
+///   has cleared, and in `$events` messages.
 /// @param acknowledgedBy The account or API key that acknowledged the alarm. Null if the alarm is
 ///   unacknowledged or cleared, and in `$events` messages.
 /// @param mutedUntil When notifications for the alarm resume. Null if the alarm is not muted, and

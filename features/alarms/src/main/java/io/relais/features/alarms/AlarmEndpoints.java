@@ -93,7 +93,7 @@ record AlarmEndpoints(
   }
 
   private Alarm described(Alarm alarm) {
-    return incidents.described(alarmLog.inCalendarTime(alarm));
+    return incidents.described(alarmLog.inCalendarTime(alarm).with(alarm.watch(), null, null));
   }
 
   private Alarm alarm(Call call) {

@@ -30,11 +30,13 @@ final class AlarmLog implements AlarmHandover.Log {
   static final int KEPT_MAX = 1_000;
 
   private final Administration broker;
+  private final Incidents incidents;
   private final DocumentCollection<Alarm> documents;
 
   /// Clears the node's own alarms that were active when it stopped. Also clears the alarms of nodes
   /// that no longer belong to the cluster.
-  AlarmLog(Administration broker) {
+  AlarmLog(Administration broker, Incidents incidents) {
+    this.incidents = incidents;
     this.broker = broker;
     this.documents = new DocumentCollection<>(broker, COLLECTION, Alarm.class);
     ClusterView cluster = broker.store().cluster();
@@ -99,7 +101,8 @@ final class AlarmLog implements AlarmHandover.Log {
   @Override
   public void cleared(Alarm alarm) {
     LOG.info("Alarm {}{} has ended", alarm.name(), of(alarm));
-    storeAndPublish(alarm, "$events/alarm/cleared");
+    // The incident is about to end, and the history must still name the alarm.
+    storeAndPublish(alarm.with(incidents.watchOf(alarm), null, null), "$events/alarm/cleared");
   }
 
   @Override

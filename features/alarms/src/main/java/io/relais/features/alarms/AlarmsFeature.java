@@ -67,7 +67,8 @@ public final class AlarmsFeature implements Feature {
     this.context = context;
     store = context.broker().store();
     ApiParts api = context.api();
-    log = new AlarmLog(context.broker());
+    incidents = new Incidents(context.documents(), context.clock());
+    log = new AlarmLog(context.broker(), incidents);
     handover = new AlarmHandover(log, store::leads, context.clock());
     alarms = new Alarms(store.node(), store::logTimeMillis, new TimeIds("%019d", store), handover);
     updates = new AlarmUpdates(context.clock().nanos());
@@ -99,7 +100,6 @@ public final class AlarmsFeature implements Feature {
     channels = new Channels(documents, context.secrets());
     var messenger = NotificationSender.forAlarms(context.taps());
     queue = new NotificationQueue(documents, context.clock(), messenger::send, this::send);
-    incidents = new Incidents(documents, context.clock());
     notifier = new Notifier(documents, conditions, channels, incidents, queue);
     notifications = Worker.virtual("notifier", notifier);
 

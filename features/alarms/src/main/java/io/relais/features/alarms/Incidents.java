@@ -57,11 +57,15 @@ public final class Incidents {
 
   public Alarm described(Alarm alarm) {
     String key = key(alarm);
-    Incident incident = alarm.clearedAt() == null ? open.get(key) : null;
     return alarm.with(
-        incident == null ? null : incident.watch,
+        alarm.clearedAt() == null ? watchOf(alarm) : alarm.watch(),
         alarm.clearedAt() == null ? acknowledged.get(key) : null,
         mutedUntil(key));
+  }
+
+  Alarm.@Nullable Watch watchOf(Alarm alarm) {
+    Incident incident = open.get(key(alarm));
+    return incident == null ? null : incident.watch;
   }
 
   /// For each ongoing alarm that a data rule has raised, returns the alarm condition and the time

@@ -80,6 +80,13 @@ class HomePagesTest {
       assertThat(alarm).containsText("Muted until");
       alarm.getByText("Chart").click();
       assertThat(page.locator(".chart-key")).containsText("°C");
+
+      gateway.publish("zigbee2mqtt/Freezer", json("{'temperature': -20}"), 1);
+      soon(() -> assertThat(api.get("/api/v1/alarms").body()).doesNotContain("Freezer"));
+      Locator past =
+          visitor.switchTo("/alarms?tab=history").page().locator("tr:has-text('Freezer too warm')");
+      assertThat(past).containsText("Muted until");
+      assertThat(past.locator("time")).isVisible();
     }
   }
 
