@@ -30,6 +30,9 @@ final class AlarmHandover implements Alarms.Listener {
   interface Log extends Alarms.Listener {
     List<Alarm> active();
 
+    /// Whether every node knows what to do with an alarm that another has left. Version 1 does not.
+    boolean allowsHandover();
+
     /// Replaces the stored copy of an active alarm, without an event.
     void update(Alarm alarm);
   }
@@ -84,11 +87,11 @@ final class AlarmHandover implements Alarms.Listener {
 
   @Override
   public void cleared(Alarm alarm) {
-    if (Notifier.isOnValues(alarm)) {
+    if (Notifier.isOnValues(alarm) && log.allowsHandover()) {
       return; // see afterChecks
     }
     boolean hasSteppedDown = !leads.getAsBoolean() && clock.nanos() - ledNanos < STEP_DOWN_NANOS;
-    if (hasSteppedDown && alarm.subject() != null) {
+    if (hasSteppedDown && alarm.subject() != null && log.allowsHandover()) {
       log.update(on(null, alarm));
     } else {
       ended.add(alarm.id());

@@ -6,6 +6,7 @@ import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.cluster.ordering.ClusterView;
 import io.relais.cluster.time.CalendarTime;
+import io.relais.storage.ClusterFormats;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -64,12 +65,20 @@ final class AlarmLog implements AlarmHandover.Log {
         .toList();
   }
 
+  @Override
+  public boolean allowsHandover() {
+    return !broker.store().isShared() || broker.store().format() >= ClusterFormats.NINTH;
+  }
+
+  private boolean isForNextLeader(Alarm alarm) {
+    return allowsHandover()
+        && (Notifier.isOnValues(alarm) || alarm.node() == null && broker.store().isShared());
+  }
+
   private Map<String, Alarm> ended(Predicate<Alarm> filter) {
     Instant now = Instant.ofEpochMilli(broker.store().logTimeMillis());
     return active().stream()
-        .filter(
-            alarm ->
-                !Notifier.isOnValues(alarm) && (alarm.node() != null || !broker.store().isShared()))
+        .filter(alarm -> !isForNextLeader(alarm))
         .filter(filter)
         .collect(Collectors.toMap(Alarm::id, alarm -> Alarms.cleared(alarm, now)));
   }

@@ -172,7 +172,7 @@ public final class AlarmsFeature implements Feature {
         (key, alarm) -> {
           Incidents.Incident incident = incidents.open.get(key);
           if (incident != null && incident.origin() != null) {
-            found.put(incident.origin(), alarm);
+            found.put(incident.origin(), alarm.with(incident.watch(), null, null));
           }
         });
     return found;

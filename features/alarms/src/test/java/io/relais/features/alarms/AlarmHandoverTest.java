@@ -28,6 +28,7 @@ class AlarmHandoverTest implements AlarmHandover.Log {
   private final Node second = new Node("n2");
   private String leader = "n1";
   private boolean knowsValues = true;
+  private boolean isUpgraded = true;
   private boolean isStoreSlow;
 
   private final class Node {
@@ -49,6 +50,11 @@ class AlarmHandoverTest implements AlarmHandover.Log {
   @Override
   public List<Alarm> active() {
     return stored.values().stream().filter(alarm -> alarm.clearedAt() == null).toList();
+  }
+
+  @Override
+  public boolean allowsHandover() {
+    return isUpgraded;
   }
 
   @Override
@@ -101,6 +107,18 @@ class AlarmHandoverTest implements AlarmHandover.Log {
     second.check();
 
     assertThat(events).containsExactly("raised", "cleared");
+  }
+
+  @ParameterizedTest
+  @FieldSource("KINDS")
+  void no_alarm_is_left_for_a_leader_of_version_1(AlarmKind kind) {
+    isUpgraded = false;
+    first.check(kind);
+
+    leader = "n2";
+    first.check();
+
+    assertThat(active()).isEmpty();
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -40,6 +41,8 @@ final class ConditionWatch {
   /// The time that devices have to reconnect after startup before their silence raises an alarm.
   private static final long GRACE_MILLIS = 60_000;
 
+  private static final long REPAIR_MILLIS = 60_000;
+
   /// @param createdMillis when the condition was first watched, by the store's clock
   private record Evaluated(String limits, long createdMillis) {}
 
@@ -50,6 +53,8 @@ final class ConditionWatch {
   private Rule rule;
   private Rule.Condition condition;
   private long createdMillis;
+  private long repairedMillis;
+  private boolean lacksSeries; // whether the alarm of a silence without any series is raised
   private @Nullable String evaluatedLimits;
 
   ConditionWatch(Rule rule, Rule.Condition condition, StateDocuments documents, long nowMillis) {
@@ -59,6 +64,7 @@ final class ConditionWatch {
     id = idOf(rule, condition);
     sinceMillis = nowMillis;
     createdMillis = nowMillis;
+    repairedMillis = nowMillis;
   }
 
   /// The ID stays the same through edits, unless the condition watches something else afterwards.
@@ -134,13 +140,17 @@ final class ConditionWatch {
 
   private void adopt(@Nullable SortedMap<String, String> tags, Alarm alarm, long nowMillis) {
     Duration silence = condition.silence();
-    if (alarm.name().equals(ValueConditions.MISSING.name()) != (silence != null)) {
+    Alarm.Watch watch = alarm.watch();
+    if (alarm.name().equals(ValueConditions.MISSING.name()) != (silence != null)
+        || watch != null
+            && !watch.series().field().equals(requireNonNullElse(condition.field(), ""))) {
       return;
     }
     if (tags != null) {
       series.computeIfAbsent(
           Series.key(tags), unused -> SeriesState.ofIncident(condition, alarm, nowMillis));
     } else if (silence != null) {
+      lacksSeries = true;
       createdMillis = Math.min(createdMillis, nowMillis - silence.toMillis());
     }
   }
@@ -154,7 +164,11 @@ final class ConditionWatch {
   void onEdit(long nowMillis) {
     if (hasNewLimits()) {
       var filter = new NamedFilter(rule.filter());
+      boolean hadSeries = !series.isEmpty();
       removeIf((key, unused) -> !filter.fits(Series.tags(key)) || !hasTags(Series.tags(key)));
+      if (hadSeries && series.isEmpty()) {
+        createdMillis = nowMillis; // the condition now waits for other devices
+      }
       series.forEach(
           (key, state) -> {
             state.onEdit(condition, nowMillis);
@@ -190,12 +204,11 @@ final class ConditionWatch {
     if (!state.isDirty()) {
       return;
     }
-    SeriesState.Saved saved = state.saved(condition);
-    boolean isNeeded =
-        state.text != null || saved.phase() != SeriesState.Phase.NORMAL || saved.isUnreported();
-    // Without a document, the next leader learns of a reporting series from the history.
-    if (isNeeded || condition.silence() != null && documents.hasSpareRoom()) {
-      state.text = Json.MAPPER.writeValueAsString(saved);
+    if (state.text == null && !state.isOfAlarm() && condition.silence() == null) {
+      state.setClean();
+    } else if (state.text != null || state.isListed() || documents.hasSpareRoom()) {
+      // Without a document, the next leader learns of the series from the history.
+      state.text = Json.MAPPER.writeValueAsString(state.saved(condition));
       documents.put(id + "/" + key, state.text);
     }
   }
@@ -223,6 +236,10 @@ final class ConditionWatch {
   Map<String, SeriesState> check(long nowMillis, boolean isCurrent, EndedSeries ended) {
     long limitMillis = requireNonNullElse(condition.silence(), condition.duration()).toMillis();
     removeIf((unused, state) -> nowMillis - state.seenMillis() - FORGET_AFTER_MILLIS > limitMillis);
+    if (nowMillis - repairedMillis >= REPAIR_MILLIS) {
+      repairedMillis = nowMillis;
+      repairDocuments();
+    }
     boolean countsTime = isCurrent && (condition.silence() == null || isGraceOver(nowMillis));
     Map<String, SeriesState> met = new LinkedHashMap<>();
     series.forEach(
@@ -246,16 +263,29 @@ final class ConditionWatch {
   }
 
   private void maintainDocument(String key, SeriesState state, long nowMillis) {
-    boolean isNormal = state.phase() == SeriesState.Phase.NORMAL;
-    long phaseMillis = nowMillis - state.sinceMillis();
-    if (isNormal && condition.silence() == null && phaseMillis > RECOVERED_MILLIS) {
+    if (!state.isOfAlarm()
+        && condition.silence() == null
+        && nowMillis - state.sinceMillis() > RECOVERED_MILLIS) {
       dropDocument(key, state);
-    } else if (state.text != null
-        && !(isNormal && phaseMillis > RECOVERED_MILLIS)
-        && !state.text.equals(documents.all().get(id + "/" + key))) {
-      state.setDirty(); // the store has refused it, or a former leader has replaced it
     }
     saveIfDue(key, state);
+  }
+
+  /// Corrects the documents that the store has refused, or that a former leader has written late.
+  private void repairDocuments() {
+    NavigableMap<String, String> stored = documents.all().subMap(id + "/", true, id + "0", false);
+    for (String documentId : List.copyOf(stored.keySet())) {
+      SeriesState state = series.get(documentId.substring(id.length() + 1));
+      if (state == null || state.text == null) {
+        documents.put(documentId, null);
+      }
+    }
+    series.forEach(
+        (key, state) -> {
+          if (state.text != null && !state.text.equals(stored.get(id + "/" + key))) {
+            state.setDirty();
+          }
+        });
   }
 
   /// Whether the device of a series was removed, and has not reported since.
@@ -271,7 +301,9 @@ final class ConditionWatch {
   }
 
   /// @param met the result of [#check], after the listed series were chosen
-  List<Trouble> describe(Map<String, SeriesState> met, long nowMillis, EndedSeries ended) {
+  /// @param knowsHistory whether the series of the history are known
+  List<Trouble> describe(
+      Map<String, SeriesState> met, long nowMillis, boolean knowsHistory, EndedSeries ended) {
     String name = rule.name() + "/" + condition.name();
     Duration silence = condition.silence();
     List<Trouble> found = new ArrayList<>();
@@ -288,15 +320,18 @@ final class ConditionWatch {
           }
         });
     int listed = found.size();
+    lacksSeries =
+        silence != null
+            && series.isEmpty()
+            && (lacksSeries || knowsHistory && isGraceOver(nowMillis))
+            && nowMillis - createdMillis >= silence.toMillis()
+            && !hasEnded(ended);
     if (met.size() > listed) {
       String rest =
           "and %d more: %d series meet this condition".formatted(met.size() - listed, met.size());
       found.add(
           new Trouble(found.getLast().kind(), name, met.size(), listed, rest).from(origin(null)));
-    } else if (silence != null
-        && series.isEmpty()
-        && nowMillis - createdMillis >= silence.toMillis()
-        && !hasEnded(ended)) {
+    } else if (lacksSeries) {
       found.add(AlarmTexts.silent(name, condition, nowMillis - createdMillis).from(origin(null)));
     }
     return found;

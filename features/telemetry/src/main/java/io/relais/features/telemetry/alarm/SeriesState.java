@@ -168,6 +168,7 @@ final class SeriesState {
     }
     if (reading.field().text() != null
         || !Double.isNaN(latest)
+        || hasFutureValue && phase != Phase.NORMAL // its time may have come, but it is not new
         || !isCurrent(isOfDatabase, reading, condition.silence() != null)) {
       return;
     }
@@ -179,7 +180,7 @@ final class SeriesState {
   private void onSeen(Rule.Condition condition, Reading reading) {
     seenMillis = Math.max(seenMillis, reading.seenMillis());
     arrivalMillis = Math.max(arrivalMillis, reading.arrivalMillis());
-    isDirty |= condition.silence() != null && seenMillis > seenUpToMillis;
+    isDirty |= (condition.silence() != null || text != null) && seenMillis > seenUpToMillis;
   }
 
   /// Whether a number describes the present, unlike a late point or a forecast.
@@ -221,6 +222,7 @@ final class SeriesState {
 
   /// Applies changed limits.
   void onEdit(Rule.Condition condition, long nowMillis) {
+    isDirty |= condition.silence() != null;
     if (condition.silence() == null) {
       evaluate(condition, nowMillis, NONE);
     } else if (phase == Phase.RAISED
@@ -375,12 +377,23 @@ final class SeriesState {
     return isDirty;
   }
 
+  /// Whether the next leader needs this state for an alarm, and not only to know the series.
+  boolean isOfAlarm() {
+    return phase != Phase.NORMAL || isUnreported || wasUnreported;
+  }
+
+  void setClean() {
+    isDirty = false;
+  }
+
   Saved saved(Rule.Condition condition) {
     isDirty = false;
     Duration silence = condition.silence();
     if (silence != null && phase == Phase.RAISED) {
       seenUpToMillis = seenMillis;
-    } else if (silence == null || silence.toMillis() <= SEEN_STEP_MILLIS) {
+    } else if (silence == null) {
+      seenUpToMillis = seenMillis + TimeUnit.DAYS.toMillis(1); // only to forget retired devices
+    } else if (silence.toMillis() <= SEEN_STEP_MILLIS) {
       seenUpToMillis = NONE;
     } else {
       seenUpToMillis = seenMillis + Math.max(SEEN_STEP_MILLIS, silence.toMillis() / 4);

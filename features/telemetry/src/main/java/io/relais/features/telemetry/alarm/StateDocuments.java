@@ -18,7 +18,7 @@ public interface StateDocuments {
   /// @param text null deletes the document
   void put(String id, @Nullable String text);
 
-  /// Whether there is room for documents other than those of alarms.
+  /// Whether there is room for more than the documents of the listed series.
   boolean hasSpareRoom();
 
   /// Waits until [#all] has the changes of the previous leader.

@@ -12,18 +12,26 @@ import io.relais.rules.history.Scan;
 import io.relais.rules.history.Series;
 import io.relais.rules.history.Snapshot;
 import io.relais.rules.history.ValueBudget;
+import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
+import io.relais.runtime.Clock;
 import io.relais.spi.Point;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Supplies the threshold and silence alarms with the latest recorded values and the open
 /// incidents.
-public record StoredPast(History history, Supplier<Map<Trouble.Origin, Alarm>> openIncidents)
+public record StoredPast(
+    History history, Supplier<Map<Trouble.Origin, Alarm>> openIncidents, Clock clock)
     implements ValueAlarms.Past {
   @Override
   public Map<Trouble.Origin, Alarm> incidents() {
@@ -31,12 +39,42 @@ public record StoredPast(History history, Supplier<Map<Trouble.Origin, Alarm>> o
   }
 
   @Override
-  public List<Measurement> measurements() throws IOException {
-    return history.queries().measurements();
+  public Map<String, List<Point>> latest(Collection<Rule> rules) throws IOException {
+    Map<String, Rule> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    rules.forEach(rule -> byName.put(rule.name(), rule));
+    Map<String, List<Point>> latest = new HashMap<>();
+    if (!byName.isEmpty()) {
+      for (Measurement measurement : history.queries().measurements()) {
+        Rule rule = byName.get(measurement.name());
+        if (rule != null) {
+          latest.put(rule.name(), latest(measurement, rule));
+        }
+      }
+    }
+    return latest;
   }
 
-  @Override
-  public void hiddenByForecasts(Measurement database, long futureNanos, Consumer<Point> to)
+  private List<Point> latest(Measurement measurement, Rule rule) throws IOException {
+    List<Point> points = new ArrayList<>();
+    if (rule.isDatabase()) {
+      long futureMillis = clock.millis() + SeriesState.FUTURE_MILLIS;
+      hiddenByForecasts(measurement, TimeUnit.MILLISECONDS.toNanos(futureMillis), points::add);
+    }
+    var filter = new NamedFilter(rule.filter());
+    for (Series series : measurement.series().values()) {
+      SortedMap<String, String> tags = series.tags();
+      for (Series.Value value : filter.fits(tags) ? series.latest() : List.<Series.Value>of()) {
+        var field = new Point.Field(value.column().name(), value.number(), value.text());
+        points.add(new Point(value.timeNanos(), tags, List.of(field)));
+      }
+    }
+    return points;
+  }
+
+  /// Passes on the current value of each numeric field whose latest value is a forecast, meaning
+  /// that its timestamp is after `futureNanos`. The current value is the last value up to that
+  /// time.
+  private void hiddenByForecasts(Measurement database, long futureNanos, Consumer<Point> to)
       throws IOException {
     Map<Column, List<List<Series>>> groups = new HashMap<>();
     for (Series series : database.series().values()) {

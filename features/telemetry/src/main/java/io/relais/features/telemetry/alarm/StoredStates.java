@@ -5,8 +5,10 @@ import io.relais.cluster.ordering.Lane;
 import io.relais.connectors.aside.BlockingLane;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
+import io.relais.storage.Documents;
 import java.io.IOException;
 import java.util.NavigableMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps nothing until a cluster's upgrade is finalized, because a leader of version 1 would read
@@ -17,6 +19,7 @@ final class StoredStates implements StateDocuments {
   private final Store store;
   private final Lane lane;
   private final BlockingLane barrier;
+  private final AtomicLong unconfirmedBytes = new AtomicLong();
 
   StoredStates(Store store) {
     this.store = store;
@@ -32,19 +35,22 @@ final class StoredStates implements StateDocuments {
   @Override
   public void put(String id, @Nullable String text) {
     if (store.format() >= ClusterFormats.NINTH && store.leads()) {
-      // A refused change is repeated at the next check.
+      long bytes = Documents.bytes(id, text);
+      unconfirmedBytes.addAndGet(bytes);
+      // ConditionWatch repeats a change that was refused.
       lane.submitLater(
           text == null
               ? new Command.DropDocument(COLLECTION, id)
               : new Command.PutDocument(COLLECTION, id, false, text),
-          unused -> {});
+          unused -> unconfirmedBytes.addAndGet(-bytes));
       lane.flush();
     }
   }
 
   @Override
   public boolean hasSpareRoom() {
-    return store.documents().bytes(COLLECTION) < store.documents().collectionBytesMax() / 2;
+    return store.documents().bytes(COLLECTION) + unconfirmedBytes.get()
+        < store.documents().collectionBytesMax() / 2;
   }
 
   @Override

@@ -2,11 +2,9 @@ package io.relais.features.telemetry.alarm;
 
 import io.relais.api.Alarm;
 import io.relais.node.feature.Trouble;
-import io.relais.rules.history.Measurement;
 import io.relais.rules.history.Series;
 import io.relais.rules.history.TagFilter;
 import io.relais.rules.rule.Arrival;
-import io.relais.rules.rule.NamedFilter;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.spi.Batch;
@@ -21,10 +19,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,18 +43,12 @@ public final class ValueAlarms implements Sink {
 
   /// What has happened before a condition was watched.
   interface Past {
-    List<Measurement> measurements() throws IOException;
-
-    /// Passes on the current value of each numeric field whose latest value is a forecast, meaning
-    /// that its timestamp is after `futureNanos`. The current value is the last value up to that
-    /// time.
-    default void hiddenByForecasts(Measurement database, long futureNanos, Consumer<Point> to)
-        throws IOException {}
+    /// Returns the latest value of each field of each series in the history, by rule name. Current
+    /// values precede forecasts.
+    Map<String, List<Point>> latest(Collection<Rule> rules) throws IOException;
 
     /// Returns the last alarm of each open incident.
-    default Map<Trouble.Origin, Alarm> incidents() {
-      return Map.of();
-    }
+    Map<Trouble.Origin, Alarm> incidents();
   }
 
   /// How far the messages of the rules have been processed.
@@ -85,6 +75,7 @@ public final class ValueAlarms implements Sink {
     @Nullable BooleanSupplier alarmsCaughtUp; // null until the state is loaded
     @Nullable BooleanSupplier historyCaughtUp;
     boolean isCurrent;
+    boolean knowsTimes;
     boolean knowsHistory;
 
     Entry(ConditionWatch watch) {
@@ -169,34 +160,32 @@ public final class ValueAlarms implements Sink {
   @Override
   public void maintain() throws IOException {
     load();
-    List<Entry> due = select(this::isHistoryDue);
+    // Waiting messages can be late points or forecasts, which only earlier times reveal.
+    readHistory(select(entry -> entry.isLoaded() && !entry.knowsTimes), false);
+    readHistory(select(this::isHistoryDue), true);
+  }
+
+  /// @param isCurrent whether the history has caught up
+  private void readHistory(List<Entry> due, boolean isCurrent) throws IOException {
     if (due.isEmpty()) {
       return;
     }
-    Map<Entry, List<Point>> latest = new HashMap<>();
-    due.forEach(entry -> latest.put(entry, new ArrayList<>()));
-    List<Entry> recorded = select(entry -> latest.containsKey(entry) && hasHistory(entry));
-    for (Measurement measurement :
-        recorded.isEmpty() ? List.<Measurement>of() : past.measurements()) {
-      List<Entry> own =
-          select(
-              entry ->
-                  recorded.contains(entry)
-                      && entry.watch.rule().name().equalsIgnoreCase(measurement.name()));
-      if (!own.isEmpty()) {
-        List<Point> points = latestPoints(measurement, own.getFirst().watch.rule());
-        own.forEach(entry -> latest.put(entry, points));
-      }
+    Map<Entry, Rule> rules = new HashMap<>();
+    synchronized (this) {
+      due.forEach(entry -> rules.put(entry, entry.watch.rule()));
     }
-    latest.forEach(this::learn);
+    Map<String, List<Point>> latest =
+        past.latest(rules.values().stream().filter(ValueAlarms::hasHistory).toList());
+    rules.forEach(
+        (entry, rule) -> learn(entry, latest.getOrDefault(rule.name(), List.of()), isCurrent));
   }
 
   private synchronized List<Entry> select(Predicate<Entry> isChosen) {
     return entries.values().stream().filter(isChosen).toList();
   }
 
-  private static boolean hasHistory(Entry entry) {
-    return entry.watch.rule().to().contains(Rule.HISTORY);
+  private static boolean hasHistory(Rule rule) {
+    return rule.to().contains(Rule.HISTORY);
   }
 
   private void load() throws IOException {
@@ -243,50 +232,45 @@ public final class ValueAlarms implements Sink {
     }
     if (entry.historyCaughtUp == null) {
       entry.historyCaughtUp =
-          hasHistory(entry) ? progress.catchUpHistory(entry.watch.rule().name()) : () -> true;
+          hasHistory(entry.watch.rule())
+              ? progress.catchUpHistory(entry.watch.rule().name())
+              : () -> true;
     }
     return entry.historyCaughtUp.getAsBoolean();
   }
 
-  /// Returns a point for each field of each series. Current values precede forecasts.
-  private List<Point> latestPoints(Measurement measurement, Rule rule) throws IOException {
-    List<Point> points = new ArrayList<>();
-    if (rule.isDatabase()) {
-      long futureMillis = clock.millis() + SeriesState.FUTURE_MILLIS;
-      past.hiddenByForecasts(measurement, TimeUnit.MILLISECONDS.toNanos(futureMillis), points::add);
-    }
-    var filter = new NamedFilter(rule.filter());
-    for (Series series : measurement.series().values()) {
-      SortedMap<String, String> tags = series.tags();
-      for (Series.Value value : filter.fits(tags) ? series.latest() : List.<Series.Value>of()) {
-        var field = new Point.Field(value.column().name(), value.number(), value.text());
-        points.add(new Point(value.timeNanos(), tags, List.of(field)));
-      }
-    }
-    return points;
-  }
-
-  private synchronized void learn(Entry entry, List<Point> points) {
-    if (!isWatched(entry) || entry.historyCaughtUp == null) {
+  private synchronized void learn(Entry entry, List<Point> points, boolean isCurrent) {
+    if (!isWatched(entry) || isCurrent && entry.historyCaughtUp == null) {
       return; // the condition was removed or changed in the meantime
     }
     ConditionWatch watch = entry.watch;
-    boolean decides = watch.hasNewLimits();
+    Rule.Condition condition = watch.condition();
+    boolean decides = isCurrent && watch.hasNewLimits();
     long wall = clock.millis();
     long now = progress.nowMillis();
     for (Point point : points) {
       Point.Field field = watch.fieldOf(point);
+      if (field == null) {
+        continue;
+      }
       long age = Math.max(0, wall - TimeUnit.NANOSECONDS.toMillis(point.timeNanos()));
       String key = Series.key(point.tags());
-      SeriesState state = field == null ? null : stateOf(watch, key, now - age);
-      if (field != null && state != null) {
+      // A history that is behind would make a series look silent.
+      SeriesState state =
+          isCurrent || condition.silence() == null
+              ? stateOf(watch, key, now - age)
+              : watch.series.get(key);
+      if (state != null) {
         var reading = new Reading(field, point.timeNanos(), true, wall - age, now - age);
-        state.onHistory(watch.condition(), watch.rule().isDatabase(), reading, decides, now);
+        state.onHistory(condition, watch.rule().isDatabase(), reading, decides, now);
         watch.saveIfDue(key, state);
       }
     }
-    watch.onHistoryRead();
-    entry.knowsHistory = true;
+    entry.knowsTimes = true;
+    if (isCurrent) {
+      watch.onHistoryRead();
+      entry.knowsHistory = true;
+    }
   }
 
   // ---- readings
@@ -337,8 +321,11 @@ public final class ValueAlarms implements Sink {
 
   private record Message(long stream, long position, long arrivalMillis) {
     /// A point without a time of its own gets the arrival time, followed by digits of the offset.
-    boolean hasGivenTimeTo(Point point) {
-      return point.timeNanos() == Arrival.nanosOf(arrivalMillis, position / 2);
+    /// In a database, it gets the time at which the request began.
+    boolean hasGivenTimeTo(Point point, Rule rule) {
+      return rule.isDatabase()
+          ? Math.abs(arrivalMillis - TimeUnit.NANOSECONDS.toMillis(point.timeNanos())) < 1_000
+          : point.timeNanos() == Arrival.nanosOf(arrivalMillis, position / 2);
     }
   }
 
@@ -378,7 +365,7 @@ public final class ValueAlarms implements Sink {
       if (watch.hasEnded(ended, key, state)) {
         state.setDirty(); // the next leader must know that the device is back
       }
-      boolean hasOwnTime = !message.hasGivenTimeTo(point);
+      boolean hasOwnTime = !message.hasGivenTimeTo(point, watch.rule());
       var reading = new Reading(field, point.timeNanos(), hasOwnTime, message.arrivalMillis, seen);
       state.onReading(watch.condition(), watch.rule().isDatabase(), reading);
       if (state.isDirty()) {
@@ -435,7 +422,8 @@ public final class ValueAlarms implements Sink {
     }
     met.forEach(
         (entry, series) ->
-            found.addAll(entry.watch.describe(series, seenUpToMillis(entry), ended)));
+            found.addAll(
+                entry.watch.describe(series, seenUpToMillis(entry), entry.knowsHistory, ended)));
     return found;
   }
 

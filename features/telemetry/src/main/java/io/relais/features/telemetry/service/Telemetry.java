@@ -172,7 +172,7 @@ public final class Telemetry implements AutoCloseable {
     tails = new StreamTails(store, keeper.ownHistory());
     alarms =
         new ValueAlarms(
-            new StoredPast(history, incidents),
+            new StoredPast(history, incidents, clock),
             new AlarmProgress(store, this::alarmFollower, historyFollower, freshness, clock),
             StateDocuments.of(store),
             clock);

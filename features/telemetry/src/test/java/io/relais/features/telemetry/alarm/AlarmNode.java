@@ -2,7 +2,6 @@ package io.relais.features.telemetry.alarm;
 
 import io.relais.api.Alarm;
 import io.relais.node.feature.Trouble;
-import io.relais.rules.history.Measurement;
 import io.relais.rules.rule.Arrival;
 import io.relais.rules.rule.NamedFilter;
 import io.relais.rules.rule.Rule;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +29,13 @@ final class AlarmNode implements ValueAlarms.Past, ValueAlarms.Progress, StateDo
   final ManualClock clock = new ManualClock();
   final NavigableMap<String, String> documents = new TreeMap<>();
   final Map<Trouble.Origin, Alarm> incidents = new HashMap<>();
-  final List<Measurement> history = new ArrayList<>();
+  final Map<String, Point> history = new TreeMap<>(); // the latest point of each device
   ValueAlarms alarms = new ValueAlarms(this, this, this, clock);
   long now = 60_000_000;
   long lag;
   boolean leads = true;
   boolean isHistoryCurrent = true;
+  boolean hasSpareRoom = true;
   int writes;
   private final List<Batch.Entry> stream = new ArrayList<>();
   private int offset;
@@ -86,6 +87,10 @@ final class AlarmNode implements ValueAlarms.Past, ValueAlarms.Progress, StateDo
     read();
   }
 
+  void putIntoHistory(String id, double value, long atMillis) {
+    history.put(id, point(id, Point.Field.of("t", value), atMillis));
+  }
+
   void sendUnrecorded(String id, double value) {
     alarms.onUnrecorded("fridge", 1, entry(), List.of(point(id, Point.Field.of("t", value), null)));
   }
@@ -122,8 +127,8 @@ final class AlarmNode implements ValueAlarms.Past, ValueAlarms.Progress, StateDo
   }
 
   @Override
-  public List<Measurement> measurements() {
-    return history;
+  public Map<String, List<Point>> latest(Collection<Rule> watched) {
+    return Map.of("fridge", List.copyOf(history.values()));
   }
 
   @Override
@@ -172,7 +177,7 @@ final class AlarmNode implements ValueAlarms.Past, ValueAlarms.Progress, StateDo
 
   @Override
   public boolean hasSpareRoom() {
-    return true;
+    return hasSpareRoom;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Alarm;
 import io.relais.api.AlarmSeverity;
+import io.relais.api.StoredField;
 import io.relais.node.feature.Trouble;
 import io.relais.rules.history.TagFilter;
 import io.relais.rules.rule.Rule;
@@ -169,14 +170,14 @@ class AlarmStatesTest {
     assertThat(node.documents).isEmpty();
   }
 
-  @Test
-  void an_incident_of_version_1_stays_open_until_a_later_reading() {
-    node.incidents.put(
-        WARM,
+  private void openIncident(String field) {
+    var watch =
+        new Alarm.Watch("warm", new StoredField("fridge", field, List.of()), null, false, 0);
+    var alarm =
         new Alarm(
             "1",
             "value-out-of-range",
-            "fridge/warm id:a",
+            "",
             null,
             AlarmSeverity.WARNING,
             "",
@@ -184,7 +185,122 @@ class AlarmStatesTest {
             8,
             Instant.EPOCH,
             null,
-            "n"));
+            "n");
+    node.incidents.put(WARM, alarm.with(watch, null, null));
+  }
+
+  @Test
+  void a_condition_does_not_inherit_the_incident_of_its_former_field() {
+    openIncident("other");
+
+    node.watch("{id}", warm(8, 0));
+
+    assertThat(messages()).isEmpty();
+    assertThat(node.alarms.hasEnded(WARM)).isTrue();
+  }
+
+  @Test
+  void the_history_decides_only_for_new_limits_and_only_when_it_has_caught_up() {
+    node.putIntoHistory("a", 9, node.clock.millis() - 1_000);
+    node.isHistoryCurrent = false;
+    node.watch("{id}", warm(8, 0));
+    assertThat(messages()).isEmpty();
+    node.isHistoryCurrent = true;
+    node.read();
+    assertThat(messages()).containsExactly("t is 9, above 8");
+
+    node.pass(MINUTE);
+    node.putIntoHistory("a", 1, node.clock.millis() - 1_000);
+    restart();
+    assertThat(messages()).containsExactly("t is 9, above 8");
+
+    node.watch("{id}", warm(7, 0));
+    assertThat(node.alarms.isNormal(WARM)).isTrue();
+  }
+
+  @Test
+  void a_late_point_that_waits_during_a_restart_raises_no_alarm() {
+    node.watch("{id}", warm(8, 0));
+    node.putIntoHistory("a", 1, node.clock.millis() - 1_000);
+    node.record("a", Point.Field.of("t", 9), node.clock.millis() - 3_600_000);
+
+    restart();
+
+    assertThat(messages()).isEmpty();
+  }
+
+  @Test
+  void the_alarm_of_a_clock_that_runs_ahead_survives_when_its_time_has_come() {
+    node.watch("", warm(8, 0));
+    long ahead = node.clock.millis() + 300_000;
+    node.send("a", 9, ahead);
+    node.putIntoHistory("a", 9, ahead);
+    node.pass(Duration.ofMinutes(10));
+
+    restart();
+
+    assertThat(node.alarms.isNormal(WARM)).isFalse();
+  }
+
+  @Test
+  void a_database_raises_an_alarm_after_the_clock_was_set_back() {
+    node.watch("", warm(8, 0));
+    node.send("a", 1, node.clock.millis() - 5);
+    node.clock.set(node.clock.instant().minus(Duration.ofHours(1)));
+
+    node.send("a", 9, node.clock.millis() - 5);
+
+    assertThat(messages()).hasSize(1);
+  }
+
+  @Test
+  void series_without_documents_do_not_look_absent_after_a_restart() {
+    node.hasSpareRoom = false;
+    node.watch("{id}", quiet(120));
+    node.pass(Duration.ofDays(1));
+    node.send("a", 1);
+    node.putIntoHistory("a", 1, node.clock.millis());
+
+    node.isHistoryCurrent = false;
+    restart();
+    node.pass(Duration.ofMinutes(2));
+
+    assertThat(messages()).isEmpty();
+  }
+
+  @Test
+  void the_alarm_of_a_retired_device_ends_although_the_node_restarts_weekly() {
+    node.watch("{id}", warm(8, 0));
+    node.send("a", 9);
+
+    for (int week = 0; week < 5; week++) {
+      restart();
+      node.pass(Duration.ofDays(7));
+    }
+
+    assertThat(messages()).isEmpty();
+  }
+
+  @Test
+  void a_document_that_a_former_leader_has_written_late_is_corrected() {
+    node.watch("{id}", quiet(5));
+    node.send("a", 1);
+    node.pass(Duration.ofMinutes(5));
+    assertThat(messages()).hasSize(1);
+    var outdated = Map.copyOf(node.documents);
+    node.send("a", 1);
+
+    node.documents.putAll(outdated);
+    node.pass(MINUTE);
+    assertThat(messages()).isEmpty();
+    restart();
+
+    assertThat(messages()).isEmpty();
+  }
+
+  @Test
+  void an_incident_of_version_1_stays_open_until_a_later_reading() {
+    openIncident("t");
 
     node.watch("{id}", warm(8, 5));
     node.send("a", 7);
