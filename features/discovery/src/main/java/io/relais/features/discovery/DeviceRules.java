@@ -13,7 +13,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ final class DeviceRules {
   private final Map<String, String> owners;
   private final Map<String, List<Rule>> byOwner;
   private final Map<String, List<Known>> known = new HashMap<>(); // keyed by owning device ID
+  private final Map<String, Map<String, String>> fieldsByDevice = new HashMap<>();
 
   /// @param owners the ID of the device for which each rule was created, keyed by rule name
   DeviceRules(List<Rule> rules, Map<String, String> owners) {
@@ -77,12 +80,21 @@ final class DeviceRules {
                 .toList());
   }
 
+  /// Finds the field of an entity. In a custom device, that is the field named after the entity's
+  /// ID if there is one, so that the history and the alarms follow an entity to another topic.
+  ///
   /// @return null if no data rule stores the entity's value
   @Nullable Found find(DeviceAnnouncement device, Entity entity) {
+    Map<String, String> entityByField = device.isCustom() ? fieldsNamedAfterIds(device) : Map.of();
+    String id = entityByField.containsValue(entity.id()) ? entity.id() : null;
     for (String owner : entity.sources().isEmpty() ? List.<String>of() : List.of(device.id(), "")) {
+      Predicate<String> isEligible =
+          field -> Objects.equals(id, owner.isEmpty() ? null : entityByField.get(field));
       for (Known candidate : known(owner)) {
         Rule.Mapping field =
-            candidate.filter.matches(entity.topic()) ? current(candidate, entity) : null;
+            candidate.filter.matches(entity.topic())
+                ? current(candidate, entity, isEligible)
+                : null;
         if (field != null) {
           return found(candidate, field, entity, true);
         }
@@ -101,7 +113,31 @@ final class DeviceRules {
     return null;
   }
 
-  private static Rule.@Nullable Mapping current(Known candidate, Entity entity) {
+  /// Returns the IDs of a custom device's entities, by the recorded fields that are named after
+  /// them. A name that fits several IDs, such as `a-b` and `a_b`, is left out.
+  private Map<String, String> fieldsNamedAfterIds(DeviceAnnouncement device) {
+    return fieldsByDevice.computeIfAbsent(
+        device.id(),
+        deviceId -> {
+          Map<String, List<Entity>> byName =
+              device.entities().stream()
+                  .collect(
+                      Collectors.groupingBy(entity -> fieldName(device, entity, new HashSet<>())));
+          Map<String, String> ids = new HashMap<>();
+          for (Known candidate : known(deviceId)) {
+            for (Rule.Mapping field : candidate.rule.fields()) {
+              List<Entity> named = byName.getOrDefault(field.name(), List.of());
+              if (named.size() == 1) {
+                ids.put(field.name(), named.getFirst().id());
+              }
+            }
+          }
+          return ids;
+        });
+  }
+
+  private static Rule.@Nullable Mapping current(
+      Known candidate, Entity entity, Predicate<String> isEligible) {
     PlainPath plain =
         candidate.rule.fields().stream().anyMatch(field -> field.template() == null)
                 && !entity.topic().contains("+")
@@ -121,7 +157,9 @@ final class DeviceRules {
               : field.from().equals(entity.topic())
                   && field.template().equals(entity.sources().getFirst().template())
                   && hasStates(field, entity.offAndOn());
-      if (reads && requireNonNullElse(field.unit(), "").equals(entity.unit())) {
+      if (reads
+          && requireNonNullElse(field.unit(), "").equals(entity.unit())
+          && isEligible.test(field.name())) {
         return field;
       }
     }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -235,6 +236,43 @@ class CustomDevicesTest {
     home.publish(topic, "70", false);
 
     assertThat(home.stored).containsOnly(Map.entry("shed.temperature", 70.0));
+  }
+
+  private static String probes(String... idsAndTopics) {
+    return Stream.of(idsAndTopics)
+        .map(probe -> (Object[]) probe.split(" ", -1))
+        .map("{'id': '%s', 'kind': 'value', 'name': 'P', 'topic': '%s', 'unit': '°C'}"::formatted)
+        .collect(Collectors.joining(","));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "freezer p/2;fridge p/1, shed.freezer=2.0;shed.fridge=1.0",
+    "freezer p/2, shed.freezer=2.0;shed.fridge=2.0",
+    "freezer p/3;fridge p/2;cellar p/1, shed.cellar=1.0;shed.freezer=3.0;shed.fridge=2.0"
+  })
+  void a_value_keeps_its_field_when_topics_are_exchanged(String edited, String expected) {
+    define(probes("freezer p/1", "fridge p/2"), "");
+    home.history.keep(null, home.announced(), List.of());
+
+    define(probes(edited.split(";", -1)), "");
+    home.history.keep(null, home.announced(), List.of());
+    home.retain("p/1 1\np/2 2\np/3 3");
+
+    assertThat(home.stored.entrySet()).map(Object::toString).containsOnly(expected.split(";", -1));
+    assertThat(home.device().entities())
+        .allMatch(entity -> requireNonNull(entity.history()).field().equals(entity.id()));
+  }
+
+  @Test
+  void values_whose_ids_give_the_same_field_name_are_recorded_once_each() {
+    define(probes("a-b p/1", "a_b p/2"), "");
+    home.history.keep(null, home.announced(), List.of());
+
+    home.history.keep(null, home.announced(), List.of());
+    home.retain("p/1 1\np/2 2");
+
+    assertThat(home.stored).isEqualTo(Map.of("shed.a_b", 1.0, "shed.a_b_2", 2.0));
   }
 
   @Test
