@@ -117,19 +117,20 @@ class NotificationsTest {
 
   @Test
   void a_telegram_group_that_has_a_new_id_still_gets_its_messages() {
-    String channel = "{'type': 'telegram', 'url': '%s', 'to': '-7', 'secret': '1:right-token'}";
+    String channel =
+        "{'type': 'telegram', 'url': '%s', 'to': '-7', 'secret': '1:right-token'}"
+            .formatted(services.url());
 
-    api.post("/api/v1/channels/phone/test", json(channel.formatted(services.url()))).is(200);
+    api.post("/api/v1/channels/phone/test", json(channel)).is(200);
 
     assertThat(services.messages).singleElement().asString().startsWith("telegram Test");
   }
 
   @Test
   void an_ntfy_url_that_contains_another_topic_is_reported() {
-    String channel = "{'type': 'ntfy', 'url': '%s/cellar', 'to': 'home'}";
+    String channel = "{'type': 'ntfy', 'url': '%s/cellar', 'to': 'home'}".formatted(services.url());
 
-    Api.Answer trial =
-        api.post("/api/v1/channels/phone/test", json(channel.formatted(services.url())));
+    Api.Answer trial = api.post("/api/v1/channels/phone/test", json(channel));
 
     assertThat(trial.text("problem")).contains("Remove the topic from url");
   }
@@ -232,9 +233,9 @@ class NotificationsTest {
     api = nodes.api("n1");
     watchByNtfy();
     String bridge =
-        "{'changes': {'bridges.b': {'url': 'mqtt://127.0.0.1:%d', 'topics': [{'filter': 'a'}]}}}";
-    api.send("PATCH", "/api/v1/configuration", json(bridge.formatted(ServerProcess.freePort())))
-        .is(200);
+        "{'changes': {'bridges.b': {'url': 'mqtt://127.0.0.1:%d', 'topics': [{'filter': 'a'}]}}}"
+            .formatted(ServerProcess.freePort());
+    api.send("PATCH", "/api/v1/configuration", json(bridge)).is(200);
     publish("freezer", -4);
     awaitNotifications(WARM);
     soon(() -> assertThat(alarms("id")).hasSize(2));
