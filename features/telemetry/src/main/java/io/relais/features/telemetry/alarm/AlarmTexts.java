@@ -51,6 +51,18 @@ final class AlarmTexts {
                 time(millis)));
   }
 
+  /// @param listed how many of the `count` series have their own alarm
+  static Trouble summary(String subject, Rule.Condition condition, int count, int listed) {
+    return new Trouble(
+        condition.silence() == null ? ValueConditions.OUT_OF_RANGE : ValueConditions.MISSING,
+        subject,
+        count,
+        listed,
+        (listed == 0 ? "" : "and " + (count - listed) + " more: ")
+            + count
+            + (count == 1 ? " series meets this condition" : " series meet this condition"));
+  }
+
   private static String number(double value) {
     return new BigDecimal(value).round(new MathContext(7)).stripTrailingZeros().toPlainString();
   }

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ final class ConditionWatch {
 
   private static final long REPAIR_MILLIS = 60_000;
 
-  /// @param createdMillis when the condition was first watched, by the store's clock
+  /// @param createdMillis since when the condition waits for a first series, by the store's clock
   private record Evaluated(String limits, long createdMillis) {}
 
   final String id;
@@ -55,7 +56,7 @@ final class ConditionWatch {
   private long createdMillis;
   private long repairedMillis;
   private boolean lacksSeries; // whether the alarm of a silence without any series is raised
-  private @Nullable String evaluatedLimits;
+  private String evaluatedLimits = "";
 
   ConditionWatch(Rule rule, Rule.Condition condition, StateDocuments documents, long nowMillis) {
     this.rule = rule;
@@ -164,11 +165,7 @@ final class ConditionWatch {
   void onEdit(long nowMillis) {
     if (hasNewLimits()) {
       var filter = new NamedFilter(rule.filter());
-      boolean hadSeries = !series.isEmpty();
-      removeIf((key, unused) -> !filter.fits(Series.tags(key)) || !hasTags(Series.tags(key)));
-      if (hadSeries && series.isEmpty()) {
-        createdMillis = nowMillis; // the condition now waits for other devices
-      }
+      forget(tags -> !filter.fits(tags) || !hasTags(tags), nowMillis);
       series.forEach(
           (key, state) -> {
             state.onEdit(condition, nowMillis);
@@ -180,6 +177,10 @@ final class ConditionWatch {
   /// Records that the history's latest values have been evaluated with the current limits.
   void onHistoryRead() {
     evaluatedLimits = limits();
+    saveOwn();
+  }
+
+  private void saveOwn() {
     String text = Json.MAPPER.writeValueAsString(new Evaluated(evaluatedLimits, createdMillis));
     if (!text.equals(documents.all().get(id))) {
       documents.put(id, text);
@@ -213,7 +214,17 @@ final class ConditionWatch {
     }
   }
 
-  void removeIf(BiPredicate<String, SeriesState> isRemoved) {
+  /// Removes the series that a user has deleted or excluded.
+  void forget(Predicate<SortedMap<String, String>> isForgotten, long nowMillis) {
+    boolean hadSeries = !series.isEmpty();
+    removeIf((key, unused) -> isForgotten.test(Series.tags(key)));
+    if (hadSeries && series.isEmpty()) {
+      createdMillis = nowMillis; // the condition now waits for other devices
+      saveOwn();
+    }
+  }
+
+  private void removeIf(BiPredicate<String, SeriesState> isRemoved) {
     for (var entries = series.entrySet().iterator(); entries.hasNext(); ) {
       Map.Entry<String, SeriesState> entry = entries.next();
       if (isRemoved.test(entry.getKey(), entry.getValue())) {
@@ -250,7 +261,7 @@ final class ConditionWatch {
           if (state.check() && !hasEnded(ended, key, state)) {
             met.put(key, state);
           } else {
-            state.setListed(false);
+            state.unlist();
           }
           maintainDocument(key, state, nowMillis);
         });
@@ -327,10 +338,7 @@ final class ConditionWatch {
             && nowMillis - createdMillis >= silence.toMillis()
             && !hasEnded(ended);
     if (met.size() > listed) {
-      String rest =
-          "and %d more: %d series meet this condition".formatted(met.size() - listed, met.size());
-      found.add(
-          new Trouble(found.getLast().kind(), name, met.size(), listed, rest).from(origin(null)));
+      found.add(AlarmTexts.summary(name, condition, met.size(), listed).from(origin(null)));
     } else if (lacksSeries) {
       found.add(AlarmTexts.silent(name, condition, nowMillis - createdMillis).from(origin(null)));
     }

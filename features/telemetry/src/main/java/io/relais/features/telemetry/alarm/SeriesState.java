@@ -24,6 +24,10 @@ final class SeriesState {
   /// count from the moment when a leader takes over.
   private static final long SEEN_STEP_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
+  /// A series that a summary has counted gets its own alarm only after there has been room for one
+  /// for this long. Otherwise, the recovery of many series would raise alarms for most of them.
+  private static final long COUNTED_MILLIS = 60_000;
+
   private static final long NONE = Long.MAX_VALUE;
 
   enum Phase {
@@ -71,6 +75,7 @@ final class SeriesState {
   private boolean isUnreported; // the alarm was raised since the last check, perhaps only briefly
   private boolean wasUnreported; // the same for the check before, whose incident may not be stored
   private boolean isListed;
+  private long listableFromMillis;
   private boolean isDirty;
 
   /// The stored text, or null if the state is only in memory.
@@ -257,9 +262,10 @@ final class SeriesState {
     }
     Breach found = breachOf(condition, value);
     if (found == null) {
-      if (!isHeld(condition, value)) {
-        enter(Phase.NORMAL, nowMillis);
-      }
+      found = heldBreach(condition, value);
+    }
+    if (found == null) {
+      enter(Phase.NORMAL, nowMillis);
       return;
     }
     isDirty |= found.limit != breach.limit;
@@ -294,16 +300,18 @@ final class SeriesState {
     return limit == null || limit != breach.limit;
   }
 
-  /// Whether hysteresis keeps a raised alarm active. For example, with a threshold of above 30 and
-  /// a hysteresis of 2, the alarm stays until the value falls to 28.
-  private boolean isHeld(Rule.Condition condition, double value) {
+  /// Returns the breach that hysteresis keeps active, if any. For example, with a threshold of
+  /// above 30 and a hysteresis of 2, the alarm stays until the value falls to 28. After an edit,
+  /// that requires that the earlier value is also beyond the new threshold.
+  private @Nullable Breach heldBreach(Rule.Condition condition, double value) {
     Double hysteresis = condition.hysteresis();
-    if (hysteresis == null || phase != Phase.RAISED || hasOtherLimit(condition)) {
-      return false;
+    Breach held = phase == Phase.RAISED ? breachOf(condition, breach.value) : null;
+    if (hysteresis == null || held == null) {
+      return null;
     }
-    return breach.isAbove
-        ? value > sum(breach.limit, -hysteresis)
-        : value < sum(breach.limit, hysteresis);
+    boolean isHeld =
+        held.isAbove ? value > sum(held.limit, -hysteresis) : value < sum(held.limit, hysteresis);
+    return isHeld ? held : null;
   }
 
   /// Adds in decimal arithmetic, so that 0.3 - 0.1 is exactly 0.2.
@@ -336,9 +344,23 @@ final class SeriesState {
     return isMet;
   }
 
-  void setListed(boolean listed) {
-    isDirty |= listed != isListed;
-    isListed = listed;
+  /// Offers a series that meets its condition an alarm of its own.
+  ///
+  /// @return whether it has taken one
+  boolean offerListing(boolean hasRoom, long nowMillis) {
+    if (!hasRoom) {
+      listableFromMillis = nowMillis + COUNTED_MILLIS;
+    }
+    boolean takes = !isListed && nowMillis >= listableFromMillis;
+    isListed |= takes;
+    isDirty |= takes;
+    return takes;
+  }
+
+  void unlist() {
+    isDirty |= isListed;
+    isListed = false;
+    listableFromMillis = 0;
   }
 
   /// Whether this series has one of the limited individual alarms.

@@ -392,7 +392,7 @@ public final class ValueAlarms implements Sink {
   /// Stops watching series that were deleted, until they send again.
   public synchronized void forget(String rule, TagFilter tags) {
     for (Entry entry : select(entry -> entry.watch.rule().name().equalsIgnoreCase(rule))) {
-      entry.watch.removeIf((key, unused) -> tags.matches(Series.tags(key)));
+      entry.watch.forget(tags::matches, progress.nowMillis());
     }
   }
 
@@ -411,7 +411,7 @@ public final class ValueAlarms implements Sink {
       met.put(entry, entry.watch.check(seenUpToMillis(entry), entry.isCurrent(), ended));
       entry.watch.series.keySet().forEach(key -> heapBytes += heapBytes(key));
     }
-    chooseListed(met.values());
+    chooseListed(met.values(), progress.nowMillis());
     List<Trouble> found = new ArrayList<>();
     if (heapBytes >= HEAP_BYTES_MAX) {
       found.add(
@@ -427,14 +427,15 @@ public final class ValueAlarms implements Sink {
     return found;
   }
 
-  private static void chooseListed(Collection<Map<String, SeriesState>> byCondition) {
+  private static void chooseListed(
+      Collection<Map<String, SeriesState>> byCondition, long nowMillis) {
     long all = byCondition.stream().mapToLong(ValueAlarms::listed).sum();
     for (Map<String, SeriesState> met : byCondition) {
       long conditionCount = listed(met);
       for (SeriesState series : met.values()) {
-        if (!series.isListed()
-            && (conditionCount == 0 || conditionCount < LISTED_MAX && all < ALL_LISTED_MAX)) {
-          series.setListed(true);
+        boolean hasRoom =
+            conditionCount == 0 || conditionCount < LISTED_MAX && all < ALL_LISTED_MAX;
+        if (series.offerListing(hasRoom, nowMillis)) {
           conditionCount++;
           all++;
         }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,58 @@ class AlarmStatesTest {
     node.pass(Duration.ofMinutes(2));
 
     assertThat(messages()).containsExactly("t is 9, above 8 for 5m");
+  }
+
+  @Test
+  void hysteresis_holds_an_alarm_if_its_reading_is_also_beyond_the_new_limit() {
+    node.watch("{id}", warm(8, 0));
+    node.send("a", 9);
+    node.send("a", 7);
+    assertThat(messages()).containsExactly("t is 9, above 8");
+
+    node.watch("{id}", warm(7.5, 0));
+    assertThat(messages()).containsExactly("t is 9, above 7.5");
+    restart();
+    node.send("a", 6);
+    assertThat(messages()).containsExactly("t is 9, above 7.5");
+    node.send("a", 5.5);
+    assertThat(messages()).isEmpty();
+  }
+
+  @Test
+  void series_that_were_only_counted_get_no_alarm_of_their_own_while_they_recover() {
+    node.watch("{id}", warm(8, 0));
+    IntStream.range(100, 200).forEach(id -> node.send("d" + id, 9));
+    assertThat(messages()).hasSize(21);
+    node.pass(Duration.ofHours(1));
+    assertThat(messages()).hasSize(21);
+
+    IntStream.range(100, 150).forEach(id -> node.send("d" + id, 1));
+    assertThat(messages()).containsExactly("50 series meet this condition");
+    node.send("new", 10);
+    IntStream.range(150, 199).forEach(id -> node.send("d" + id, 1));
+    assertThat(messages())
+        .containsExactly("t is 10, above 8", "and 1 more: 2 series meet this condition");
+
+    node.pass(MINUTE);
+    assertThat(messages()).containsExactly("t is 9, above 8", "t is 10, above 8");
+  }
+
+  @Test
+  void a_silence_begins_again_when_its_last_series_is_deleted() {
+    node.watch("{id}", quiet(30));
+    node.send("a", 1);
+    node.pass(Duration.ofHours(1));
+    assertThat(messages()).hasSize(1);
+
+    node.alarms.forget("fridge", TagFilter.ALL);
+
+    assertThat(messages()).isEmpty();
+    restart();
+    node.pass(Duration.ofMinutes(29));
+    assertThat(messages()).isEmpty();
+    node.pass(MINUTE);
+    assertThat(messages()).containsExactly("no value of t for 30m");
   }
 
   @Test
