@@ -88,6 +88,7 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.22.Final</netty.version>
     <jackson.version>3.3.1</jackson.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <ratis.version>3.3.1</ratis.version>
@@ -467,6 +468,11 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -989,7 +995,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The only slow suite that spans the modules. The others are in testing/system-tests. -->
+      <!-- This suite and the next span the modules. The others are in testing/system-tests. -->
       <id>modules</id>
       <build>
         <plugins>
@@ -1004,8 +1010,36 @@
                 </goals>
                 <configuration>
                   <groups>modules</groups>
+                  <excludedGroups>release</excludedGroups>
                   <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
                   <reportsDirectory>${project.build.directory}/failsafe-reports/modules</reportsDirectory>
+                  <!-- With more than one, Failsafe looks for tests first, and starts no JVM for a module that has none. -->
+                  <forkCount>2</forkCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The slow variants of module tests. testing/system-tests adds its own. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>release</groups>
+                  <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/release</reportsDirectory>
                   <!-- With more than one, Failsafe looks for tests first, and starts no JVM for a module that has none. -->
                   <forkCount>2</forkCount>
                 </configuration>

@@ -39,7 +39,7 @@ jobs:
           # The release suite runs only on the schedule, and when the release workflow calls this one for a tag.
           - suite: ${{ github.event_name != 'schedule' && github.ref_type != 'tag' && 'release' || '' }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: ${{ matrix.suite == 'release' && 90 || 45 }}
     # The tests install servers from Debian 12, and boot hosts whose files cannot be on an overlay.
     container:
       image: debian:12

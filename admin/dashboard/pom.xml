@@ -63,6 +63,8 @@
                   <executable>${node.executable}</executable>
                   <arguments>
                     <argument>--test</argument>
+                    <!-- Otherwise, a module that fails to load leaves Vite running forever. -->
+                    <argument>--test-force-exit</argument>
                     <argument>test/*.test.mjs</argument>
                   </arguments>
                 </configuration>

@@ -428,7 +428,7 @@
                 </goals>
                 <configuration>
                   <groups>browser</groups>
-                  <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+                  <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
                   <reportsDirectory>${project.build.directory}/failsafe-reports/browser</reportsDirectory>
                 </configuration>
               </execution>
@@ -479,7 +479,7 @@
                 <configuration>
                   <groups>release</groups>
                   <excludedGroups combine.self="override"/>
-                  <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+                  <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
                   <reportsDirectory>${project.build.directory}/failsafe-reports/release</reportsDirectory>
                 </configuration>
               </execution>

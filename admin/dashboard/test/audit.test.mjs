@@ -13,6 +13,7 @@ test("an entry says what was done, and to what", () => {
   for (const [action, before, deed, subject] of [
     ["PUT /api/v1/session/password", null, "Changed their own password", null],
     ["DELETE /api/v1/clients/a%2Fb", { username: "ann" }, "Disconnected a client", "a/b"],
+    ["DELETE /api/v1/clients/a?session=true", null, "Removed a session", "a"],
     ["DELETE /api/v1/keys/17", { id: "17", name: "grafana" }, "Removed an API key", "grafana"],
     ["DELETE /api/v1/nodes/n2/drain", null, "Resumed a node", "n2"],
     ["POST /api/v1/set-aside/sink/db/retry", null, "Retried set-aside messages", "sink db"],
@@ -21,6 +22,13 @@ test("an entry says what was done, and to what", () => {
   ]) {
     assert.deepEqual(describe({ action, before }), { deed, subject });
   }
+});
+
+test("a new password is named if nothing else has changed", () => {
+  const deedOf = (after) => describe({ action: "PUT /api/v1/users/ann", before: { groups: [] }, after }).deed;
+
+  assert.equal(deedOf({ groups: [], password: "(changed)" }), "Set a new password");
+  assert.equal(deedOf({ groups: ["a"], password: "(changed)" }), "Updated a user");
 });
 
 test("each text belongs to a call of the API", () => {

@@ -33,3 +33,8 @@ test("control characters and changes of direction can be seen", () => {
 test("names in sentences are cut", () => {
   assert.equal(cut("x".repeat(60_000)).length, 81);
 });
+
+test("a reading keeps all digits of its whole part", () => {
+  assert.equal(format.value(1_114_445), "1,114,445");
+  assert.equal(format.value(21.1234567), "21.1235");
+});

@@ -72,11 +72,26 @@ test("the form changes nothing in a rule, and does not turn a typing error into 
     alarms: [
       { name: "warm", field: "celsius", tags: ["b:x,y", "c:z"], above: 8, below: 0, durationSeconds: 300 },
       { name: "silent", silenceSeconds: 3_600 },
+      { name: "gone", offline: true, durationSeconds: 300, repeatSeconds: 1_800 },
     ],
   };
 
   assert.deepEqual(JSON.parse(JSON.stringify(definitionOf(draftOf(rule)), (_, value) => value ?? undefined)), rule);
   assert.equal(definitionOf({ ...draftOf(rule), retention: "1 year" }), null);
+});
+
+test("an alarm that changes its condition drops the settings of the old condition", () => {
+  const edited = (alarm, part) => {
+    const draft = draftOf({ filter: "a", alarms: [alarm] });
+    const rule = definitionOf({ ...draft, alarms: [{ ...draft.alarms[0], ...part }] });
+    return rule && JSON.parse(JSON.stringify(rule.alarms[0], (_, value) => value ?? undefined));
+  };
+  const hot = { name: "a", field: "t", above: 9, hysteresis: 1, durationSeconds: 60 };
+  const gone = { name: "a", offline: true, durationSeconds: 60 };
+
+  assert.deepEqual(edited(hot, { kind: "offline" }), gone);
+  assert.deepEqual(edited({ ...gone, repeatSeconds: 60 }, { kind: "silence", repeat: "" }), { name: "a", silenceSeconds: 60 });
+  assert.equal(edited(gone, { repeat: "often" }), null);
 });
 
 test("the form keeps the keys of a rule that it has no input for", () => {

@@ -95,6 +95,25 @@ test("what is retained is no message that came, and does not hide one that came"
   assert.equal(tree.find("a").messages, 1);
 });
 
+test("a retained message that was stored during a pause replaces the last one", () => {
+  const tree = treeOf("door");
+
+  tree.take(told("door", "OPEN", { retain: true, time: "2030-01-01T00:00:05Z" }), clock++);
+
+  assert.equal(tree.find("door").last.payload, "OPEN");
+});
+
+test("a retained message that a new stream lacks was cleared", () => {
+  const tree = new TopicTree();
+  ["kept", "cleared"].forEach((topic) => tree.take(told(topic, "1", { retain: true }), clock++));
+
+  tree.beginStream();
+  tree.take(told("kept", "1", { retain: true }), clock++);
+  tree.endRetained(true, clock++);
+
+  assert.deepEqual([tree.find("kept").last.payload, tree.find("cleared").last.payload], ["1", ""]);
+});
+
 test("topics that have no place are counted", () => {
   const tree = new TopicTree();
 

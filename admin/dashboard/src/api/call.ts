@@ -43,11 +43,16 @@ type Options<K extends keyof Calls> = {
   query?: Partial<Record<Calls[K]["query"], string | readonly string[] | number | boolean | null | undefined>>;
   body?: Calls[K]["body"];
   /** A body that is no JSON of ours: a file as it is. */
-  raw?: { type: string; content: string | ArrayBuffer };
+  raw?: { type: string; content: string | ArrayBuffer | Blob };
   signal?: AbortSignal;
+  /** An earlier result of `call`. The change fails if the resource has changed since. Null: it must not exist. */
+  basedOn?: object | null | undefined;
   /** In place of that of the session. */
   token?: string;
 };
+
+/** The `ETag` of each result that had one. */
+const versions = new WeakMap<object, string>();
 
 /** Where a call goes: path parameters are encoded, empty query parameters left out, lists repeated. */
 export function address<K extends keyof Calls>(name: K, options: Options<K> = {}): string {
@@ -83,7 +88,12 @@ async function receive<K extends keyof Calls>(name: K, options: Options<K>): Pro
   try {
     const signal = options.signal ? AbortSignal.any([options.signal, deadline.signal]) : deadline.signal;
     const response = await send(name, { ...options, signal });
-    return response.status === 204 ? undefined : await response.json();
+    const result: unknown = response.status === 204 ? undefined : await response.json();
+    const version = response.headers.get("ETag");
+    if (version && result) {
+      versions.set(result, version);
+    }
+    return result;
   } catch (error) {
     if (error instanceof Failure || options.signal?.aborted) {
       throw error;
@@ -101,6 +111,12 @@ export async function send<K extends keyof Calls>(name: K, options: Options<K> =
   const token = options.token ?? session.value?.token;
   if (token) {
     headers["Authorization"] = `Bearer ${token}`;
+  }
+  const version = options.basedOn && versions.get(options.basedOn);
+  if (version) {
+    headers["If-Match"] = version;
+  } else if (options.basedOn === null) {
+    headers["If-None-Match"] = "*";
   }
   const body = options.raw?.content ?? (options.body === undefined ? null : JSON.stringify(options.body));
   if (body !== null) {

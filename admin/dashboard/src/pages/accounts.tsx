@@ -28,6 +28,7 @@ import {
 } from "../ui";
 import { CreatedKeys } from "./created-keys";
 import { RowButtons } from "./row-buttons";
+import { unchanged } from "../api/versions";
 import "./access.css";
 
 type Role = NonNullable<Account["role"]>;
@@ -162,9 +163,10 @@ function AccountForm({
         path: { username },
         query: revokeKeys ? { revokeKeys } : {},
         body: { role, password: password || null },
+        basedOn: await unchanged(call("GET /accounts/{username}", { path: { username } }), account),
       });
     } else {
-      await call("POST /accounts", { body: { username, role, password } });
+      await call("POST /accounts", { body: { username: username.trim(), role, password } });
     }
   });
   const failure = act.failure;

@@ -69,6 +69,7 @@ function measured(name: string, of: number): string {
     case "node-stalls":
       return millis(of);
     case "value-missing":
+    case "device-offline":
       return duration(of);
     case "certificate-expires":
       return duration(of * 86_400);
@@ -123,6 +124,7 @@ function isMeasured(of: Alarm): boolean {
     "messages-rejected",
     "messages-set-aside",
     "points-rejected",
+    "rule-needs-setting",
     "limit-reached",
     "history-damaged",
     "history-incomplete",
@@ -243,7 +245,7 @@ function Past() {
               <span class="wrapped">
                 <A href={here("alarm", one.id)}>{named(one)}</A>
                 <span class="alarm-details quiet small">
-                  {!one.watch && !!one.subject && <span>{visible(one.subject)}</span>}
+                  {!!one.subject && <span>{visible(one.watch?.series.measurement ?? one.subject)}</span>}
                   <Time of={one.raisedAt} />
                   {one.mutedUntil && <span>{t().notifications.mutedUntil(dateTime(one.mutedUntil))}</span>}
                 </span>

@@ -1,16 +1,20 @@
 import type { AuditEntry } from "../api/types";
 import { match } from "../route";
 import { t } from "../text";
+import { isSame } from "../api/same";
 
 /** What somebody did, and to what. A call without a text, such as one of a newer node, is shown as it is. */
 export function describe(entry: AuditEntry): { deed: string; subject: string | null } {
-  const action = entry.action.replace(" /api/v1/", " /");
+  const action = entry.action.replace(" /api/v1/", " /").replace(/\?.*/, "");
+  const words = t().access.audit;
   const values = (entry.after ?? entry.before ?? {}) as Record<string, unknown>;
   const name = ["username", "name", "value", "clientId", "topic", "filter", "id"]
     .map((key) => values[key])
     .find((one) => typeof one === "string");
   const keys = action.includes(" /configuration") ? Object.keys(values).join(", ") : "";
-  for (const [call, deed] of Object.entries(t().access.audit.deeds)) {
+  const exactDeed = entry.action.endsWith("?session=true") ? words.removedSession : "password" in values && isSame({ ...values, password: null }, entry.before) && words.resetPassword;
+  for (const [call, usualDeed] of Object.entries(words.deeds)) {
+    const deed = exactDeed || usualDeed;
     const parts = match(call.replace(/\{(\w+)}/g, ":$1"), action);
     if (parts) {
       // The name of a key, a ban or a device says more than its ID.

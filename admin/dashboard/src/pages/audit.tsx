@@ -5,9 +5,10 @@ import type { AuditEntry } from "../api/types";
 import { usePaged } from "../api/use";
 import { t } from "../text";
 import { num } from "../text/format";
-import { Badge, Button, Card, type Column, cut, Dialog, Empty, Facts, List, Name, Page, Time, type Tone, visible } from "../ui";
+import { Badge, Button, Card, type Column, cut, Dialog, Empty, Facts, List, Name, Page, SearchField, Time, type Tone, visible } from "../ui";
 import { describe } from "./audit-words";
 import { lineDifferences } from "./line-differences";
+import { query, setQuery } from "../route";
 import "./access.css";
 
 const TONES: Record<string, Tone> = { POST: "good", PUT: "accent", PATCH: "accent", DELETE: "bad" };
@@ -16,7 +17,8 @@ const LINES_MAX = 2_000;
 
 export default function Audit() {
   const words = t().access.audit;
-  const entries = usePaged((page, signal) => call("GET /audit", { query: page, signal }), [], 10_000);
+  const filter = query("filter");
+  const entries = usePaged((page, signal) => call("GET /audit", { query: { ...page, filter }, signal }), [filter], 10_000);
   const [open, setOpen] = useState<AuditEntry | null>(null);
   const keys = useMemo(() => keysOf(entries.items), [entries.items]);
   const columns: Column<AuditEntry>[] = [
@@ -45,6 +47,9 @@ export default function Audit() {
   ];
   return (
     <Page title={t().frame.pages.audit} about={words.about}>
+      <div class="row">
+        <SearchField label={words.search} value={filter} onSearch={(text) => setQuery({ filter: text })} />
+      </div>
       <Card flush>
         <List
           of={entries}
@@ -52,8 +57,8 @@ export default function Audit() {
           columns={columns}
           rowKey={(one) => keys.get(one) ?? one.at}
           empty={
-            <Empty icon={FileClock} title={words.emptyTitle}>
-              <p>{words.emptyText}</p>
+            <Empty icon={FileClock} title={filter ? words.nothingLike : words.emptyTitle}>
+              {!filter && <p>{words.emptyText}</p>}
             </Empty>
           }
         />

@@ -305,7 +305,7 @@ function Save({
       theirs.refresh(); // changed while it was looked at: show that first
       return;
     }
-    await call("PUT /authorization/rules", { body: rows.map((one) => one.rule) });
+    await call("PUT /authorization/rules", { body: rows.map((one) => one.rule), basedOn: now });
     onSaved();
   });
   const others = theirs.data && !areSame(theirs.data, base) ? theirs.data : null;

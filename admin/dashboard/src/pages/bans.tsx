@@ -145,7 +145,7 @@ function BanForm({
         : until === "date"
           ? new Date(date).toISOString()
           : new Date(Date.now() + SECONDS[until] * 1_000).toISOString();
-    await call("POST /bans", { body: { kind, value, reason: reason || null, until: end } });
+    await call("POST /bans", { body: { kind, value: value === firstValue ? value : value.trim(), reason: reason || null, until: end } });
   });
   const failure = act.failure;
   const atField = ["kind", "value", "reason", "until"].some((field) => failure?.at(field));

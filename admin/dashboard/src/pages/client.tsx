@@ -1,8 +1,7 @@
-import { useState } from "preact/hooks";
 import { Activity, CircleSlash, Eraser, Inbox, Send, ShieldBan, Trash2, Unplug, Waypoints } from "lucide";
 import { call } from "../api/call";
 import { may } from "../api/session";
-import type { Client as ClientOf, Device, InFlightMessage, KeptSession, QueuedMessage } from "../api/types";
+import type { Client as ClientOf, Device, InFlightMessage, KeptSession } from "../api/types";
 import { useAsked, usePaged } from "../api/use";
 import { go, setQuery } from "../route";
 import { t } from "../text";
@@ -30,9 +29,10 @@ import { Connections, forgetPast, LastConnection, Refusals, Values } from "./cli
 import { ClientTimeline } from "./client-timeline";
 import { DeviceState, isCurrent } from "./device-state";
 import { disconnect } from "./disconnect";
-import { MessageDialog, Preview, Size } from "./message";
 import { ReleaseButtons } from "./session-release";
 import { SubscriptionList } from "./subscription-list";
+import { explainLink } from "./explain-link";
+import { QueueMessages } from "./queue-messages";
 
 const EVERY_MILLIS = 5_000;
 
@@ -130,7 +130,7 @@ function Views({ id, client, past, onChange }: Known) {
         </Card>
       ),
     },
-    operator && client && { key: "queue", title: titled(words.tabs.queue, client.queuedMessages), view: () => <Queue clientId={id} /> },
+    operator && client && { key: "queue", title: titled(words.tabs.queue, client.queuedMessages), view: () => <Queue of={client} /> },
     operator &&
       client && { key: "in-flight", title: titled(words.tabs.inFlight, client.inFlightMessages), view: () => <InFlight clientId={id} /> },
     !!past?.connections.length && { key: "connections", title: devices.connections, view: () => <Connections of={past.connections} /> },
@@ -161,7 +161,7 @@ function Actions({ id, client, past, onChange }: Known) {
   const encoded = encodeURIComponent(id);
   return (
     <>
-      <Button icon={Waypoints} href={`/explain?clientId=${encoded}`}>
+      <Button icon={Waypoints} href={explanationOf(id, client, past)}>
         {words.explain}
       </Button>
       <Button icon={Activity} href={`/traces?clientId=${encoded}`}>
@@ -189,9 +189,21 @@ function Actions({ id, client, past, onChange }: Known) {
   );
 }
 
+/** The node knows all about a connected client. It does not keep the user name of a refused login. */
+function explanationOf(clientId: string, client: ClientOf | undefined, past: Device | undefined): string {
+  const refused = past?.refusedLogin;
+  if (client?.connected) {
+    return explainLink({ clientId });
+  }
+  return refused && !(Date.parse(past.lastSeen ?? "") > Date.parse(refused.time))
+    ? explainLink({ tab: "connect", clientId, address: refused.address, listener: refused.listener, incomplete: true })
+    : explainLink({ clientId, username: past?.username, address: past?.address });
+}
+
 function removeSession(client: ClientOf): Promise<boolean> {
   const words = t().clients;
   const { clientId } = client;
+  const messages = client.queuedMessages + client.inFlightMessages;
   return confirm({
     title: words.removeTitle,
     text: (
@@ -199,7 +211,7 @@ function removeSession(client: ClientOf): Promise<boolean> {
         <p>
           {words.removeText(
             words.removeSubscriptions(client.subscriptions, num(client.subscriptions)),
-            words.removeQueued(client.queuedMessages, num(client.queuedMessages)),
+            words.removeQueued(messages, num(messages)),
             cut(clientId),
           )}
         </p>
@@ -294,71 +306,25 @@ function Ends({ at }: { at: string }) {
   );
 }
 
-function Queue({ clientId }: { clientId: string }) {
+function Queue({ of }: { of: ClientOf }) {
   const words = t().clients;
-  const common = t().common;
+  const { clientId } = of;
   const queue = usePaged(
     (page, signal) => call("GET /clients/{clientId}/queue", { path: { clientId }, query: page, signal }),
     [clientId],
     EVERY_MILLIS,
   );
-  const [open, setOpen] = useState<QueuedMessage | null>(null);
-  const columns: Column<QueuedMessage>[] = [
-    {
-      key: "topic",
-      title: common.topic,
-      cell: (one) => (
-        <Button kind="link" onClick={() => setOpen(one)}>
-          <Name of={one.topic} mono />
-        </Button>
-      ),
-    },
-    { key: "payload", title: common.payload, cell: (one) => <Preview {...one} /> },
-    { key: "size", title: common.size, width: "92px", end: true, wide: true, cell: (one) => <Size of={one} /> },
-    { key: "qos", title: common.qos, width: "64px", end: true, cell: (one) => one.qos },
-    {
-      key: "retain",
-      title: common.retain,
-      width: "84px",
-      wide: true,
-      cell: (one) => (one.retain ? common.yes : common.no),
-    },
-    {
-      key: "expires",
-      title: words.expires,
-      width: "150px",
-      wide: true,
-      cell: (one) => (one.expiresAt ? <Ago of={one.expiresAt} /> : <span class="quiet">{common.never}</span>),
-    },
-    { key: "place", title: words.place, width: "110px", end: true, wide: true, cell: (one) => num(one.sequence) },
-  ];
+  // The messages of a clean session wait in memory, where they cannot be listed.
+  const isHidden = !of.persistent && of.queuedMessages > 0;
   return (
-    <Card flush>
-      <List
-        of={queue}
-        label={words.tabs.queue}
-        columns={columns}
-        rowKey={(one) => one.sequence}
-        onOpen={setOpen}
-        empty={
-          <Empty icon={Inbox} title={words.noQueue}>
-            <p>{words.noQueueText}</p>
-          </Empty>
-        }
-      />
-      {open && (
-        <MessageDialog
-          title={words.queueTitle}
-          message={open}
-          facts={[
-            [common.retain, open.retain ? common.yes : common.no],
-            [words.place, num(open.sequence)],
-            [words.expires, open.expiresAt ? <Time of={open.expiresAt} /> : common.never],
-          ]}
-          onClose={() => setOpen(null)}
-        />
-      )}
-    </Card>
+    <QueueMessages
+      queue={queue}
+      empty={
+        <Empty icon={Inbox} title={isHidden ? words.inMemory(num(of.queuedMessages)) : words.noQueue}>
+          <p>{isHidden ? words.inMemoryText : words.noQueueText}</p>
+        </Empty>
+      }
+    />
   );
 }
 

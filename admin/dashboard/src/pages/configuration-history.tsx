@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { History, RotateCcw } from "lucide";
+import { History, RotateCcw, Undo2 } from "lucide";
 import { call } from "../api/call";
 import { may } from "../api/session";
 import { usePaged } from "../api/use";
@@ -15,6 +15,7 @@ export function Revisions({ onReverted }: { onReverted(): void }) {
   const revisions = usePaged((page, signal) => call("GET /configuration/revisions", { query: page, signal }), []);
   const open = revisions.items.find((one) => String(one.number) === query("revision"));
   const [reverting, setReverting] = useState<number | null>(null);
+  const [undoing, setUndoing] = useState<number | null>(null);
   return (
     <>
       <Card
@@ -93,10 +94,31 @@ export function Revisions({ onReverted }: { onReverted(): void }) {
                 >
                   {words.revertTo}
                 </Button>
+                <Button
+                  icon={Undo2}
+                  onClick={() => {
+                    setUndoing(open.number);
+                    setQuery({ revision: "" });
+                  }}
+                >
+                  {words.undo}
+                </Button>
               </div>
             )}
           </div>
         </Dialog>
+      )}
+      {undoing !== null && (
+        <Plan
+          title={words.undoTitle(String(undoing))}
+          verb={words.undo}
+          make={(dryRun, basedOn) => call("POST /configuration/revisions/{number}/undo", { path: { number: String(undoing) }, query: { dryRun }, basedOn })}
+          onClose={() => setUndoing(null)}
+          onDone={() => {
+            setUndoing(null);
+            onReverted();
+          }}
+        />
       )}
       {reverting !== null && (
         <Plan
@@ -107,10 +129,11 @@ export function Revisions({ onReverted }: { onReverted(): void }) {
             </p>
           }
           verb={words.revert}
-          make={(dryRun) =>
+          make={(dryRun, basedOn) =>
             call("POST /configuration/revisions/{number}/revert", {
               path: { number: String(reverting) },
               query: { dryRun },
+              basedOn,
             })
           }
           onClose={() => setReverting(null)}

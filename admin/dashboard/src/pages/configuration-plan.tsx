@@ -63,7 +63,8 @@ export function Plan({
   verb: string;
   /** What is asked for, to be shown where the node refuses it. */
   wanted?: readonly ConfigurationChange[];
-  make(dryRun: boolean): Promise<ConfigurationResult>;
+  /** @param basedOn the result of the dry run, so that only what it has shown is applied */
+  make(dryRun: boolean, basedOn?: object): Promise<ConfigurationResult>;
   onClose(): void;
   onDone(): void;
 }) {
@@ -71,7 +72,7 @@ export function Plan({
   const [plan, setPlan] = useState<ConfigurationResult | null>(null);
   const look = useAction(async () => setPlan(await make(true)));
   const apply = useAction(async () => {
-    const made = await make(false);
+    const made = await make(false, plan ?? undefined);
     toast(made.restart.length === 0 ? words.applied : words.appliedRestart(made.restart.length));
   });
   useEffect(() => {

@@ -98,7 +98,7 @@ export default function Configuration() {
             const known = keys.data?.find((one) => one.key === key);
             return { key, before: known?.value ?? null, after: written(value), effect: known?.effect ?? "" };
           })}
-          make={(dryRun) => call("PATCH /configuration", { query: { dryRun }, body: { changes: draft.value } })}
+          make={(dryRun, basedOn) => call("PATCH /configuration", { query: { dryRun }, body: { changes: draft.value }, basedOn })}
           onClose={() => setReviewing(false)}
           onDone={() => {
             draft.value = {};

@@ -130,7 +130,7 @@ function unused(name: string, taken: readonly ConnectorState[]): string {
 type ConnectorProps = { kind: "bridges" | "sources"; of: ConnectorState; editor?: Editor; setAside?: SetAsideLists };
 
 function Connector({ kind, of, editor, setAside }: ConnectorProps) {
-  const test = useTest(() => call("POST /bridges/{name}/test", { path: { name: of.name } }));
+  const test = useTest(() => call("POST /bridges/{name}/test", { path: { name: of.name } }), undefined, !!of.failing);
   const words = t().connectors;
   const [tone, state] = of.failing
     ? (["bad", t().telemetry.states.failing] as const)

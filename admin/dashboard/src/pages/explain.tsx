@@ -3,7 +3,7 @@ import { ListEnd, Waypoints } from "lucide";
 import { call } from "../api/call";
 import { isHere } from "../api/cluster";
 import { useMosquitto } from "../api/listeners";
-import type { Explanation } from "../api/types";
+import type { Explanation, PastMessage } from "../api/types";
 import { useAction, useAsked, usePaged } from "../api/use";
 import { at, query, setQuery } from "../route";
 import { t } from "../text";
@@ -32,6 +32,7 @@ import {
 } from "../ui";
 import { Outcome, Steps, tone } from "./explain-steps";
 import { here } from "./here";
+import { explainLink } from "./explain-link";
 
 export default function Explain() {
   const words = t().diagnostics;
@@ -71,7 +72,7 @@ function useQuestion(names: readonly string[], needed: readonly string[], ask: (
   const action = useAction(async (given: Fields) => setAnswer(await ask(given)));
   useEffect(() => {
     setFields(asked);
-    if (turn > 0 || needed.some((name) => asked[name] !== "")) {
+    if (turn > 0 || (!query("incomplete") && needed.some((name) => asked[name] !== ""))) {
       void action.run(asked).then((done) => !done && setAnswer(null));
     }
   }, [key, turn]);
@@ -158,6 +159,7 @@ const QOS = ["0", "1", "2"] as const;
 function Who({ question }: { question: Question }) {
   const words = t().diagnostics;
   const { fields, failure, set } = question;
+  const listeners = useAsked((signal) => call("GET /listeners", { query: { limit: 1_000 }, signal }), []);
   return (
     <>
       <TextField
@@ -172,6 +174,17 @@ function Who({ question }: { question: Question }) {
         value={fields["username"]!}
         onInput={set("username")}
         error={failure?.at("username")}
+      />
+      <Address question={question} />
+      <SelectField
+        label={words.listener}
+        value={question.fields["listener"]!}
+        onChange={question.set("listener")}
+        options={[
+          ["", words.firstListener],
+          ...(listeners.data?.items ?? []).filter(isHere).map((one) => [one.name, one.name] as const),
+        ]}
+        error={question.failure?.at("listener")}
       />
     </>
   );
@@ -205,15 +218,17 @@ function Qos({ question }: { question: Question }) {
 
 function Publish() {
   const words = t().diagnostics;
-  const question = useQuestion(["topic", "clientId", "username", "address", "qos", "retain"], ["topic"], (given) =>
+  const question = useQuestion(["topic", "clientId", "username", "address", "listener", "qos", "retain", "recipientsOnly"], ["topic"], (given) =>
     call("POST /explain/publish", {
       body: {
         topic: given["topic"]!,
         clientId: given["clientId"] || null,
         username: given["username"] || null,
         address: given["address"] || null,
+        listener: given["listener"] || null,
         qos: Number(given["qos"] || "0"),
         retain: given["retain"] === "true",
+        ...(given["recipientsOnly"] === "true" && { recipientsOnly: true, clientId: null }),
       },
     }),
   );
@@ -233,8 +248,12 @@ function Publish() {
         mono
         required
       />
-      <Who question={question} />
-      <Address question={question} />
+      <CheckField
+        label={words.recipientsOnly}
+        checked={question.fields["recipientsOnly"] === "true"}
+        onChange={(checked) => question.set("recipientsOnly")(checked ? "true" : "")}
+      />
+      {question.fields["recipientsOnly"] !== "true" && <Who question={question} />}
       <Qos question={question} />
       <CheckField
         label={t().common.retain}
@@ -247,13 +266,14 @@ function Publish() {
 
 function Subscribe() {
   const words = t().diagnostics;
-  const question = useQuestion(["filter", "clientId", "username", "address", "qos"], ["filter"], (given) =>
+  const question = useQuestion(["filter", "clientId", "username", "address", "listener", "qos"], ["filter"], (given) =>
     call("POST /explain/subscribe", {
       body: {
         filter: given["filter"]!,
         clientId: given["clientId"] || null,
         username: given["username"] || null,
         address: given["address"] || null,
+        listener: given["listener"] || null,
         qos: Number(given["qos"] || "0"),
       },
     }),
@@ -275,7 +295,6 @@ function Subscribe() {
         required
       />
       <Who question={question} />
-      <Address question={question} />
       <Qos question={question} />
     </Asking>
   );
@@ -283,12 +302,12 @@ function Subscribe() {
 
 function Connect() {
   const words = t().diagnostics;
-  const listeners = useAsked((signal) => call("GET /listeners", { query: { limit: 1_000 }, signal }), []);
-  const question = useQuestion(["clientId", "username", "listener"], ["clientId", "username"], (given) =>
+  const question = useQuestion(["clientId", "username", "address", "listener"], ["clientId", "username"], (given) =>
     call("POST /explain/connect", {
       body: {
         clientId: given["clientId"] || null,
         username: given["username"] || null,
+        address: given["address"] || null,
         listener: given["listener"] || null,
       },
     }),
@@ -296,21 +315,11 @@ function Connect() {
   return (
     <Asking
       question={question}
-      fields={["clientId", "username", "listener"]}
+      fields={["clientId", "username", "address", "listener"]}
       verdicts={words.connectVerdicts}
-      hint={words.connectHint}
+      hint={query("incomplete") ? words.usernameUnknown : words.connectHint}
     >
       <Who question={question} />
-      <SelectField
-        label={words.listener}
-        value={question.fields["listener"]!}
-        onChange={question.set("listener")}
-        options={[
-          ["", words.firstListener],
-          ...(listeners.data?.items ?? []).filter(isHere).map((one) => [one.name, one.name] as const),
-        ]}
-        error={question.failure?.at("listener")}
-      />
     </Asking>
   );
 }
@@ -406,6 +415,10 @@ function Publisher({ of }: { of: string | null | undefined }) {
   );
 }
 
+function whatNow({ topic, qos, retain, clientId, username, address, listener }: PastMessage): string {
+  return explainLink(listener ? { topic, qos, retain, clientId, username, address, listener } : { topic, qos, retain, recipientsOnly: true });
+}
+
 function Story({ id, onClose }: { id: string; onClose(): void }) {
   const words = t().diagnostics;
   const asked = useAsked((signal) => call("GET /explain/messages/{id}", { path: { id }, signal }), [id]);
@@ -431,7 +444,7 @@ function Story({ id, onClose }: { id: string; onClose(): void }) {
           />
           <Steps of={[...(of.steps ?? [])].sort((one, other) => one.afterMicroseconds - other.afterMicroseconds)} />
           <div class="row">
-            <Button href={`/explain?topic=${encodeURIComponent(of.topic)}`}>{words.whatNow}</Button>
+            <Button href={whatNow(of)}>{words.whatNow}</Button>
           </div>
         </div>
       )}

@@ -187,6 +187,7 @@ function KeyForm({ onMade, onClose }: { onMade(): void; onClose(): void }) {
   const scopeErrors = failure?.problem?.errors?.filter((error) => error.field.startsWith("scopes")) ?? [];
   const atField = ["name", "role", "expiresAt"].some((field) => failure?.at(field)) || scopeErrors.length > 0;
   if (made) {
+    const example = made.scopes ? all.data?.find((scope) => scope.example && made.scopes?.includes(scope.name))?.example : "/api/v1/session";
     return (
       <Dialog title={words.madeTitle} onClose={onClose}>
         <div class="stack">
@@ -195,7 +196,7 @@ function KeyForm({ onMade, onClose }: { onMade(): void; onClose(): void }) {
             <Command line={made.key ?? ""} />
           </div>
           <p class="quiet">{words.madeUse}</p>
-          <Command line={`curl -H "Authorization: Bearer ${made.key}" ${location.origin}${ROOT}/api/v1/session`} />
+          <Command line={example ? `curl -H "Authorization: Bearer ${made.key}" ${location.origin}${ROOT}${example}` : `Authorization: Bearer ${made.key}`} />
           <div class="form-actions">
             <Button kind="primary" onClick={onClose}>
               {words.madeDone}

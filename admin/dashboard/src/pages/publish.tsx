@@ -24,7 +24,8 @@ export function PublishDialog({
   const [tried, setTried] = useState(false);
   const publish = useAction(async () => {
     const result = await call("POST /publish", { body: requested(draft) });
-    toast(words.published(result.matched, num(result.matched)));
+    const special: Record<string, string | undefined> = words.publishedOutcomes;
+    toast((result.missing ? undefined : special[result.outcome]) ?? words.published(result.matched, num(result.matched)));
   });
   const seen = problemsOf(draft, true);
   const at = (field: string) => publish.failure?.at(field);

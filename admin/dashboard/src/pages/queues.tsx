@@ -15,6 +15,7 @@ import { LongestQueues } from "./longest-queues";
 import { useSetAside } from "./set-aside/lists";
 import { RemovedSetAside } from "./set-aside/panel";
 import { Snippet } from "./snippet";
+import { QueueContent } from "./queue-content";
 
 const REFRESH_MILLIS = 2_000;
 const STREAM = `streams:
@@ -79,9 +80,10 @@ function NamedQueues() {
       />
       {editor.dialog}
       {open && !editor.dialog && (
-        <Dialog title={words.queue} onClose={() => setChosen(null)}>
+        <Dialog title={words.queue} wide onClose={() => setChosen(null)}>
           <div class="stack">
             <Details of={open} messages={words.waiting} />
+            <QueueContent of={open} />
             <p>{words.consume}</p>
             <Subscribe to={subscription(open)} />
             {open.configured && <div class="row">{editor.buttons(open.name)}</div>}

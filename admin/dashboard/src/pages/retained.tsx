@@ -25,6 +25,7 @@ import {
   Time,
 } from "../ui";
 import { MessageDialog, Preview, Size } from "./message";
+import { explainLink } from "./explain-link";
 
 export default function Retained() {
   const words = t().messages;
@@ -111,7 +112,7 @@ export default function Retained() {
               </Button>
               {may("operator") && (
                 <>
-                  <Button icon={Waypoints} href={`/explain?topic=${encodeURIComponent(open.topic)}`}>
+                  <Button icon={Waypoints} href={explainLink({ topic: open.topic, qos: open.qos, recipientsOnly: true })}>
                     {words.who}
                   </Button>
                   <Button kind="danger" icon={Trash2} onClick={() => remove(open)}>

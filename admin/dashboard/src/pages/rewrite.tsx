@@ -82,7 +82,7 @@ export default function Rewrite() {
       setOther(true);
       return;
     }
-    await call("PUT /rewrite", { body: [...rules] });
+    await call("PUT /rewrite", { body: [...rules], basedOn: now });
     draft.value = null;
     setOther(false);
     toast(words.rewriteSaved);

@@ -5,6 +5,7 @@ import { useAction } from "../api/use";
 import { t } from "../text";
 import { Button, Card, CheckField, Notice, Problem, SelectField, TextField } from "../ui";
 import { Steps } from "./explain-steps";
+import { explainLink } from "./explain-link";
 
 /** Whether a client may do something, by the rules in force. */
 export function RuleAsk() {
@@ -29,7 +30,7 @@ export function RuleAsk() {
   });
   const field = (name: string) => ask.failure?.at(name);
   const atField = ["topic", "filter", "address"].some((name) => field(name));
-  const more = new URLSearchParams({ topic, ...(clientId ? { clientId } : {}) });
+  const more = explainLink({ topic, clientId, username, address, qos, retain });
   return (
     <>
       <Card>
@@ -92,7 +93,7 @@ export function RuleAsk() {
               {words.ask}
             </Button>
             {action === "publish" && topic !== "" && (
-              <Button kind="plain" href={`/explain?${more}`}>
+              <Button kind="plain" href={more}>
                 {words.askMore}
               </Button>
             )}

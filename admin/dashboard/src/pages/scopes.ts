@@ -4,8 +4,8 @@ import { ROOT } from "../root";
 
 type Role = NonNullable<Key["role"]>;
 
-/** A bound of a key, and the least role that has a use for it. */
-export type Scope = { name: string; role: Role };
+/** A bound of a key, and the least role that has a use for it. `example` is a path that such a key can read. */
+export type Scope = { name: string; role: Role; example?: string | undefined };
 
 const RANK: Record<Role, number> = { viewer: 0, operator: 1, administrator: 2 };
 
@@ -15,7 +15,7 @@ const OTHERS: [string, Role][] = [
   ["points:write", "operator"],
 ];
 
-type Described = { paths: Record<string, Record<string, { description?: string; security?: { bearer?: string[] }[] }>> };
+type Described = { paths: Record<string, Record<string, { description?: string; parameters?: { required?: boolean }[]; security?: { bearer?: string[] }[] }>> };
 
 /** All scopes, out of the node's own description of its calls. */
 export async function scopesOf(signal: AbortSignal): Promise<Scope[]> {
@@ -27,11 +27,15 @@ export async function scopesOf(signal: AbortSignal): Promise<Scope[]> {
   }
   const described = (await response.json()) as Described;
   const found = new Map<string, Role>(OTHERS);
-  for (const operations of Object.values(described.paths)) {
-    for (const operation of Object.values(operations)) {
+  const examples = new Map<string, string>([["metrics:read viewer", "/metrics"]]);
+  for (const [path, operations] of Object.entries(described.paths)) {
+    for (const [method, operation] of Object.entries(operations)) {
       const role = /role (viewer|operator|administrator)/.exec(operation.description ?? "")?.[1] as Role | undefined;
       const name = operation.security?.[0]?.bearer?.[0];
       if (role && name) {
+        if (method === "get" && !operation.parameters?.some(({ required }) => required) && !examples.has(`${name} ${role}`)) {
+          examples.set(`${name} ${role}`, path);
+        }
         const known = found.get(name);
         if (known === undefined || RANK[role] < RANK[known]) {
           found.set(name, role);
@@ -39,7 +43,7 @@ export async function scopesOf(signal: AbortSignal): Promise<Scope[]> {
       }
     }
   }
-  return [...found].map(([name, role]) => ({ name, role }));
+  return [...found].map(([name, role]) => ({ name, role, example: examples.get(`${name} ${role}`) }));
 }
 
 /** The areas that a role may have, with what may be done there. */

@@ -5,18 +5,21 @@ import { call, send } from "../api/call";
 import { useAction, useAsked } from "../api/use";
 import { t } from "../text";
 import { bytes } from "../text/format";
-import { Button, Card, Notice, Problem, TextField } from "../ui";
+import { Button, Card, Command, Notice, Problem, TextField } from "../ui";
 import { save } from "./save";
 
 export function Backup(): JSX.Element {
   const words = t().system;
   const [size, setSize] = useState<number | null>(null);
+  const [file, setFile] = useState("relais.zip");
   const [passphrase, setPassphrase] = useState("");
   const secrets = useAsked((signal) => call("GET /store/secrets", { signal }), []).data;
   const backup = useAction(async () => {
     const response = await (passphrase ? send("POST /store/backup", { body: { passphrase } }) : send("GET /store/backup"));
     const blob = await response.blob();
-    save(blob, `relais-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.zip`);
+    const name = `relais-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.zip`;
+    save(blob, name);
+    setFile(name);
     setSize(blob.size);
   });
   return (
@@ -37,6 +40,8 @@ export function Backup(): JSX.Element {
             {backup.busy ? words.backupBusy : size !== null ? words.backupDone(bytes(size)) : null}
           </span>
         </div>
+        <p class="quiet">{words.restoreAbout}</p>
+        <Command line={`relais store restore ${passphrase ? "--passphrase-file passphrase.txt " : ""}${file} /var/lib/relais`} />
       </div>
     </Card>
   );

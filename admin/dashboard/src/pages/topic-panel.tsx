@@ -14,6 +14,7 @@ import type { Recorded, TopicHistory } from "./topic-history";
 import { ShortValue } from "./topic-rows";
 import { CLIENT_ID_MAX, type TopicTree } from "./topic-tree";
 import { Arrival, propertyFacts } from "./message-facts";
+import { explainLink } from "./explain-link";
 
 const KEY = "relais.topics.pinned";
 const PINNED_MAX = 10;
@@ -163,7 +164,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
           <Button small icon={Send} onClick={() => setPublishing(true)}>
             {words.publish}
           </Button>
-          <Button small icon={Waypoints} href={`/explain?topic=${encoded}`}>
+          <Button small icon={Waypoints} href={explainLink({ topic, qos: tree.find(topic)?.last?.qos, recipientsOnly: true })}>
             {words.whoReceives}
           </Button>
           <Button small icon={Pin} href={`/retained?filter=${encoded}`}>

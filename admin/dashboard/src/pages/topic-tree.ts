@@ -77,6 +77,10 @@ export class TopicNode {
   last: Last | null = null;
   /** When something came on it or below; 0: only what was retained. */
   at = 0;
+  /** The time of `last` on the node's clock. */
+  nodeTime = 0;
+  /** The last stream that sent a retained message of this topic. */
+  retainedIn = -1;
   /** Opened or closed by somebody; null: nobody cared. */
   open: boolean | null = null;
   /** The search that `found` answers. A search reads each message only once. */
@@ -136,8 +140,11 @@ export class TopicTree {
   passedOver = 0;
   /** What the node dropped, because this page took it too slowly. */
   dropped = 0;
+  /** Whether the node has more retained messages than it has sent. */
+  isPartial = false;
   readonly #histories = new Map<string, TopicHistory>();
   readonly #atDepth: number[] = [];
+  #stream = 0;
   #nodes = 0;
   #names = 0;
   #values = 0;
@@ -158,9 +165,12 @@ export class TopicTree {
       this.passedOver++;
       return;
     }
-    if (told.retain && node.last && node.at > 0) {
-      return; // told again by a stream that was connected again; what came live is newer
+    node.retainedIn = told.retain ? this.#stream : node.retainedIn;
+    // A new stream repeats the retained message. It is news only if it was stored after the last message that arrived.
+    if (told.retain && node.last && Date.parse(told.time) <= node.nodeTime) {
+      return;
     }
+    node.nodeTime = Date.parse(told.time);
     const shown = told.decoded ?? told.payload;
     const isCut = shown.length > VALUE_MAX;
     const payload = isCut ? copied(shown.slice(0, VALUE_MAX - (VALUE_MAX % 4))) : shown;
@@ -187,6 +197,22 @@ export class TopicTree {
       }
     }
     this.#histories.get(told.topic)?.add(recorded, isCut);
+  }
+
+  beginStream(): void {
+    this.#stream++;
+  }
+
+  /** Called after the retained messages of a stream. Empties those of earlier streams that no longer exist. */
+  endRetained(isComplete: boolean, at: number): void {
+    this.isPartial = !isComplete;
+    const all = isComplete ? [...this.root.children] : [];
+    for (let node = all.pop(); node; node = all.pop()) {
+      if (node.last?.retain && node.retainedIn < this.#stream) {
+        this.#keep(node, { payload: "", encoding: "text", length: 0, qos: 0, retain: false, clientId: null, at, cut: false });
+      }
+      node.children.forEach((child) => all.push(child));
+    }
   }
 
   /** To be called each second. */

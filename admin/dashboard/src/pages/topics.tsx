@@ -10,7 +10,7 @@ import { Button, Card, Command, Empty, Loading, Notice, Page, Problem, SearchFie
 import { PublishDialog } from "./publish";
 import { PinnedTopics, pinned, TopicPanel } from "./topic-panel";
 import { TopicRows } from "./topic-rows";
-import { type Told, TopicTree } from "./topic-tree";
+import { type Told, TopicTree, TOPICS_MAX } from "./topic-tree";
 import "./topics.css";
 
 /** What stands for what one listens to when nothing was asked for. */
@@ -36,17 +36,25 @@ function useTree(filter: string, running: boolean): { tree: TopicTree } & Listen
     let isDrawn = true;
     const stream = follow({
       name: "GET /subscribe",
-      query: { filter, decode: "true" },
+      query: { filter, decode: "true", retainedMax: TOPICS_MAX },
       onEvent(event, data) {
         if (event === "message") {
           tree.take(data as Told, Date.now());
+          isDrawn = false;
+        } else if (event === "retained") {
+          tree.endRetained((data as { complete: boolean }).complete, Date.now());
           isDrawn = false;
         } else if (event === "dropped") {
           tree.dropped += (data as { dropped: number }).dropped;
           isDrawn = false;
         }
       },
-      onState: (state, failure) => setListening({ state, failure: failure ?? null }),
+      onState(state, failure) {
+        if (state === "live") {
+          tree.beginStream();
+        }
+        setListening({ state, failure: failure ?? null });
+      },
     });
     const drawing = setInterval(() => {
       if (!isDrawn) {
@@ -137,6 +145,7 @@ function Live({ filter }: { filter: string }) {
         />
       )}
       {tree.dropped > 0 && <Notice tone="warn">{words.dropped(tree.dropped, num(tree.dropped))}</Notice>}
+      {tree.isPartial && <Notice tone="warn">{words.moreRetained(num(TOPICS_MAX))}</Notice>}
       {tree.passedOver > 0 && <Notice tone="warn">{words.passedOver(num(tree.passedOver), num(tree.topics))}</Notice>}
       {pinned.value.length > 0 && <PinnedTopics tree={tree} chosen={chosen} onChoose={choose} />}
       {/* The panel keeps its place when the first message arrives, or its open dialog would close. */}

@@ -1,10 +1,13 @@
-import { useId, useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { send as request } from "../api/call";
 import type { UsersImported } from "../api/types";
 import { useAction } from "../api/use";
 import { t } from "../text";
 import { bytes, num } from "../text/format";
 import { Button, CheckField, Dialog, Name, Notice, Problem, SelectField, toast, visible } from "../ui";
+import { DEFAULT_ENCODING, EncodingField } from "../ui/EncodingField";
+import { FileField } from "../ui/FileField";
+import { type Columns, UserColumns, UserRows } from "./user-import-columns";
 
 /** What the API takes. */
 const FILE_MAX = 1 << 20;
@@ -15,7 +18,7 @@ type Format = "csv" | "json" | "mosquitto";
 const TYPES: Record<Format, string> = { csv: "text/csv", json: "application/json", mosquitto: "text/plain" };
 
 /** The node decodes the bytes: a browser would replace what is not UTF-8, even in a password. */
-type File = { name: string; bytes: ArrayBuffer };
+type File = { name: string; bytes: ArrayBuffer; encoding: string; columns?: Columns };
 
 /** What a file looks like. */
 function formatOf({ name, bytes: content }: File): Format {
@@ -29,7 +32,6 @@ function formatOf({ name, bytes: content }: File): Format {
 /** Users out of a file: it is looked through first, and says what would come of each line. */
 export function UserImport({ onImported, onClose }: { onImported(): void; onClose(): void }) {
   const words = t().access.users;
-  const id = useId();
   const [file, setFile] = useState<File | null>(null);
   const [tooLarge, setTooLarge] = useState<number | null>(null);
   const [format, setFormat] = useState<Format>("csv");
@@ -38,15 +40,20 @@ export function UserImport({ onImported, onClose }: { onImported(): void; onClos
   const [changesDeclared, setChangesDeclared] = useState(false);
   const send = async (of: File, as: Format, over: boolean, dryRun: boolean) => {
     const response = await request("POST /users/import", {
-      query: { format: as, replace: over, dryRun },
+      query: { format: as, encoding: of.encoding, ...of.columns, replace: over, dryRun },
       raw: { type: TYPES[as], content: of.bytes },
     });
     setChangesDeclared(response.headers.has("Relais-Declared"));
     return (await response.json()) as UsersImported;
   };
+  const looks = useRef(0);
   const look = useAction(async (of: File, as: Format, over: boolean) => {
+    const turn = ++looks.current;
     setSeen(null);
-    setSeen(await send(of, as, over, true));
+    const found = await send(of, as, over, true);
+    if (turn === looks.current) {
+      setSeen(found);
+    }
   });
   const take = useAction(async () => {
     const done = await send(file!, format, replace, false);
@@ -66,37 +73,30 @@ export function UserImport({ onImported, onClose }: { onImported(): void; onClos
         class="form"
         onSubmit={(event) => {
           event.preventDefault();
-          void take.run();
+          if (seen?.dryRun) {
+            void take.run();
+          }
         }}
       >
         <p class="quiet">{words.importAbout}</p>
-        <div class="field">
-          <label for={id}>{words.file}</label>
-          <input
-            id={id}
-            class="file"
-            type="file"
-            accept=".csv,.tsv,.json,.txt,.passwd,text/*,application/json"
-            onChange={async (event) => {
-              const chosen = (event.target as HTMLInputElement).files?.[0];
-              if (!chosen) {
-                return;
-              }
-              setSeen(null);
-              setFile(null);
-              setTooLarge(chosen.size > FILE_MAX ? chosen.size : null);
-              if (chosen.size <= FILE_MAX) {
-                const read = { name: chosen.name, bytes: await chosen.arrayBuffer() };
-                const as = formatOf(read);
-                setFile(read);
-                setFormat(as);
-                void look.run(read, as, replace);
-              }
-            }}
-          />
-          <span class="field-hint">{words.fileHint}</span>
-          {tooLarge !== null && <span class="field-error">{words.fileTooLarge(bytes(tooLarge), bytes(FILE_MAX))}</span>}
-        </div>
+        <FileField
+          label={words.file}
+          hint={words.fileHint}
+          error={tooLarge === null ? undefined : words.fileTooLarge(bytes(tooLarge), bytes(FILE_MAX))}
+          accept=".csv,.tsv,.json,.txt,.passwd,text/*,application/json"
+          onChange={async (chosen) => {
+            setSeen(null);
+            setFile(null);
+            setTooLarge(chosen && chosen.size > FILE_MAX ? chosen.size : null);
+            if (chosen && chosen.size <= FILE_MAX) {
+              const read = { name: chosen.name, bytes: await chosen.arrayBuffer(), encoding: DEFAULT_ENCODING };
+              const as = formatOf(read);
+              setFile(read);
+              setFormat(as);
+              void look.run(read, as, replace);
+            }
+          }}
+        />
         {file && (
           <>
             <SelectField
@@ -112,6 +112,21 @@ export function UserImport({ onImported, onClose }: { onImported(): void; onClos
                 ["mosquitto", words.formats.mosquitto],
               ]}
             />
+            <EncodingField
+              value={file.encoding}
+              onChange={(encoding) => {
+                setFile({ ...file, encoding });
+                void look.run({ ...file, encoding }, format, replace);
+              }}
+            />
+            {format === "csv" && (
+              <UserColumns
+                onChange={(columns) => {
+                  setFile({ ...file, columns });
+                  void look.run({ ...file, columns }, format, replace);
+                }}
+              />
+            )}
             <CheckField
               label={words.replace}
               checked={replace}
@@ -129,6 +144,7 @@ export function UserImport({ onImported, onClose }: { onImported(): void; onClos
             <Notice tone={seen.refused > 0 ? "warn" : "good"}>
               {(seen.dryRun ? words.would : words.did)(num(seen.added), num(seen.replaced), num(seen.refused))}
             </Notice>
+            {seen.firstRows && <UserRows of={seen.firstRows} />}
             {changesDeclared && <Notice tone="warn">{t().declared.warningForSeveral}</Notice>}
             {seen.refusals.length > 0 && (
               <ol class="boxed refusals" tabIndex={0} aria-label={words.refusals}>

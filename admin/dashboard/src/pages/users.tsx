@@ -29,6 +29,9 @@ import { DeclaredBadge, DeclaredWarning } from "./declared";
 import { LoginTimeNotice } from "./login-time";
 import { RowButtons } from "./row-buttons";
 import { UserImport } from "./user-import";
+import { isSame } from "../api/same";
+import { unchanged } from "../api/versions";
+import { RemoveUsers } from "./users-remove";
 import "./access.css";
 
 type Open = { what: "add" } | { what: "import" } | { what: "change"; user: User };
@@ -36,9 +39,10 @@ type Open = { what: "add" } | { what: "import" } | { what: "change"; user: User 
 export default function Users() {
   const words = t().access.users;
   const filter = query("filter");
+  const group = query("group");
   const users = usePaged(
-    (page, signal) => call("GET /users", { query: { ...page, filter }, signal }),
-    [filter],
+    (page, signal) => call("GET /users", { query: { ...page, filter, group }, signal }),
+    [filter, group],
     10_000,
   );
   const [open, setOpen] = useState<Open | null>(null);
@@ -134,6 +138,8 @@ export default function Users() {
       {users.items.length > 0 && <LoginTimeNotice />}
       <div class="row">
         <SearchField label={words.search} value={filter} onSearch={(text) => setQuery({ filter: text })} />
+        <SearchField label={words.ofGroup} value={group} onSearch={(text) => setQuery({ group: text })} />
+        {mayChange && (filter || group) && users.items.length > 1 && <RemoveUsers query={{ filter, group }} onChanged={users.refresh} />}
       </div>
       <Card flush>
         <List
@@ -142,7 +148,7 @@ export default function Users() {
           columns={columns}
           rowKey={(user) => user.username}
           empty={
-            filter ? (
+            filter || group ? (
               <Empty icon={UsersRound} title={words.nobodyLike} />
             ) : (
               <Empty icon={UsersRound} title={words.emptyTitle}>
@@ -193,9 +199,13 @@ function UserForm({ user, onDone, onClose }: { user?: User; onDone(username: str
   const act = useAction(async () => {
     const body = { password: password || null, groups: groups.split("\n").map((one) => one.trim()).filter(Boolean) };
     if (user) {
-      await call("PUT /users/{username}", { path: { username: user.username }, body });
+      const path = { username: user.username };
+      // A new password alone leaves the groups as they are now.
+      const keepsGroups = !!password && isSame(body.groups, user.groups);
+      const basedOn = keepsGroups ? undefined : await unchanged(call("GET /users/{username}", { path }), user);
+      await call("PUT /users/{username}", { path, body: keepsGroups ? { password } : body, basedOn });
     } else {
-      await call("POST /users", { body: { username, ...body } });
+      await call("POST /users", { body: { username: username.trim(), ...body } });
     }
   });
   const failure = act.failure;

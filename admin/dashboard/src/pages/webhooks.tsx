@@ -82,6 +82,7 @@ export default function Webhooks() {
             {
               key: "url",
               title: words.url,
+              width: "16rem",
               wide: true,
               cell: (one) => (
                 <div class="wrapped">

@@ -372,8 +372,9 @@ export class Connection {
   repeat(everyMillis: number): void {
     this.stopRepeating();
     this.repeated.value = 0;
+    const draft = this.draft.value; // later edits may be half typed
     const once = () => {
-      this.publish(this.draft.value);
+      this.publish(draft);
       this.repeated.value = (this.repeated.value ?? 0) + 1;
     };
     once();
@@ -462,6 +463,9 @@ export function matches(filter: string, topic: string): boolean {
 
 // ---- all of them
 
+/** The account that the connections belong to. */
+let owner = session.value?.username;
+
 export const connections = signal<readonly Connection[]>(stored());
 
 export function newId(): string {
@@ -496,13 +500,15 @@ export function remove(connection: Connection): void {
 }
 
 export function save(): void {
-  localStorage.setItem(KEY, JSON.stringify(connections.value.map((one) => one.saved())));
+  localStorage.setItem(`${KEY}/${owner}`, JSON.stringify(connections.value.map((one) => one.saved())));
+  localStorage.removeItem(KEY);
 }
 
 function stored(): readonly Connection[] {
   let found: unknown;
   try {
-    found = JSON.parse(localStorage.getItem(KEY) ?? "[]");
+    // Version 1 saved the connections without an account.
+    found = JSON.parse(localStorage.getItem(`${KEY}/${owner}`) ?? localStorage.getItem(KEY) ?? "[]");
   } catch {
     return []; // somebody else's text under our key
   }
@@ -527,5 +533,11 @@ function stored(): readonly Connection[] {
 effect(() => {
   if (session.value === null && ended.value === "left") {
     untracked(() => connections.value.forEach((one) => one.leave()));
+  }
+  const account = session.value?.username;
+  if (account !== undefined && account !== owner) {
+    owner = account;
+    untracked(() => connections.value.forEach((one) => one.leave()));
+    connections.value = stored();
   }
 });

@@ -47,9 +47,9 @@ export function pace(perSecond: number | null): string {
   return shown.value + shown.unit;
 }
 
-/** Any measured value, such as one of a payload. */
+/** Any measured value, such as one of a payload. Only its fraction is rounded. */
 export function value(of: number): string {
-  return once("value", (l) => new Intl.NumberFormat(l, { maximumSignificantDigits: 6 })).format(of);
+  return once("value", (l) => new Intl.NumberFormat(l, { maximumSignificantDigits: 6, maximumFractionDigits: 0, roundingPriority: "morePrecision" })).format(of);
 }
 
 /** Short: 12.3K, 4.5M. For axes and places without room. */

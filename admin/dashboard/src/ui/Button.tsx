@@ -1,4 +1,4 @@
-import type { IconNode } from "lucide";
+import { type IconNode, Trash2 } from "lucide";
 import type { ComponentChildren } from "preact";
 import { Icon } from "./Icon";
 import { A } from "./A";
@@ -18,10 +18,13 @@ type Props = {
   /** Makes it a link. */
   href?: string;
   pressed?: boolean;
+  /** The button removes something, or does something else after its first click, so a double click counts once. */
+  once?: boolean;
   onClick?(event: MouseEvent): void;
 };
 
-export function Button({ children, icon, label, kind, small, disabled, busy, type, href, pressed, onClick }: Props) {
+export function Button({ children, icon, label, kind, small, disabled, busy, type, href, pressed, once, onClick }: Props) {
+  const countsOnce = once || icon === Trash2 || kind === "danger";
   const names = ["button", kind && `button-${kind}`, small && "button-small", !children && "button-icon"];
   const inside = (
     <>
@@ -45,7 +48,7 @@ export function Button({ children, icon, label, kind, small, disabled, busy, typ
       aria-pressed={pressed}
       aria-busy={busy}
       disabled={disabled || busy}
-      onClick={onClick}
+      onClick={(event) => (countsOnce && event.detail > 1 ? undefined : onClick?.(event))}
     >
       {inside}
     </button>

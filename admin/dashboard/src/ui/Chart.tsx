@@ -5,7 +5,7 @@ import { language, t } from "../text";
 import { Button } from "./Button";
 import { type Configuration, Plot, type Style, type Zoom } from "./Plot";
 import { cut } from "./Told";
-import { paddedRange } from "./value-range";
+import { paddedRange, ticksOf } from "./value-range";
 
 /** One for each time. Null breaks the line. Undefined does not: the time belongs to another line. */
 export type Values = readonly (number | null | undefined)[];
@@ -38,6 +38,7 @@ export function Chart({
   range,
   unit,
   aggregate,
+  extreme,
   thresholds = [],
   onZoom,
 }: {
@@ -55,6 +56,8 @@ export function Chart({
   unit?: string | null | undefined;
   /** What the values in the legend are, such as "mean over 2 min", if they are not single readings. */
   aggregate?: string | undefined;
+  /** Without a pointer, the legend shows this value of the whole range instead of the last value. */
+  extreme?: "min" | "max" | undefined;
   /** Values that get a dashed line. */
   thresholds?: readonly number[];
   /** Somebody has dragged over these seconds. Charts that zoom share their crosshair. */
@@ -96,6 +99,7 @@ export function Chart({
       },
       axis: {
         ...(format === bytes ? { incrs: POWERS_OF_TWO } : {}),
+        splits: (_plot, _axis, low, high, step) => ticksOf(low, high, step),
         values: (_, splits) =>
           splits.map((value) => (range && Math.abs(value) >= 1e6 ? compact(value) : shown.current(value))),
       },
@@ -122,8 +126,13 @@ export function Chart({
   );
 
   const at = pointed !== null && pointed < times.length ? pointed : times.length - 1;
+  const isOverall = extreme !== undefined && pointed === null;
   const valueAt = (values: Values) => {
-    const value = values.findLast((one, index) => index <= at && one !== undefined);
+    const numbers = values.filter((one) => typeof one === "number");
+    const value =
+      isOverall && numbers.length > 0
+        ? numbers.reduce((found, one) => Math[extreme](found, one))
+        : values.findLast((one, index) => index <= at && one !== undefined);
     return value === null || value === undefined ? "–" : format(value);
   };
   return (
@@ -140,7 +149,7 @@ export function Chart({
             {line.earlier && <span style={{ width: `${widths[index]![1]}ch` }}>({valueAt(line.earlier)})</span>}
           </span>
         ))}
-        {aggregate && <span class="chart-aggregate">{aggregate}</span>}
+        {(aggregate || isOverall) && <span class="chart-aggregate">{isOverall ? t().common.overall[extreme] : aggregate}</span>}
       </div>
       <Plot
         data={plotted}

@@ -45,8 +45,11 @@ export function Dialog({
       class={wide ? "dialog dialog-wide" : "dialog"}
       aria-labelledby={id}
       onCancel={(event) => {
-        event.preventDefault();
-        onClose();
+        // The event of a file input whose chooser was dismissed bubbles up too.
+        if (event.target === event.currentTarget) {
+          event.preventDefault();
+          onClose();
+        }
       }}
     >
       <div class="dialog-head">

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { Search as SearchIcon } from "lucide";
-import { useEffect, useId, useState } from "preact/hooks";
+import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { Icon } from "./Icon";
 
 type Named = { label: string; hint?: ComponentChildren; error?: string | undefined };
@@ -182,12 +182,23 @@ export function SearchField({
   pauseMillis?: number;
 }) {
   const [text, setText] = useState(value);
-  useEffect(() => setText(value), [value]);
+  // The last search comes back as `value`, and must not replace what was typed since.
+  const searched = useRef(value);
+  const search = () => {
+    searched.current = text;
+    onSearch(text);
+  };
   useEffect(() => {
-    if (text === value) {
+    if (value !== searched.current) {
+      searched.current = value;
+      setText(value);
+    }
+  }, [value]);
+  useEffect(() => {
+    if (text === searched.current) {
       return undefined;
     }
-    const timer = setTimeout(() => onSearch(text), pauseMillis);
+    const timer = setTimeout(search, pauseMillis);
     return () => clearTimeout(timer);
   }, [text]);
   return (
@@ -203,7 +214,7 @@ export function SearchField({
         spellcheck={false}
         autocomplete="off"
         onInput={(event) => setText((event.target as HTMLInputElement).value)}
-        onKeyDown={(event) => event.key === "Enter" && onSearch(text)}
+        onKeyDown={(event) => event.key === "Enter" && search()}
       />
     </div>
   );

@@ -88,6 +88,8 @@ export function said(failure: Failure): string {
       return words.signedOut;
     case 403:
       return words.forbidden(failure.message);
+    case 412:
+      return t().entries.changedMeanwhile;
     case 429:
       return words.tooMany(failure.retryAfterSeconds ?? 1);
     default:

@@ -3,21 +3,23 @@ import { useState } from "preact/hooks";
 import type { PluginKey } from "../../api/types";
 import { Description } from "../../manual/Description";
 import { t } from "../../text";
-import { CheckField, SelectField, TextField } from "../../ui";
+import { CheckField, SelectField, TextField, Notice, Problem } from "../../ui";
 import { Entries } from "../telemetry/form-parts";
 import { edited, type Entry, listOf, STORED, valueAt, withValue } from "./values";
+import type { Failure } from "../../api/call";
+import { withFieldNames } from "./field-names";
 import "../telemetry/telemetry.css";
 import "./entry.css";
 
 /** Keys that the dashboard has no words for are shown as the node describes them. */
 export type KeyWords = { labels: Record<string, string>; hints: Record<string, string> };
 
-type Form = { keys: PluginKey[]; words: KeyWords; entry: Entry; onChange(entry: Entry): void };
+type Form = { keys: PluginKey[]; words: KeyWords; entry: Entry; saved: Entry; onChange(entry: Entry): void };
 type Input = { of: PluginKey; label: string; hint?: ComponentChildren; value: unknown; onChange(value: unknown): void };
 
 /** A field for each key that the API takes. All but the `first` are folded away. The keys in `pair` share a row. */
 export function KeyFields({ first, pair = [], ...form }: Form & { first: PluginKey[]; pair?: string[] }): JSX.Element {
-  const { keys, entry, onChange } = form;
+  const { keys, entry, saved, onChange } = form;
   const more = keys.filter((one) => isPlain(one) && !first.includes(one) && !needsFile(one, keys));
   const field = (one: PluginKey): JSX.Element => <KeyField key={one.key} of={one} {...form} />;
   const paired = first.filter(({ key }) => pair.includes(key));
@@ -39,7 +41,7 @@ export function KeyFields({ first, pair = [], ...form }: Form & { first: PluginK
         <CheckField
           label={t().telemetry.insecure}
           checked={String(entry.insecure) === "true"}
-          onChange={(isOn) => onChange(edited(entry, "insecure", isOn ? "true" : ""))}
+          onChange={(isOn) => onChange(edited(entry, "insecure", isOn ? "true" : "", saved))}
         />
       )}
     </>
@@ -65,13 +67,28 @@ function labelOf(key: string, words: KeyWords): string {
   return words.labels[key] ?? shared[key] ?? key;
 }
 
-function KeyField({ of, keys, words, entry, onChange }: Form & { of: PluginKey }): JSX.Element {
+/** Shows why an entry of a section was refused, with the labels of the form in place of its settings. */
+export function EntryProblem({ of, section, words }: { of: Failure; section: string; words: KeyWords }): JSX.Element {
+  const named = (text: string): string => withFieldNames(text, section, (key) => labelOf(key, words));
+  const errors = of.problem?.errors?.map(({ field, message }) => named(message.startsWith(`${section}.`) ? message : `${field} ${message}`));
+  return errors?.length ? (
+    <Notice tone="bad">
+      {errors.map((error) => (
+        <p>{error}</p>
+      ))}
+    </Notice>
+  ) : (
+    <Problem of={of} />
+  );
+}
+
+function KeyField({ of, keys, words, entry, saved, onChange }: Form & { of: PluginKey }): JSX.Element {
   const input: Input = {
     of,
     label: labelOf(of.key, words),
     hint: of.secret ? t().telemetry.secretHint : (words.hints[of.key] ?? <Description of={of.meaning} />),
     value: valueAt(entry, of.key),
-    onChange: (value) => onChange(edited(entry, of.key, value)),
+    onChange: (value) => onChange(edited(entry, of.key, value, saved)),
   };
   if (of.type === "list of sections") {
     return <Rows {...input} keys={keys} words={words} />;

@@ -5,9 +5,9 @@ import type { ConfigurationSection } from "../../api/types";
 import { useAction } from "../../api/use";
 import { t } from "../../text";
 import { keyHints } from "../../text/key-hints";
-import { Button, CheckField, Notice, Problem, TextField, toast, visible } from "../../ui";
+import { Button, CheckField, Notice, TextField, toast, visible } from "../../ui";
 import { submitting } from "../home/submitting";
-import { KeyFields } from "./fields";
+import { EntryProblem, KeyFields } from "./fields";
 import { FileLines } from "./file-lines";
 import { change, LAYOUTS, type Saved, type Section } from "./sections";
 import { useTest } from "./test";
@@ -56,6 +56,11 @@ export function EntryForm({ section, of, saved, onSaved, onClose }: Editing): JS
       onClose();
     }
   });
+  const keyWords = {
+    labels: { ...words.labels, url: t().system.url, username: common.username, filter: common.filter, qos: common.qos },
+    hints: { ...keyHints(section), name: "", username: "", filter: "", transport: "", ...words[section].hints },
+  };
+
   return (
     <form class="form" onSubmit={submitting(saving.run)}>
       {of.whyNot && (
@@ -69,15 +74,13 @@ export function EntryForm({ section, of, saved, onSaved, onClose }: Editing): JS
       <KeyFields
         keys={keys}
         first={Object.keys(examples).flatMap((key) => keys.filter((one) => one.key === key))}
-        words={{
-          labels: { ...words.labels, url: t().system.url, username: common.username, filter: common.filter, qos: common.qos },
-          hints: { ...keyHints(section), name: "", username: "", filter: "", transport: "", ...words[section].hints },
-        }}
+        words={keyWords}
         entry={entry}
+        saved={(saved?.value ?? {}) as Entry}
         onChange={setEntry}
       />
       {layout.secret && <CheckField label={telemetry.hasSecret} checked={hasSecret} onChange={setHasSecret} />}
-      {submitted === lines && saving.failure ? <Problem of={saving.failure} /> : test.result}
+      {submitted === lines && saving.failure ? <EntryProblem of={saving.failure} section={section} words={keyWords} /> : test.result}
       {isForFile && submitted === lines && !saving.busy && !saving.failure ? (
         <FileLines why={hasSecret ? telemetry.secretText : words.wholeList} lines={lines} />
       ) : (

@@ -1,7 +1,8 @@
-import { call, Failure } from "../../api/call";
+import { call } from "../../api/call";
 import type { ConfigurationSection } from "../../api/types";
 import { t } from "../../text";
 import type { Entry } from "./values";
+import { changedMeanwhile, conflict } from "../../api/versions";
 
 export type Section = "bridges" | "queues" | "streams" | "webhooks" | "listeners";
 
@@ -52,11 +53,12 @@ export type Saved = ConfigurationSection["entries"][number];
  * @param after null: it is removed
  */
 export async function change(section: Section, before: Saved | null, after: Saved | null, dryRun = false): Promise<void> {
-  const { entries, list } = await readSection(section);
+  const basedOn = await readSection(section);
+  const { entries, list } = basedOn;
   const { name } = (before ?? after)!;
   const at = before ? entries.findIndex((one) => JSON.stringify(one) === JSON.stringify(before)) : entries.length;
   if (at < 0) {
-    throw conflict(t().entries.changedMeanwhile);
+    throw changedMeanwhile();
   }
   if (!before && !list && entries.some((one) => one.name === name)) {
     throw conflict(t().telemetry.nameTaken);
@@ -64,9 +66,5 @@ export async function change(section: Section, before: Saved | null, after: Save
   const changes = list
     ? { [section]: entries.toSpliced(at, 1, ...(after ? [after] : [])).map((one) => one.value) }
     : { [`${section}.${name}`]: after?.value ?? null };
-  await call("PATCH /configuration", { query: { dryRun }, body: { changes } });
-}
-
-function conflict(detail: string): Failure {
-  return new Failure(409, { type: "about:blank", title: detail, status: 409, detail });
+  await call("PATCH /configuration", { query: { dryRun }, body: { changes }, basedOn });
 }

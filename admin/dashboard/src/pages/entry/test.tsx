@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { PlugZap } from "lucide";
 import type { SinkCheck } from "../../api/types";
 import { useAction } from "../../api/use";
@@ -13,8 +13,9 @@ type Test = { run(): Promise<boolean>; button: JSX.Element; result: JSX.Element 
  * The button Test, and what it has found.
  *
  * @param draft what a form holds. A result is shown only while that stays the same
+ * @param isFailing hides a success from before the failure
  */
-export function useTest(ask: () => Promise<SinkCheck>, draft?: string): Test {
+export function useTest(ask: () => Promise<SinkCheck>, draft?: string, isFailing = false): Test {
   const words = t().telemetry;
   const [check, setCheck] = useState<SinkCheck | null>(null);
   const [tested, setTested] = useState(draft);
@@ -23,6 +24,7 @@ export function useTest(ask: () => Promise<SinkCheck>, draft?: string): Test {
     setTested(draft);
     setCheck(await ask());
   });
+  useEffect(() => setCheck((last) => (isFailing && last?.works ? null : last)), [isFailing]);
   const found = check !== null && (
     <div role="status">
       <Notice tone={check.works ? "good" : "bad"}>

@@ -20,11 +20,36 @@ export function withValue(entry: Entry, key: string, value: unknown): Entry {
 /** What the API shows of a secret, and takes in its place. */
 export const STORED = "********";
 
-/** Like `withValue`. The node drops stored secrets if the address changes, so their fields become empty. */
-export function edited(entry: Entry, key: string, value: unknown): Entry {
+const ADDRESS_KEY = /^(name|type|(.*-)?(url|ca)|insecure|check-host-name)$/;
+
+/**
+ * Like `withValue`. The node drops stored secrets if the address changes, so their fields are empty for as long as the
+ * address differs from the saved one.
+ */
+export function edited(entry: Entry, key: string, value: unknown, saved: Entry): Entry {
   const next = withValue(entry, key, value);
-  const isAddress = /^(name|type|(.*-)?(url|ca)|insecure|check-host-name)$/.test(key);
-  return isAddress ? (JSON.parse(JSON.stringify(next, (_, one: unknown) => (one === STORED ? undefined : one))) as Entry) : next;
+  if (!ADDRESS_KEY.test(key)) {
+    return next;
+  }
+  const textOf = (of: Entry, name: string): string => String(of[name] ?? "").replace(name === "insecure" ? /^false$/ : /^$/, "");
+  const isSavedAddress = Object.keys({ ...saved, ...next }).every((name) => !ADDRESS_KEY.test(name) || textOf(next, name) === textOf(saved, name));
+  return (isSavedAddress ? withStored(next, saved) : JSON.parse(JSON.stringify(next, (_, one: unknown) => (one === STORED ? undefined : one)))) as Entry;
+}
+
+/** Fills the empty fields of secrets with those of the saved value. */
+function withStored(value: unknown, saved: unknown): unknown {
+  if (saved === STORED) {
+    return value ?? STORED;
+  }
+  if (Array.isArray(value) && Array.isArray(saved)) {
+    return value.map((row: Entry, index) => (row?.name === (saved[index] as Entry | undefined)?.name ? withStored(row, saved[index]) : row));
+  }
+  if (!value || typeof value !== "object" || !saved || typeof saved !== "object") {
+    return value;
+  }
+  const keys = Object.keys({ ...saved, ...value });
+  const entries = keys.map((key) => [key, withStored((value as Entry)[key], (saved as Entry)[key])]);
+  return Object.fromEntries(entries.filter(([, inner]) => inner !== undefined));
 }
 
 /** The configuration also takes a list as a text with commas. */

@@ -10,8 +10,9 @@ import { Button, Problem } from "../../ui";
 import { allRules } from "../telemetry/shared";
 import { type DeviceIndex, marksIn } from "../telemetry/subjects";
 import type { Choice } from "../telemetry/view";
-import { AlarmDialog, type AlarmSubject, conflict, subjectOfEntity } from "./alarm-form";
+import { AlarmDialog, type AlarmSubject, subjectOfEntity } from "./alarm-form";
 import { TilePicker } from "./tile-picker";
+import { conflict } from "../../api/versions";
 
 /** Describes a field of the history that belongs to no device. */
 async function subjectOfField({ measurement, field, tags }: Choice): Promise<AlarmSubject> {

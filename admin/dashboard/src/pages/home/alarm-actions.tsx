@@ -26,7 +26,9 @@ export function headline(of: Alarm): string {
     return of.name === "node-gone" && of.subject ? t().nodes.unreachable(cut(of.subject)) : called(of);
   }
   const seconds = watch.seconds + Math.max(0, Date.now() - Date.parse(of.raisedAt)) / 1_000;
-  const finding = of.name === "value-missing" ? t().telemetry.conditions.silence : watch.binary ? "" : reading(of.value, watch.unit);
+  const { silence, offline } = t().telemetry.conditions;
+  const states: Record<string, string> = { "value-missing": silence, "device-offline": offline };
+  const finding = states[of.name] ?? (watch.binary ? "" : reading(of.value, watch.unit));
   return words.sentence(cut(watch.title, 200), finding, duration(seconds));
 }
 

@@ -1,17 +1,17 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { call, Failure } from "../../api/call";
+import { call } from "../../api/call";
 import type { DiscoveredDevice, DiscoveredDeviceEntity, RuleDefinitionCondition, StoredField } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { CheckField, Dialog, FormActions, Name, Problem, SelectField, TextField, toast } from "../../ui";
 import { DeclaredWarning } from "../declared";
-import { type AlarmDraft, definitionOf, draftOf } from "../telemetry/draft";
+import { type AlarmDraft, definitionOf, draftOf, hasLimits } from "../telemetry/draft";
 import { DurationField, NumberField } from "../telemetry/form-parts";
-import { allRules } from "../telemetry/shared";
 import { ChannelChoice } from "./channels";
 import { entityName, statesOf, reading } from "./readings";
 import { submitting } from "./submitting";
+import { conflict, ifExists } from "../../api/versions";
 
 /** When an alarm is raised. */
 export function ConditionFields({ of: one, set }: { of: AlarmDraft; set: (part: Partial<AlarmDraft>) => void }): JSX.Element {
@@ -22,6 +22,7 @@ export function ConditionFields({ of: one, set }: { of: AlarmDraft; set: (part: 
     <>
       <SelectField
         label={words.condition}
+        hint={kind === "offline" && words.offlineHint}
         value={kind}
         options={kinds}
         onChange={(next) => set({ kind: next })}
@@ -32,7 +33,7 @@ export function ConditionFields({ of: one, set }: { of: AlarmDraft; set: (part: 
       {(kind === "above" || kind === "outside") && (
         <NumberField label={words.upperLimit} value={one.above} onInput={(above) => set({ above })} required />
       )}
-      {kind !== "silence" && (
+      {hasLimits(kind) && (
         <NumberField label={words.hysteresis} value={one.hysteresis ?? ""} onInput={(hysteresis) => set({ hysteresis })} />
       )}
       <DurationField
@@ -41,6 +42,7 @@ export function ConditionFields({ of: one, set }: { of: AlarmDraft; set: (part: 
         onInput={(duration) => set({ duration })}
         required={kind === "silence"}
       />
+      <DurationField label={words.repeat} value={one.repeat ?? ""} onInput={(repeat) => set({ repeat })} />
     </>
   );
 }
@@ -52,11 +54,13 @@ export function AlarmFields({ of, states: [off, on], set }: Parameters<typeof Co
     <>
       <SelectField
         label={words.condition}
+        hint={of.kind === "offline" && words.offlineHint}
         value={of.kind}
-        options={[["above", on], ["below", off], ["silence", words.conditions.silence]]}
+        options={[["above", on], ["below", off], ["silence", words.conditions.silence], ["offline", words.conditions.offline]]}
         onChange={(kind) => set({ kind, above: "0.5", below: "0.5" })}
       />
       <DurationField label={words.lasting} value={of.duration} onInput={(duration) => set({ duration })} />
+      <DurationField label={words.repeat} value={of.repeat ?? ""} onInput={(repeat) => set({ repeat })} />
     </>
   ) : (
     <ConditionFields of={of} set={set} />
@@ -71,10 +75,6 @@ export async function storedField(device: DiscoveredDevice, entity: DiscoveredDe
     throw conflict(t().home.notStored);
   }
   return found;
-}
-
-export function conflict(detail: string): Failure {
-  return new Failure(409, { type: "about:blank", title: detail, status: 409, detail });
 }
 
 type AlarmValue = Pick<DiscoveredDeviceEntity, "name" | "nameTerms" | "value" | "unit" | "binary" | "deviceClass" | "history">;
@@ -107,8 +107,8 @@ function firstDraft({ value: now, binary, deviceClass }: AlarmValue): AlarmDraft
 
 function proposedName(device: string, entity: AlarmValue, kind: AlarmDraft["kind"]): string {
   const { names } = t().notifications;
-  if (kind === "silence") {
-    return `${device} ${names.silence}`;
+  if (!hasLimits(kind)) {
+    return `${device} ${names[kind]}`;
   }
   if (entity.binary) {
     const subject = device.toLowerCase().includes(entityName(entity).toLowerCase()) ? "" : ` ${entityName(entity)}`;
@@ -120,12 +120,12 @@ function proposedName(device: string, entity: AlarmValue, kind: AlarmDraft["kind
 }
 
 async function addAlarm({ measurement, field, tags }: StoredField, alarm: RuleDefinitionCondition): Promise<void> {
-  const rule = (await allRules(undefined, { name: measurement })).find((one) => one.name === measurement)?.definition;
+  const rule = await ifExists(call("GET /rules/{name}", { path: { name: measurement } }));
   if (!rule || rule.alarms?.some((one) => one.name === alarm.name)) {
     throw conflict(rule ? t().notifications.taken : t().home.notStored);
   }
-  const alarms = [...(rule.alarms ?? []), { ...alarm, field, tags }];
-  await call("PUT /rules/{name}", { path: { name: measurement }, body: { ...rule, alarms } });
+  const alarms = [...(rule.alarms ?? []), { ...alarm, field: alarm.offline ? null : field, tags }];
+  await call("PUT /rules/{name}", { path: { name: measurement }, body: { ...rule, alarms }, basedOn: rule });
 }
 
 /** A new alarm, filled in from the current value. */
@@ -135,7 +135,7 @@ export function AlarmDialog({ owner, entity: given, mayBeNumber, stored, onClose
   const [draft, setDraft] = useState(() => firstDraft(entity));
   const [ownName, setOwnName] = useState<string | null>(null);
   const set = (part: Partial<AlarmDraft>): void =>
-    setDraft((before) => ({ ...before, ...(part.kind === "silence" && { duration: "2h" }), ...part }));
+    setDraft((before) => ({ ...before, ...(part.kind === "silence" && { duration: "2h" }), ...(part.kind === "offline" && { duration: "5m" }), ...part }));
   useAsked(async (signal) => {
     const { items } = await call("GET /channels", { signal });
     set(items.length === 1 ? { channels: items.map((one) => one.name ?? "") } : {});
@@ -143,7 +143,7 @@ export function AlarmDialog({ owner, entity: given, mayBeNumber, stored, onClose
   const setIsNumber = (isNumber: boolean): void => {
     const next = { ...given, binary: !isNumber };
     setEntity(next);
-    setDraft({ ...firstDraft(next), channels: draft.channels });
+    setDraft({ ...firstDraft(next), repeat: draft.repeat, channels: draft.channels });
   };
   const name = ownName ?? proposedName(owner, entity, draft.kind);
   const alarm = definitionOf({ ...draftOf({ filter: "" }), alarms: [{ ...draft, name }] })?.alarms?.[0];

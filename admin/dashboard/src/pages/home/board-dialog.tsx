@@ -9,6 +9,7 @@ import { Dialog, FormActions, Notice, Problem, TextField, Unanswered } from "../
 import { DeclaredWarning } from "../declared";
 import { TILES_MAX, withDevices } from "./layout";
 import { submitting } from "./submitting";
+import { editOrCreateBoard } from "./board-edit";
 
 /** Generates a board from the devices that match `filter`. */
 export function BoardDialog({ filter, onClose }: { filter: string; onClose: () => void }): JSX.Element {
@@ -25,8 +26,7 @@ export function BoardDialog({ filter, onClose }: { filter: string; onClose: () =
   const devices = asked.data?.items ?? [];
   const proposed = withDevices(boards.data?.items.find((board) => board.name === name)?.tiles ?? [], devices);
   const saving = useAction(async () => {
-    const before = (await call("GET /boards")).items.find((board) => board.name === name)?.tiles ?? [];
-    await call("PUT /boards/{name}", { path: { name }, body: { tiles: withDevices(before, devices).tiles } });
+    await editOrCreateBoard(name, (before) => ({ tiles: withDevices(before, devices).tiles }));
     go(at("/boards/:name", { name }));
   });
   const lacksHistory = asked.data?.items.some((device) =>

@@ -3,7 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import { Link, Pencil, Plus, Trash2 } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
-import type { Board, BoardTile } from "../../api/types";
+import type { Board, BoardTile, BoardValuesTile } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { ROOT } from "../../root";
 import { go } from "../../route";
@@ -17,16 +17,18 @@ import { cardsOf, moved } from "./layout";
 import { QrCode } from "./qr-code";
 import { NewTile, TileDialog } from "./tile-form";
 import { type Actions, CURVES_MILLIS, Tiles, VALUES_MILLIS } from "./tiles";
+import { editBoard, positionOf, withoutTiles } from "./board-edit";
+import { localZone } from "../telemetry/view";
 import "./home.css";
 
 export default function BoardPage({ name = "" }: Record<string, string>): JSX.Element {
   const words = t().boards;
   const path = { name };
   const asked = useAsked((signal) => call("GET /boards/{name}", { path, query: { curves: false }, signal }), [name], VALUES_MILLIS);
-  const curves = useAsked((signal) => call("GET /boards/{name}", { path, signal }), [name], CURVES_MILLIS);
+  const curves = useAsked((signal) => call("GET /boards/{name}", { path, query: { timeZone: localZone() }, signal }), [name], CURVES_MILLIS);
   const [isAdding, setAdding] = useState(false);
   const [isEditing, setEditing] = useState(false);
-  const [open, setOpen] = useState(-1);
+  const [open, setOpen] = useState<{ tile: BoardTile; values: BoardValuesTile } | null>(null);
   const board = asked.data?.board;
   const tiles = board?.tiles ?? [];
   // A tile that was added or changed should not wait for the next regular request.
@@ -37,9 +39,12 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
       curves.refresh();
     }
   }, [undrawn]);
-  const save = async (part: Partial<Board>): Promise<void> => {
-    await call("PUT /boards/{name}", { path, body: { tiles, ...part } });
-    asked.refresh();
+  const save = async (edit: (current: readonly BoardTile[]) => Board): Promise<void> => {
+    try {
+      await editBoard(name, edit);
+    } finally {
+      asked.refresh();
+    }
   };
   const change = useAction(save);
   const warning = <DeclaredWarning kind="boards" name={name} />;
@@ -59,15 +64,20 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
   const positions = new Map(cards.map(([first], position) => [first, position]));
   const move = (from: number, to: number): void => {
     if (cards[to]) {
-      const next = moved(tiles, from, to);
-      focused.current = next.position;
-      void change.run({ tiles: next.tiles });
+      void change.run((current) => {
+        const first = current[positionOf(cards[from]?.[0], current)];
+        const now = cardsOf(current);
+        const position = now.findIndex((card) => card[0] === first);
+        const next = moved(current, position, Math.min(Math.max(position + to - from, 0), now.length - 1));
+        focused.current = next.position;
+        return { tiles: next.tiles };
+      });
     }
   };
-  const removeTiles = (removed: readonly BoardTile[]): void => void change.run({ tiles: tiles.filter((kept) => !removed.includes(kept)) });
+  const removeTiles = (removed: readonly BoardTile[]): void => void change.run((current) => ({ tiles: withoutTiles(current, removed) }));
   const tileButtons = (of: BoardTile): JSX.Element => (
     <>
-      <Button small icon={Pencil} label={words.editTile} onClick={() => setOpen(tiles.indexOf(of))} />
+      <Button small icon={Pencil} label={words.editTile} onClick={() => setOpen({ tile: of, values: asked.data!.tiles[tiles.indexOf(of)]! })} />
       <Button small icon={Trash2} label={words.removeTile} onClick={() => removeTiles([of])} />
     </>
   );
@@ -82,7 +92,7 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
           {first && first.size !== "compact" ? (
             tileButtons(first)
           ) : (
-            <Button small onClick={() => removeTiles(card)}>
+            <Button small once onClick={() => removeTiles(card)}>
               {words.removeCard}
             </Button>
           )}
@@ -95,13 +105,15 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
     () => asked.data && <Tiles of={withCurves(asked.data, curves.data)} isCurrent={!asked.stale} refresh={() => asked.refresh()} actions={isEditing ? actions : undefined} />,
     [asked.data, curves.data, asked.stale, isEditing, words],
   );
-  const tile = tiles[open];
-  const values = asked.data?.tiles[open];
+  const { tile, values } = open ?? {};
   /** A new room applies to the whole card, so that the card stays in one piece. */
-  const saveTile = (next: BoardTile): Promise<void> => {
-    const card = next.size === "compact" ? cards.find((members) => !!tile && members.includes(tile)) : undefined;
-    return save({ tiles: tiles.map((other) => (card?.includes(other) ? { ...other, room: next.room } : other)).with(open, next) });
-  };
+  const saveTile = (next: BoardTile): Promise<void> =>
+    save((current) => {
+      const position = positionOf(tile, current);
+      const card = next.size === "compact" ? cardsOf(current).find((members) => members.includes(current[position]!)) : undefined;
+      return { tiles: current.map((other) => (card?.includes(other) ? { ...other, room: next.room } : other)).with(position, next) };
+    });
+
   return (
     <Page
       title={t().frame.pages.boards}
@@ -129,7 +141,7 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
         <Card>
           <div class="stack">
             <div class="home-line">
-              <CheckField label={words.startPage} checked={!!board.start} onChange={(start) => void change.run({ start })} />
+              <CheckField label={words.startPage} checked={!!board.start} onChange={(start) => void change.run((current) => ({ tiles: [...current], start }))} />
               <Button small kind="danger" onClick={() => void remove()}>
                 {words.removeBoard}
               </Button>
@@ -140,9 +152,9 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
       )}
       {shownTiles}
       {board && tiles.length === 0 && <p class="quiet">{words.noTiles}</p>}
-      {isAdding && <NewTile board={tiles} onSave={(added) => save({ tiles: [...tiles, added] })} onClose={() => setAdding(false)} />}
+      {isAdding && <NewTile board={tiles} onSave={(added) => save((current) => ({ tiles: [...current, added] }))} onClose={() => setAdding(false)} />}
       {tile && values && (
-        <TileDialog of={tile} title={words.editTile} defaultTitle={tileTitle({ tile: { ...tile, title: "" }, values })} onSave={saveTile} onClose={() => setOpen(-1)} />
+        <TileDialog of={tile} title={words.editTile} defaultTitle={tileTitle({ tile: { ...tile, title: "" }, values })} onSave={saveTile} onClose={() => setOpen(null)} />
       )}
     </Page>
   );
@@ -163,7 +175,7 @@ function Sharing({ name, isShared, onChange }: { name: string; isShared: boolean
     <>
       <div class="home-line">
         <p class="quiet">{words.linkAbout}</p>
-        <Button small icon={Link} busy={toggle.busy} onClick={() => void toggle.run()}>
+        <Button small once icon={Link} busy={toggle.busy} onClick={() => void toggle.run()}>
           {isShared ? words.endLink : words.makeLink}
         </Button>
       </div>

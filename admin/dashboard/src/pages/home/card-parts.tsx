@@ -24,7 +24,7 @@ export function CardHead({ deviceClass, isOn, name, state, isBatteryLow, childre
       <div class="home-name">
         <h3>{name}</h3>
         {state && (
-          <p class={state.isOld ? "home-state home-old" : "home-state"}>
+          <p class={`home-state ${state.ageClass}`}>
             <span class="hidden-text">{cut(state.label)} </span>
             {state.text}
           </p>
@@ -46,16 +46,16 @@ export function LowBattery(): JSX.Element {
   );
 }
 
-export type Figure = { label: string; text: string; isOld: boolean };
+export type Figure = { label: string; text: string; ageClass: string };
 
 /** Values side by side, each above its name. */
 export function Figures({ of }: { of: readonly Figure[] }): JSX.Element | null {
   return of.length === 0 ? null : (
     <dl class="home-figures">
-      {of.map(({ label, text, isOld }, index) => (
+      {of.map(({ label, text, ageClass }, index) => (
         <div key={index}>
           <dt class="quiet">{cut(label, 40)}</dt>
-          <dd class={isOld ? "home-old" : undefined}>{text}</dd>
+          <dd class={ageClass}>{text}</dd>
         </div>
       ))}
     </dl>

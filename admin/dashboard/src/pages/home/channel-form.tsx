@@ -9,6 +9,7 @@ import { language, LANGUAGES, t } from "../../text";
 import { Button, CheckField, cut, Dialog, FormActions, Notice, Problem, SelectField, TextField } from "../../ui";
 import { DeclaredWarning } from "../declared";
 import { submitting } from "./submitting";
+import { unchanged } from "../../api/versions";
 
 type Kind = Channel["type"];
 
@@ -25,29 +26,45 @@ function dashboardUrl(): string | undefined {
   return /^(localhost|127\..*|\[::1\])$/.test(location.hostname) || ROOT.includes("/hassio_ingress/") ? undefined : location.origin + ROOT;
 }
 
+function hasSetting(type: Kind, field: (typeof MORE)[number]): boolean {
+  return field === "ehloName" ? type === "email" : type !== "mqtt" && !(type === "heartbeat" && field === "dashboardUrl");
+}
+
 function blank(type: Kind): Channel {
+  if (type === "heartbeat") {
+    return { type };
+  }
   return { type, language: language.value, dashboardUrl: dashboardUrl(), ...(type === "ntfy" && { to: newTopic(), url: "https://ntfy.sh" }) };
 }
 
-type Props = { of?: Channel; taken: readonly Channel[]; onSaved: (name: string) => void; onClose: () => void };
+function settingsOf(channel: Channel): Channel {
+  return { ...channel, problem: null };
+}
 
-export function ChannelDialog({ of, taken, onSaved, onClose }: Props): JSX.Element {
+type Props = { of?: Channel; isForAlarm?: boolean; taken: readonly Channel[]; onSaved: (name: string) => void; onClose: () => void };
+
+export function ChannelDialog({ of, isForAlarm, taken, onSaved, onClose }: Props): JSX.Element {
   const words = t().notifications;
   const [name, setName] = useState(of?.name ?? (taken.length === 0 ? words.phone : ""));
   const [body, setBody] = useState(() => of ?? blank("ntfy"));
+  const [opened] = useState(of);
   const [trial, setTrial] = useState<ChannelTrial | null>(null);
   const sending = useAction(async (isTest: boolean) => {
     setTrial(null);
     if (isTest) {
       setTrial(await call("POST /channels/{name}/test", { path: { name: name.trim() || "test" }, body }));
     } else {
-      await call("PUT /channels/{name}", { path: { name: name.trim() }, body });
+      const path = { name: name.trim() };
+      const basedOn = opened ? await unchanged(call("GET /channels/{name}", { path }), settingsOf(opened), settingsOf) : null;
+      await call("PUT /channels/{name}", { path, body, basedOn });
       onSaved(name.trim());
       onClose();
     }
   });
   const { failure } = sending;
   const labels: Partial<Record<(typeof FIELDS)[number], string>> = words.services[body.type];
+  const isHeartbeat = body.type === "heartbeat";
+  const services = Object.entries(words.services).filter(([type]) => !isForAlarm || type !== "heartbeat");
   const isTaken = !of && taken.some((one) => one.name === name.trim());
   return (
     <Dialog title={of ? cut(name) : words.addChannel} onClose={onClose}>
@@ -57,7 +74,8 @@ export function ChannelDialog({ of, taken, onSaved, onClose }: Props): JSX.Eleme
           label={words.service}
           hint={words.services[body.type].hint}
           value={body.type}
-          options={Object.entries(words.services).map(([type, one]) => [type as Kind, one.name] as const)}
+          error={failure?.at("type")}
+          options={services.map(([type, one]) => [type as Kind, one.name] as const)}
           onChange={(type) => setBody(blank(type))}
         />
         {FIELDS.filter((field) => labels[field]).map((field) => (
@@ -72,19 +90,31 @@ export function ChannelDialog({ of, taken, onSaved, onClose }: Props): JSX.Eleme
             onInput={(text) => setBody({ ...body, [field]: text || null })}
           />
         ))}
+        {isHeartbeat && (
+          <TextField
+            label={words.interval}
+            type="number"
+            placeholder="30"
+            value={String(body.intervalSeconds ?? "")}
+            error={failure?.at("intervalSeconds")}
+            onInput={(text) => setBody({ ...body, intervalSeconds: text ? Number(text) : undefined })}
+          />
+        )}
         {/^(http|smtp):/.test(body.url ?? "") && (
           <CheckField label={words.insecure} checked={!!body.insecure} onChange={(insecure) => setBody({ ...body, insecure })} />
         )}
         <details open={MORE.some((field) => failure?.at(field)) || undefined}>
           <summary>{t().telemetry.moreKeys}</summary>
           <div class="form">
-            <SelectField
-              label={t().frame.language}
-              value={body.language ?? "en"}
-              options={Object.entries(LANGUAGES)}
-              onChange={(chosen) => setBody({ ...body, language: chosen })}
-            />
-            {MORE.filter((field) => (field === "ehloName" ? body.type === "email" : body.type !== "mqtt")).map((field) => (
+            {!isHeartbeat && (
+              <SelectField
+                label={t().frame.language}
+                value={body.language ?? "en"}
+                options={Object.entries(LANGUAGES)}
+                onChange={(chosen) => setBody({ ...body, language: chosen })}
+              />
+            )}
+            {MORE.filter((field) => hasSetting(body.type, field)).map((field) => (
               <TextField
                 key={field}
                 label={words.channelKeys[field]}
@@ -99,9 +129,11 @@ export function ChannelDialog({ of, taken, onSaved, onClose }: Props): JSX.Eleme
         {!of && (
           <TextField label={words.channelName} value={name} onInput={setName} error={isTaken ? words.taken : failure?.at("name")} required />
         )}
-        <CheckField label={words.nodeAlarms} checked={!!body.nodeAlarms} onChange={(nodeAlarms) => setBody({ ...body, nodeAlarms })} />
+        {!isHeartbeat && (
+          <CheckField label={words.nodeAlarms} checked={!!body.nodeAlarms} onChange={(nodeAlarms) => setBody({ ...body, nodeAlarms })} />
+        )}
         {failure && !failure.problem?.errors && <Problem of={failure} />}
-        {trial && <Notice tone={trial.problem ? "bad" : "good"}>{trial.problem ?? words.testSent}</Notice>}
+        {trial && <Notice tone={trial.problem ? "bad" : "good"}>{trial.problem ?? (isHeartbeat ? words.heartbeatSent : words.testSent)}</Notice>}
         <div>
           <Button icon={Send} busy={sending.busy} onClick={() => void sending.run(true)}>
             {words.test}

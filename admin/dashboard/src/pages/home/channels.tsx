@@ -19,7 +19,8 @@ export function ChannelChoice({ of, onChange }: { of: string[]; onChange: (names
   const words = t().notifications;
   const channels = useChannels();
   const [isAdding, setAdding] = useState(false);
-  const names = [...new Set([...(channels.data ?? []).map((one) => one.name ?? ""), ...of])];
+  const offered = (channels.data ?? []).filter((one) => one.type !== "heartbeat");
+  const names = [...new Set([...offered.map((one) => one.name ?? ""), ...of])];
   const add = (name: string): void => {
     channels.refresh();
     onChange([...of, name]);
@@ -40,7 +41,7 @@ export function ChannelChoice({ of, onChange }: { of: string[]; onChange: (names
         </Button>
       </div>
       {/* A form cannot contain another. */}
-      {isAdding && createPortal(<ChannelDialog taken={channels.data ?? []} onSaved={add} onClose={() => setAdding(false)} />, document.body)}
+      {isAdding && createPortal(<ChannelDialog isForAlarm taken={channels.data ?? []} onSaved={add} onClose={() => setAdding(false)} />, document.body)}
     </div>
   );
 }

@@ -8,7 +8,7 @@ import { conditionOf, currentValue, deviceName, type Filled, hasOwnTitle, tileLa
 import { Control } from "./control";
 import { tileReading } from "./readings";
 import { Sparkline } from "./sparkline";
-import { Flags, isOld } from "./status";
+import { ageClass, Flags, isOld } from "./status";
 import "./home.css";
 
 type Props = {
@@ -35,7 +35,7 @@ export function CompactCard({ card, isCurrent, refresh, tileActions }: Props): J
   const figureOf = (filled: Filled): Figure => ({
     label: tileLabel(filled),
     text: tileReading(currentValue(filled.values), filled.tile, filled.values.live),
-    isOld: isOld(conditionOf([filled], isCurrent)),
+    ageClass: ageClass(conditionOf([filled], isCurrent)),
   });
   const controlOf = (filled: Filled, name: string): JSX.Element | undefined => {
     const { live } = filled.values;
@@ -68,7 +68,7 @@ export function CompactCard({ card, isCurrent, refresh, tileActions }: Props): J
     <>
       <CardHead
         deviceClass={live?.deviceClass}
-        isOn={!!main && currentValue(main.values) === true && !figureOf(main).isOld}
+        isOn={!!main && currentValue(main.values) === true && !isOld(conditionOf([main], isCurrent))}
         name={
           refresh && live?.source && !live.source.removed ? (
             <A href={at("/devices/named/:id", { id: first.tile.device ?? "" })}>{cut(name)}</A>
@@ -95,7 +95,7 @@ export function CompactCard({ card, isCurrent, refresh, tileActions }: Props): J
         return (
           <div class="home-row" key={`${index} ${filled.tile.entity}`}>
             <span class="quiet small">{cut(figure.label, 40)}</span>
-            <strong class={figure.isOld ? "home-old" : undefined}>{figure.text}</strong>
+            <strong class={figure.ageClass}>{figure.text}</strong>
             {tileActions ? tileActions(filled.tile) : controlOf(filled, tileTitle(filled))}
           </div>
         );

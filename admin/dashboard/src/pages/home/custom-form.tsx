@@ -23,6 +23,7 @@ import {
 } from "./custom-draft";
 import { tileOf, withDevices } from "./layout";
 import { submitting } from "./submitting";
+import { editOrCreateBoard } from "./board-edit";
 import "../telemetry/telemetry.css";
 
 const DAY_SECONDS = 86_400;
@@ -41,6 +42,7 @@ export function EditDeviceDialog({ device, onClose }: { device: DiscoveredDevice
         <DeviceForm
           of={{ ...stored.data, name: device.name, room: device.room }}
           storedKey={key}
+          stored={stored.data}
           isRecorded={device.entities.some((entity) => entity.history)}
           onClose={onClose}
         />
@@ -49,22 +51,35 @@ export function EditDeviceDialog({ device, onClose }: { device: DiscoveredDevice
   );
 }
 
-type FormProps = { of: CustomDevice; storedKey?: string; isRecorded: boolean; onClose: () => void };
+type FormProps = {
+  of: CustomDevice;
+  storedKey?: string;
+  stored?: CustomDevice;
+  isRecorded: boolean;
+  onClose: () => void;
+};
 
-export function DeviceForm({ of, storedKey, isRecorded, onClose }: FormProps): JSX.Element {
+export function DeviceForm({ of, storedKey, stored, isRecorded, onClose }: FormProps): JSX.Element {
   const words = t().custom;
   const [draft, setDraft] = useState(() => deviceDraftOf(of));
   const [records, setRecords] = useState(isRecorded && may("administrator"));
   const [showsOnBoard, setShowsOnBoard] = useState(false);
   // If a later step fails, saving again must not add a second device.
   const [savedKey, setSavedKey] = useState(storedKey);
+  const [basedOn, setBasedOn] = useState<object | undefined>(stored);
   const boards = useAsked((signal) => call("GET /boards", { signal }), []);
   const board = (boards.data?.items.find((one) => one.start) ?? boards.data?.items[0])?.name ?? t().boards.firstBoard;
   const set = (part: Partial<DeviceDraft>): void => setDraft((before) => ({ ...before, ...part }));
   const definition = customDeviceOf(draft);
   const saving = useAction(async (body: CustomDevice) => {
     const key = savedKey ?? keyOf(body.name, await takenKeys());
-    let device = await call("PUT /discovery/custom/{key}", { path: { key }, query: { create: !savedKey }, body });
+    let device = await call("PUT /discovery/custom/{key}", {
+      path: { key },
+      query: { create: !savedKey },
+      body,
+      basedOn,
+    });
+    setBasedOn(device);
     setSavedKey(key);
     if (records && device.entities.some((entity) => entity.recordable && (!entity.history || device.detached))) {
       device = await call("POST /discovery/devices/{device}/history", { path: { device: device.id } });
@@ -139,7 +154,10 @@ export function DeviceForm({ of, storedKey, isRecorded, onClose }: FormProps): J
           onInput={(expiry) => set({ expiry })}
         />
       </More>
-      {may("administrator") && <CheckField label={words.record} checked={records} onChange={setRecords} />}
+      {may("administrator") && (
+        <CheckField label={words.record} checked={records} onChange={setRecords} disabled={isRecorded && !!storedKey} />
+      )}
+      {may("administrator") && isRecorded && storedKey && <p class="field-hint">{words.stopRecording}</p>}
       {boards.data && (
         <CheckField label={words.showOnBoard(cut(board))} checked={showsOnBoard} onChange={setShowsOnBoard} />
       )}
@@ -166,15 +184,16 @@ async function takenKeys(): Promise<string[]> {
 
 /** Adds the device's card, and a chart of its first recorded number. */
 async function addToBoard(name: string, device: DiscoveredDevice): Promise<void> {
-  const before = (await call("GET /boards")).items.find((board) => board.name === name)?.tiles ?? [];
-  const { tiles } = withDevices(before, [device]);
   const charted = device.entities.find(
     (entity) => entity.history && !entity.binary && !entity.control && typeof entity.value !== "string",
   );
-  if (charted && !tiles.some((tile) => tile.kind === "chart" && tile.device === device.id)) {
-    tiles.push({ ...tileOf(device, charted), kind: "chart", title: "", rangeSeconds: DAY_SECONDS, band: true });
-  }
-  await call("PUT /boards/{name}", { path: { name }, body: { tiles } });
+  await editOrCreateBoard(name, (before) => {
+    const { tiles } = withDevices(before, [device]);
+    if (charted && !tiles.some((tile) => tile.kind === "chart" && tile.device === device.id)) {
+      tiles.push({ ...tileOf(device, charted), kind: "chart", title: "", rangeSeconds: DAY_SECONDS, band: true });
+    }
+    return { tiles };
+  });
 }
 
 type EntityProps = {

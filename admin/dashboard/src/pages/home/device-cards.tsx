@@ -7,7 +7,7 @@ import { t } from "../../text";
 import { A, cut, Name } from "../../ui";
 import { CardHead, type Figure, Figures } from "./card-parts";
 import { entityName, reading, statesOf, translated } from "./readings";
-import { cardClass, type Condition, Flags, isOld, urgency } from "./status";
+import { ageClass, cardClass, type Condition, Flags, isOld, urgency } from "./status";
 import "./home.css";
 
 const VALUES_SHOWN = 3;
@@ -34,7 +34,7 @@ function DeviceCard({ of, isCurrent }: { of: DiscoveredDevice; isCurrent: boolea
   const figureOf = (entity: DiscoveredDeviceEntity): Figure => ({
     label: entityName(entity),
     text: cut(reading(translated(entity.value, entity.deviceClass), entity.unit, statesOf(entity)), 30),
-    isOld: isOld(entity) || !isCurrent,
+    ageClass: ageClass(entity) || (isCurrent ? "" : "home-old"),
   });
   const states = shown.filter((entity) => entity.binary || entity.deviceClass === "cover");
   const main = states.length === 1 ? states[0] : undefined;

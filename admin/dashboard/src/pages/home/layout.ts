@@ -30,6 +30,9 @@ export function cardsOf(tiles: readonly BoardTile[]): BoardTile[][] {
 export function moved(tiles: readonly BoardTile[], from: number, to: number): { tiles: BoardTile[]; position: number } {
   const cards = cardsOf(tiles);
   const [card = [], target = []] = [cards[from], cards[to]];
+  if (from === to) {
+    return { tiles: [...tiles], position: from };
+  }
   const room = target[0]?.room;
   const others = cards.filter((other) => other !== card);
   const goesAfter = from < to === ((card[0]?.room ?? "") === (room ?? ""));

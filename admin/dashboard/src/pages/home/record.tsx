@@ -9,6 +9,7 @@ import { Button, CheckField, cut, Dialog, FormActions, Notice, Problem, TextFiel
 import { allSinks } from "../telemetry/shared";
 import { SinkDialog } from "../telemetry/sink-form";
 import { submitting } from "./submitting";
+import { unchanged } from "../../api/versions";
 import "./device-dialogs.css";
 
 /** The built-in history is listed with the sinks, under this name. */
@@ -26,7 +27,11 @@ export function RecordAllDialog({ onClose }: { onClose: () => void }): JSX.Eleme
   const further = filters.includes("#") ? [] : proposed.filter((filter) => !filters.includes(filter));
   const sinks = chosen ?? asked.data?.sinks ?? [];
   const saving = useAction(async () => {
-    await call("PUT /discovery/history", { body: { filters, sinks } });
+    const basedOn = await unchanged(call("GET /discovery/settings"), [history, asked.data?.sinks], (now) => [
+      now.history,
+      now.sinks,
+    ]);
+    await call("PUT /discovery/history", { body: { filters, sinks }, basedOn });
     toast((await call("GET /discovery/settings")).problem ?? (filters.length > 0 ? words.allKept : words.noneKept));
     onClose();
   });

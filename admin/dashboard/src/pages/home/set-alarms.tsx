@@ -10,14 +10,16 @@ import { t } from "../../text";
 import { duration } from "../../text/format";
 import { A, Button, confirm, cut, Dialog, Empty, FormActions, Problem, TextField, Unanswered } from "../../ui";
 import { DeclaredWarning } from "../declared";
-import { type AlarmDraft, definitionOf, draftOf, secondsOf } from "../telemetry/draft";
+import { type AlarmDraft, definitionOf, draftOf, hasLimits, secondsOf } from "../telemetry/draft";
 import { allRules } from "../telemetry/shared";
 import { NewAlarm } from "./add-alarm";
-import { AlarmFields, conflict } from "./alarm-form";
+import { AlarmFields } from "./alarm-form";
 import { ChannelChoice } from "./channels";
 import { reading } from "./readings";
 import { cardClass, Flags } from "./status";
 import { submitting } from "./submitting";
+import { isSame } from "../../api/same";
+import { changedMeanwhile, conflict, ifExists } from "../../api/versions";
 import "./home.css";
 
 /** `states` has the words for off and on, if its field is binary. */
@@ -35,18 +37,23 @@ function alarmsOf(rule: TelemetryRule): SetAlarm[] {
 
 /** Reads the rule again, so that it keeps what has changed since the list was read. */
 async function replace({ rule: name, draft }: SetAlarm, by: RuleDefinitionCondition[]): Promise<void> {
-  const rule = (await allRules(undefined, { name })).find((one) => one.name === name)?.definition;
+  const rule = await ifExists(call("GET /rules/{name}", { path: { name } }));
   if (!rule?.alarms?.some((one) => one.name === draft.name)) {
     throw conflict(t().notifications.alarmGone);
   }
-  await call("PUT /rules/{name}", { path: { name }, body: { ...rule, alarms: rule.alarms.flatMap((one) => (one.name === draft.name ? by : one)) } });
+  if (!draftOf(rule).alarms.some((one) => isSame(one, draft))) {
+    throw changedMeanwhile();
+  }
+  await call("PUT /rules/{name}", { path: { name }, basedOn: rule, body: { ...rule, alarms: rule.alarms.flatMap((one) => (one.name === draft.name ? by : one)) } });
 }
 
 function sentence({ draft, unit, states }: SetAlarm): string {
   const limits = [draft.below, draft.above].filter(Boolean).map((one) => reading(Number(one), unit));
-  const state = draft.kind === "silence" ? null : states[Number(draft.kind === "above")];
+  const state = hasLimits(draft.kind) ? states[Number(draft.kind === "above")] : null;
   const seconds = secondsOf(draft.duration);
-  return (state ?? `${t().telemetry.conditions[draft.kind]} ${limits.join(" … ")}`) + (seconds ? ` · ${duration(seconds)}` : "");
+  const repeat = secondsOf(draft.repeat ?? "");
+  const reminder = repeat ? ` · ${t().telemetry.repeated(duration(repeat))}` : "";
+  return (state ?? `${t().telemetry.conditions[draft.kind]} ${limits.join(" … ")}`) + (seconds ? ` · ${duration(seconds)}` : "") + reminder;
 }
 
 /** The alarms that people have set, in all data rules. */

@@ -8,7 +8,7 @@ import { ClassIcon } from "./class-icon";
 import { Control } from "./control";
 import { tileReading } from "./readings";
 import { Sparkline } from "./sparkline";
-import { type Condition, Flags, isOld } from "./status";
+import { ageClass, type Condition, Flags, isOld } from "./status";
 import "./home.css";
 
 /** Without a device, nothing else says that a value is still true, so an older one shows its age. */
@@ -28,9 +28,7 @@ export function SingleTile({ filled, condition, refresh }: Props): JSX.Element {
         <ClassIcon of={live?.deviceClass} isOn={live?.value === true && !isOld(condition)} />
         {cut(title)}
         {tile.kind === "chart" && values.latest.length === 1 && (
-          <span class={isOld(condition) ? "home-current home-old" : "home-current"}>
-            {tileReading(currentValue(values), tile, live)}
-          </span>
+          <span class={`home-current ${ageClass(condition)}`}>{tileReading(currentValue(values), tile, live)}</span>
         )}
       </h3>
       <Flags of={condition} isRemoved={live?.source?.removed} />
@@ -78,7 +76,7 @@ function Latest({ filled, condition }: Omit<Props, "refresh">): JSX.Element {
       )}
       {rows.map(({ label, shown, time }) => (
         <div key={label}>
-          <p class={isOld(condition) ? "home-value home-old" : "home-value"}>{tileReading(shown, tile, live)}</p>
+          <p class={`home-value ${ageClass(condition)}`}>{tileReading(shown, tile, live)}</p>
           {rows.length > 1 && <p class="quiet small">{cut(label)}</p>}
           {showsAge(time) && (
             <p class="quiet small">

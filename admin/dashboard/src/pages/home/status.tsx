@@ -31,6 +31,11 @@ export function isOld({ status }: Condition): boolean {
   return status !== "ok" && status !== "hazard" && status !== "asleep";
 }
 
+/** The classes of a value. One that is merely unconfirmed, as between two connections of its sensor, is not struck through. */
+export function ageClass(of: Condition): string {
+  return isOld(of) ? `home-old${urgency({ status: of.status }) > 0 ? " home-outdated" : ""}` : "";
+}
+
 export function cardClass(of: Condition): string {
   return `card home-card ${["", "is-failing", "is-alarm"][urgency(of)] ?? ""}`;
 }

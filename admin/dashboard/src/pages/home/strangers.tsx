@@ -27,8 +27,9 @@ export function Strangers(): JSX.Element {
     [pattern],
   );
   const ignored = settings.data?.ignored ?? [];
-  const ignoring = useAction(async (patterns: string[]) => {
-    await call("PUT /discovery/ignored", { body: { patterns } });
+  const ignoring = useAction(async (edit: (patterns: string[]) => string[]) => {
+    const basedOn = await call("GET /discovery/settings");
+    await call("PUT /discovery/ignored", { body: { patterns: edit(basedOn.ignored) }, basedOn });
     setPattern("");
     settings.refresh();
   });
@@ -40,7 +41,7 @@ export function Strangers(): JSX.Element {
         <p class="quiet">{words.strangersAbout}</p>
         <div class="row">
           <SearchField label={words.pattern} value={pattern} onSearch={setPattern} />
-          <Button icon={EyeOff} disabled={!pattern || !settings.data} busy={ignoring.busy} onClick={() => void ignoring.run([...ignored, pattern])}>
+          <Button icon={EyeOff} disabled={!pattern || !settings.data} busy={ignoring.busy} onClick={() => void ignoring.run((patterns) => [...patterns, pattern])}>
             {words.ignore}
           </Button>
           <Button icon={Trash2} disabled={names.length === 0} onClick={() => void removeMany({ strangers: pattern }).then(() => found.refresh())}>
@@ -52,7 +53,7 @@ export function Strangers(): JSX.Element {
         {ignored.map((one) => (
           <div class="home-line" key={one}>
             <Name of={one} mono />
-            <Button small icon={X} onClick={() => void ignoring.run(ignored.filter((other) => other !== one))}>
+            <Button small icon={X} onClick={() => void ignoring.run((patterns) => patterns.filter((other) => other !== one))}>
               {words.stopIgnoring}
             </Button>
           </div>

@@ -15,6 +15,7 @@ import { fitted, sizeOf } from "./layout";
 import { submitting } from "./submitting";
 import { TilePicker } from "./tile-picker";
 import { marksOf } from "../telemetry/marks";
+import { editOrCreateBoard } from "./board-edit";
 
 const SIZES = ["compact", "small", "medium", "wide", "large"] as const;
 const STALE_SECONDS = [60, 900, 7_200, 2 * 86_400, 40 * 86_400];
@@ -68,7 +69,7 @@ export function TileDialog({ of, title, defaultTitle, children, onSave, onClose 
               set({ kind, size: kind === "chart" && size === "compact" ? null : size });
             }}
           />
-          <TextField label={words.unit} value={tile.unit ?? ""} onInput={(unit) => set({ unit: unit || null })} />
+          <TextField label={words.unit} value={tile.unit ?? ""} hint={of.device && words.unitOfDevice} onInput={(unit) => set({ unit: unit || null })} />
           <SelectField
             label={words.size}
             value={sizeOf(tile)}
@@ -136,8 +137,7 @@ function Adding({ of, stored, onClose }: AddProps & { onClose: () => void }): JS
   const save = async (tile: BoardTile): Promise<void> => {
     const name = typed.trim();
     const field = await stored?.();
-    const before = (await call("GET /boards")).items.find((one) => one.name === name)?.tiles ?? [];
-    await call("PUT /boards/{name}", { path: { name }, body: { tiles: [...before, { ...tile, ...field }] } });
+    await editOrCreateBoard(name, (before) => ({ tiles: [...before, { ...tile, ...field }] }));
     toast(words.added(cut(name)));
   };
   const title = of.device ? "" : of.title || `${of.measurement} · ${of.field}`;

@@ -9,12 +9,13 @@ import { t } from "../../text";
 import { cut, Notice, Page, Unanswered } from "../../ui";
 import { withCurves } from "./cards";
 import { CURVES_MILLIS, Tiles, VALUES_MILLIS } from "./tiles";
+import { localZone } from "../telemetry/view";
 
 /** A node that is restored or still catching up can know the link again, and nobody is there to reload the page. */
 const REVOKED_MILLIS = 60_000;
 
 function readWall(curves: boolean, signal: AbortSignal): Promise<BoardValues> {
-  return call("GET /wall", { query: { curves }, token: location.hash.slice(1), signal });
+  return call("GET /wall", { query: { curves, timeZone: localZone() }, token: location.hash.slice(1), signal });
 }
 
 /** A board by its read-only link. */

@@ -5,6 +5,7 @@ import type { DeviceBelongings } from "../../api/types";
 import { all } from "../../api/use";
 import { belongingsOf, nullIfNotFound, removeWith } from "../home/remove-device";
 import { allRules } from "../telemetry/shared";
+import { editBoard } from "../home/board-edit";
 
 const DEVICES_MAX = 10_000;
 
@@ -53,13 +54,14 @@ export async function removeSampleData(identifiers: readonly string[], root: str
 
 /** Keeps the filter that "Record all devices" proposed for the sample home only if other devices need it. */
 async function dropRecordingFilters(root: string): Promise<void> {
-  const { history, proposed } = await call("GET /discovery/settings");
+  const basedOn = await call("GET /discovery/settings");
+  const { history, proposed } = basedOn;
   const sampleFilter = root.replace(/\/.*/, "/#");
   const filters = history.filter((filter) =>
     filter === sampleFilter ? proposed.includes(filter) : !filter.startsWith(root),
   );
   if (filters.length < history.length) {
-    await call("PUT /discovery/history", { body: { filters } });
+    await call("PUT /discovery/history", { body: { filters }, basedOn });
   }
 }
 
@@ -83,7 +85,7 @@ async function cleanBoards(changedBoards: readonly string[], measurements: reado
     if (needsChange && !(await isAnyDeclared("boards", [name]))) {
       await (kept.length === 0
         ? call("DELETE /boards/{name}", { path: { name } })
-        : call("PUT /boards/{name}", { path: { name }, body: { tiles: kept } }));
+        : editBoard(name, (now) => ({ tiles: now.filter((tile) => !measurements.includes(tile.measurement)) })));
     }
   }
 }

@@ -19,6 +19,7 @@ const TEXTS = [
   "valueField",
   "timeZone",
   "timeFormat",
+  "decimal",
   "schema",
   "condition",
 ] as const;
@@ -28,13 +29,18 @@ export type AlarmDraft = {
   name: string;
   field: string;
   tags: string;
-  kind: "above" | "below" | "outside" | "silence";
+  kind: "above" | "below" | "outside" | "silence" | "offline";
   above: string;
   below: string;
   hysteresis?: string;
   duration: string;
+  repeat?: string;
   channels: string[];
 };
+
+export function hasLimits(kind: AlarmDraft["kind"]): boolean {
+  return kind !== "silence" && kind !== "offline";
+}
 
 /** A rule as it is typed. It also carries the keys that the form has no input for, so that saving keeps them. */
 export type Draft = Record<TextKey, string> & {
@@ -97,11 +103,12 @@ export function draftOf(rule: RuleDefinition): Draft {
       ...one,
       field: text(one.field),
       tags: (one.tags ?? []).join(", "),
-      kind: one.silenceSeconds ? "silence" : !text(one.below) ? "above" : !text(one.above) ? "below" : "outside",
+      kind: one.offline ? "offline" : one.silenceSeconds ? "silence" : !text(one.below) ? "above" : !text(one.above) ? "below" : "outside",
       above: text(one.above),
       below: text(one.below),
       hysteresis: text(one.hysteresis),
       duration: time(one.silenceSeconds || one.durationSeconds),
+      repeat: time(one.repeatSeconds),
       channels: one.channels ?? [],
     })),
   };
@@ -131,16 +138,18 @@ export function definitionOf(draft: Draft): RuleDefinition | null {
     map: unlessEmpty(one.map),
     ...(unit && { unit }),
   }));
-  const alarms = draft.alarms.map(({ kind, duration, channels, hysteresis, ...one }) => ({
+  const alarms = draft.alarms.map(({ kind, duration, channels, hysteresis, repeat, ...one }) => ({
     ...one,
-      field: one.field || null,
+    field: (kind !== "offline" && one.field) || null,
     // A value can contain commas.
     tags: one.tags.trim() ? one.tags.trim().split(/,\s*(?=[^,:]+:)/) : null,
     above: kind === "above" || kind === "outside" ? numberOf(one.above) : null,
     below: kind === "below" || kind === "outside" ? numberOf(one.below) : null,
     durationSeconds: kind === "silence" ? null : secondsOf(duration),
     silenceSeconds: kind === "silence" ? secondsOf(duration) : null,
-    ...(kind !== "silence" && hysteresis && { hysteresis: numberOf(hysteresis) }),
+    offline: kind === "offline" || undefined,
+    repeatSeconds: secondsOf(repeat ?? "") ?? undefined,
+    ...(hasLimits(kind) && hysteresis && { hysteresis: numberOf(hysteresis) }),
     ...(channels.length > 0 && { channels }),
   }));
   const { throttle, expiry, ...to } = draft.republish;

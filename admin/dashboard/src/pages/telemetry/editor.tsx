@@ -16,6 +16,7 @@ import { Republishing } from "./republish-form";
 import { allRules, allSinks, destinations, HISTORY, UnknownFields, useRetention, useStoredFields } from "./shared";
 import { ConditionFields } from "../home/alarm-form";
 import { ChannelChoice } from "../home/channels";
+import { unchanged } from "../../api/versions";
 
 export function RuleEditor({
   title,
@@ -40,14 +41,17 @@ export function RuleEditor({
 }) {
   const words = t().telemetry;
   const [name, setName] = useState(given);
+  const [opened] = useState(definition);
   const [taken, setTaken] = useState<string | null>(null);
   const [draft, setDraft] = useState(() => draftOf(definition));
   const [example, setExample] = useState<Sample>({ topic: "", payload: "", encoding: "text" });
-  const rule = definitionOf(draft);
+  const filter = draft.filter === opened.filter ? draft.filter : draft.filter.trim();
+  const rule = definitionOf({ ...draft, filter });
   // Alarms and fields without a name change no row, and are incomplete while somebody types them.
   const preview = usePreview(
     definitionOf({
       ...draft,
+      filter,
       retention: "",
       summaryRetention: "",
       alarms: [],
@@ -62,7 +66,9 @@ export function RuleEditor({
       setTaken(name);
       return;
     }
-    await call("PUT /rules/{name}", { path: { name }, body });
+    const path = { name };
+    const basedOn = isNew ? null : await unchanged(call("GET /rules/{name}", { path }), opened);
+    await call("PUT /rules/{name}", { path, body, basedOn });
     toast(words.ruleSaved(name));
     onClose();
     onSaved(name);
@@ -105,7 +111,7 @@ export function RuleEditor({
             hint={words.nameHint}
             error={taken === name ? words.nameTaken : undefined}
             value={name}
-            onInput={setName}
+            onInput={(text) => setName(text.trim())}
             disabled={!isNew}
             required
             mono
@@ -302,6 +308,13 @@ function Fields({ draft, change, fields }: Part) {
           onChange={(otherFields) => change({ otherFields })}
         />
       )}
+      <SelectField
+        label={t().payloads.decimal}
+        hint={t().payloads.decimalHint}
+        value={draft.decimal}
+        options={[["", words.automatic], ...Object.entries(t().payloads.decimals)]}
+        onChange={(decimal) => change({ decimal })}
+      />
       <ComputedFields draft={draft} change={change} fields={fields} />
     </More>
   );
@@ -370,14 +383,16 @@ function Alarms({ draft: { alarms }, change, fields }: Part) {
         {({ kind, ...one }, set) => (
           <>
             <TextField label={t().system.alarm} value={one.name} onInput={(name) => set({ name })} required />
-            <TextField
-              label={words.field}
-              list={fields}
-              placeholder={kind === "silence" ? words.allFields : ""}
-              value={one.field}
-              onInput={(field) => set({ field })}
-              required={kind !== "silence"}
-            />
+            {kind !== "offline" && (
+              <TextField
+                label={words.field}
+                list={fields}
+                placeholder={kind === "silence" ? words.allFields : ""}
+                value={one.field}
+                onInput={(field) => set({ field })}
+                required={kind !== "silence"}
+              />
+            )}
             <ConditionFields of={{ kind, ...one }} set={set} />
             <TextField
               label={words.onlyTags}

@@ -9,6 +9,7 @@ import { GrafanaButton } from "./grafana-button";
 import { Latest } from "./latest";
 import { allMeasurements, HowToBegin } from "./shared";
 import { Sql } from "./sql";
+import { ImportButton } from "./import";
 
 export default function History() {
   const words = t().telemetry;
@@ -17,7 +18,16 @@ export default function History() {
   const devices = index.data;
   const measurements = asked.data?.filter((one) => one.series > 0);
   return (
-    <Page title={t().frame.pages.history} about={words.historyAbout} actions={<GrafanaButton />}>
+    <Page
+      title={t().frame.pages.history}
+      about={words.historyAbout}
+      actions={
+        <>
+          {may("administrator") && <ImportButton onImported={asked.refresh} />}
+          <GrafanaButton />
+        </>
+      }
+    >
       <PendingDeletions />
       {measurements?.length && devices ? (
         <Tabs

@@ -2,15 +2,16 @@ import { SearchX, Trash2 } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
 import type { LatestValues, Measurement } from "../../api/types";
-import { usePaged } from "../../api/use";
+import { useAction, usePaged } from "../../api/use";
 import { query, setQuery } from "../../route";
 import { t } from "../../text";
-import { A, Ago, Button, Card, type Column, confirm, cut, Empty, List, Name, SearchField, Select } from "../../ui";
+import { A, Ago, Button, Card, type Column, confirm, cut, Empty, List, Name, Problem, SearchField, Select } from "../../ui";
 import { reading, statesOf, translated } from "../home/readings";
 import { measurementOptions } from "./candidates";
-import { Reading, REFRESH_MILLIS, Tags } from "./shared";
+import { allMeasurements, Reading, REFRESH_MILLIS, Tags } from "./shared";
 import type { DeviceIndex } from "./subjects";
 import { addressOf, tagList } from "./view";
+import { num } from "../../text/format";
 
 const SEARCHED_PER_REQUEST = 1_000;
 
@@ -52,18 +53,22 @@ export function Latest({
   );
   type Row = (typeof rows)[number];
   const href = (row: Row) => addressOf({ charts: [row.choice] });
-  const remove = (name: string, tag: string[]) =>
-    confirm({
-      title: tag.length > 0 ? words.deleteSeries : words.deleteMeasurement,
-      text: tag.length > 0 ? words.deleteSeriesText(name, cut(tag.join(", "), 200)) : words.deleteMeasurementText(name),
+  const removing = useAction(async (name: string, tags?: Record<string, string>) => {
+    const measurement = tags ? undefined : (await allMeasurements(new AbortController().signal)).find((one) => one.name === name);
+    const shown = cut(tagList(tags ?? {}).join(", "), 200);
+    const text = tags ? words.deleteSeriesText(name, shown || words.withoutTags) : words.deleteMeasurementText(name);
+    await confirm({
+      title: tags ? words.deleteSeries : words.deleteMeasurement,
+      text: measurement ? `${words.seriesCount(num(measurement.series))} ${text}` : text,
       verb: words.delete,
       done: words.deleted,
       async act() {
-        await call("DELETE /history/measurements/{name}", { path: { name }, query: { tag } });
+        await call("DELETE /history/measurements/{name}", { path: { name }, query: tags ? { tag: tagList(tags), exact: true } : {} });
         series.refresh();
         onDeleted();
       },
     });
+  });
   const columns: Column<Row>[] = [
     {
       key: "series",
@@ -123,7 +128,7 @@ export function Latest({
             small
             icon={Trash2}
             label={words.deleteSeries}
-            onClick={() => remove(row.measurement, tagList(row.tags))}
+            onClick={() => void removing.run(row.measurement, row.tags)}
           />
         ),
     });
@@ -142,12 +147,13 @@ export function Latest({
         </div>
         {only && may("administrator") && (
           <span class="row-end">
-            <Button kind="danger" icon={Trash2} onClick={() => remove(only, [])}>
+            <Button kind="danger" icon={Trash2} onClick={() => void removing.run(only)}>
               {words.deleteMeasurement}
             </Button>
           </span>
         )}
       </div>
+      {removing.failure && <Problem of={removing.failure} />}
       <Card flush>
         <List
           of={{ ...series, items: rows }}

@@ -92,6 +92,7 @@ function Lines({ label, traces, band, height, onZoom }: Props): JSX.Element {
       format={value}
       unit={aggregate === "count" ? null : subject.unit}
       aggregate={needsName ? t().telemetry.perStep(name.toLowerCase(), stepText(now.stepMillis)) : undefined}
+      extreme={aggregate === "min" || aggregate === "max" ? aggregate : undefined}
       thresholds={/count|sum/.test(aggregate) ? [] : [...thresholds]}
       height={height}
       range={rangeOf(traces)}

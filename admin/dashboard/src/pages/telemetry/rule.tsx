@@ -147,8 +147,9 @@ function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | 
     return (
       <p>
         <Badge>{one.name}</Badge> {one.field && <Name of={one.field} mono />}{" "}
-        {limits.join(` ${words.or} `) || words.conditions.silence} {!!seconds && words.during(duration(seconds))}{" "}
+        {limits.join(` ${words.or} `) || words.conditions[one.offline ? "offline" : "silence"]} {!!seconds && words.during(duration(seconds))}{" "}
         {!!one.tags?.length && `(${cut(one.tags.join(", "), 200)})`}
+        {!!one.repeatSeconds && ` · ${words.repeated(duration(one.repeatSeconds))}`}
       </p>
     );
   });

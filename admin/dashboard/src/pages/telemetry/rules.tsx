@@ -68,6 +68,7 @@ export default function Rules() {
             {
               key: "filter",
               title: t().common.filter,
+              width: "13rem",
               wide: true,
               cell: ({ definition }) => (definition.database ? words.database : <Name of={definition.filter} mono />),
             },
@@ -90,7 +91,6 @@ export default function Rules() {
             {
               key: "error",
               title: t().system.lastError,
-              width: "12rem",
               wide: true,
               cell: (one) =>
                 one.lastErrorAt ? (

@@ -11,10 +11,12 @@ const IDLE_STRINGS = /^(off|closed|idle|standby|stopped|false|locked|clear)$/i;
 /** False if the values turn out to be a measurement, whose latest value only happened to look like a state. */
 export function hasOnlyStates({ stateNames }: Subject, curves: Curves): boolean {
   const values = curves.series.flatMap((series) => series.points.map(([, value]) => value));
-  return (
-    values.some((value) => typeof value === "string") ||
-    values.every((value) => value === 0 || value === 1 || stateNames.has(Number(value)))
+  const strings = values.filter((value) => typeof value === "string").length;
+  const readings = values.filter(
+    (value) => typeof value === "number" && value !== 0 && value !== 1 && !stateNames.has(value),
   );
+  // A word like "error" can interrupt a measurement, and a code like 2 can be among named states.
+  return readings.length === 0 || (strings >= readings.length && readings.every(Number.isInteger));
 }
 
 /**

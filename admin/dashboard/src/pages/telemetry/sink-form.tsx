@@ -6,7 +6,7 @@ import { t } from "../../text";
 import { keyHints } from "../../text/key-hints";
 import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField, TextField, toast } from "../../ui";
 import { DeclaredWarning } from "../declared";
-import { isPlain, KeyFields } from "../entry/fields";
+import { EntryProblem, isPlain, KeyFields } from "../entry/fields";
 import { FileLines } from "../entry/file-lines";
 import { submitting } from "../home/submitting";
 import { edited, type Entry, withValue, yaml } from "../entry/values";
@@ -20,6 +20,8 @@ import {
   withInfluxVersion,
 } from "./influx-versions";
 import { allKeys, allSinks } from "./shared";
+import { isSame } from "../../api/same";
+import { changedMeanwhile } from "../../api/versions";
 
 export type SavedSink = { name: string; keys: Entry };
 
@@ -87,6 +89,11 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
   const whole = { ...entries(given), ...Object.fromEntries(inFile.map((one) => placeFor(one, type, name))) };
   const lines = yaml({ telemetry: { sinks: { [name]: whole } } });
   const saving = useAction(async () => {
+    // Any request for settings returns the version of all of them.
+    const basedOn = await call("GET /configuration", { query: { limit: 1 } });
+    if (saved && !isSame(await savedSink(name), saved)) {
+      throw changedMeanwhile();
+    }
     if (!saved && (await allSinks()).some((one) => one.name === name)) {
       setTaken(name);
       return;
@@ -94,7 +101,7 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
     // The API could not check a sink that lacks a required key of the file.
     if (!type.keys.some((one) => one.setBy === "file" && one.required)) {
       const body = { changes: { [`telemetry.sinks.${name}`]: entries(given.filter((one) => one.setBy !== "file")) } };
-      await call("PATCH /configuration", { query: { dryRun: isForFile }, body });
+      await call("PATCH /configuration", { query: { dryRun: isForFile }, body, basedOn });
     }
     if (isForFile) {
       setChecked(lines);
@@ -119,7 +126,7 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
           placeholder="plant-db-1"
           error={taken === name ? words.nameTaken : undefined}
           value={name}
-          onInput={setName}
+          onInput={(text) => setName(text.trim())}
           disabled={!!saved}
           required
           mono
@@ -128,7 +135,7 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
           label={words.type}
           value={type.name}
           options={types.map((one) => [one.name, one.title])}
-          onChange={(chosen) => setValues(edited(values, "type", chosen))}
+          onChange={(chosen) => setValues(edited(values, "type", chosen, saved?.keys ?? {}))}
         />
       </div>
       {isInflux && (
@@ -148,6 +155,7 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
         pair={version && INFLUX_PAIRS[version]}
         words={{ labels, hints }}
         entry={values}
+        saved={saved?.keys ?? {}}
         onChange={setValues}
       />
       {secrets.length > 0 && <CheckField label={words.hasSecret} checked={hasSecret} onChange={setHasSecret} />}
@@ -163,7 +171,7 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
         <FileLines why={inFile.length > 0 ? words.secretText : words.fileOnlyText} lines={lines} />
       ) : (
         <>
-          {saving.failure && <Problem of={saving.failure} />}
+          {saving.failure && <EntryProblem of={saving.failure} section="telemetry.sinks" words={{ labels, hints }} />}
           <FormActions
             onCancel={onClose}
             verb={isForFile ? words.showLines : saved ? t().common.save : t().common.add}

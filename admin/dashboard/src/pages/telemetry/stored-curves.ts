@@ -5,7 +5,17 @@ import { hasOnlyStates } from "./segments";
 import { allRules } from "./shared";
 import { aggregateFor, type DeviceIndex, type Subject, subjectOf } from "./subjects";
 import { type Trace, tracesOf } from "./traces";
-import { aggregating, bounds, type Choice, durationText, LINES_MAX, queryOf, type Range, tagList } from "./view";
+import {
+  aggregating,
+  bounds,
+  type Choice,
+  durationText,
+  LINES_MAX,
+  queryOf,
+  type Range,
+  tagList,
+  previousRange,
+} from "./view";
 
 export type Described = { choice: Choice; subject: Subject; hasStrings: boolean };
 
@@ -47,11 +57,11 @@ export async function load(described: Described, request: Request, signal: Abort
     ...aggregating(aggregateFor(subject, aggregate, hasStrings), range),
   };
   const now = await call("GET /history/query", { query, signal });
-  if (query.aggregate === "changes" && !hasStrings && !hasOnlyStates(subject, now)) {
+  if (query.aggregate === "changes" && !hasOnlyStates(subject, now)) {
     return load({ ...described, subject: { ...subject, kind: "measurement" } }, request, signal);
   }
   const step = now.stepMillis > 0 ? durationText(now.stepMillis) : null;
-  const earlier = { ...query, ...bounds({ length: range.length, end: Date.parse(now.from) }), step };
+  const earlier = { ...query, ...bounds(previousRange(range.length, Date.parse(now.from))), step };
   return { ...described, now, previous: compare ? await call("GET /history/query", { query: earlier, signal }) : null };
 }
 

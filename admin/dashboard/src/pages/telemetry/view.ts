@@ -107,6 +107,15 @@ export function bounds({ length, end }: Range): { from: string; to: string } {
     : { from: new Date(end - length).toISOString(), to: new Date(end).toISOString() };
 }
 
+/** The range before the one that begins at `from`. Whole months are compared with whole months. */
+export function previousRange(length: number, from: number): Range {
+  const [start, end] = [new Date(from), new Date(from + length)];
+  const monthOf = (date: Date): number => 12 * date.getFullYear() + date.getMonth();
+  const startOfMonth = (month: number): number => new Date(Math.floor(month / 12), month % 12).getTime();
+  const areMonths = [start, end].every((date) => date.getTime() === startOfMonth(monthOf(date)));
+  return { length: areMonths ? from - startOfMonth(2 * monthOf(start) - monthOf(end)) : length, end: from };
+}
+
 export function between(from: number, to: number): Range {
   return { length: Math.min(Math.max(Math.round(to - from), 1_000), LENGTH_MAX), end: Math.round(to) };
 }

@@ -8,6 +8,7 @@ export const boards = {
   addToBoard: "Add to board",
   added: (board: string): string => `Added to ${board}.`,
   title: "Title",
+  unitOfDevice: "Used only if the device announces no unit",
   unit: "Unit",
   showAs: "Show as",
   kinds: {

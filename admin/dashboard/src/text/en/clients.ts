@@ -123,6 +123,8 @@ export const clients = {
     `${id} will no longer receive messages on ${filter}. MQTT has no way to notify the client. The client can subscribe again.`,
   unsubscribed: "The subscription has been removed",
 
+  inMemory: (count: string) => `Messages waiting in memory: ${count}`,
+  inMemoryText: "Only the messages of a persistent session can be listed.",
   noQueue: "No queued messages",
   noQueueText: "Messages are queued here while the client is offline or cannot keep up.",
   place: "Position",

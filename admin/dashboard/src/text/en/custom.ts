@@ -38,6 +38,7 @@ export const custom = {
   offline: "Payload for offline",
   expiry: "Offline after a silence of",
   expiryHint: "For example 15m or 2h.",
+  stopRecording: "To stop recording, delete the device’s rules on the Data rules page.",
   record: "Record its history, which every account can read",
   showOnBoard: (board: string): string => `Show it on the board ${board}`,
   removalEffect: "This ends the device’s alarms, and deletes its definition.",

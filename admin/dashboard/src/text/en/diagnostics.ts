@@ -13,6 +13,8 @@ export const diagnostics = {
   clientHint: "For a connected client, Relais looks up the user name and address. Leave empty for any client.",
   listener: "Listener",
   firstListener: "First listener",
+  recipientsOnly: "Only show the recipients, whoever publishes",
+  usernameUnknown: "Relais does not keep the user name of a refused login. Enter the one that the device sends.",
   publishVerdicts: {
     delivered: "The message would be delivered.",
     queued: "The message would be queued for offline clients. No client would receive it now.",

@@ -11,6 +11,7 @@ export const notifications = {
     below: "too low",
     outside: "out of range",
     silence: "not reporting",
+    offline: "offline",
   },
   acknowledge: "Acknowledge",
   acknowledgedBy: (who: string): string => `Acknowledged by ${who}`,
@@ -62,6 +63,11 @@ export const notifications = {
       hint: "Relais publishes the alarm message to this topic, for example for Home Assistant.",
       to: "Topic",
     },
+    heartbeat: {
+      name: "Heartbeat (Uptime Kuma, healthchecks.io)",
+      hint: "Relais requests this URL regularly while it can send alarms. The monitoring service notifies you when the requests stop.",
+      url: "Push or ping URL",
+    },
   },
   keepsSecret: "Leave empty to keep the stored value.",
   channelKeys: {
@@ -75,6 +81,8 @@ export const notifications = {
   nodeAlarms: "Include system alarms, such as a full disk",
   test: "Test",
   testSent: "Test notification sent.",
+  heartbeatSent: "The service has accepted the request.",
+  interval: "Interval in seconds",
   setAlarms: "Configured alarms",
   noneSet: "No alarms configured",
   noChannel: "No notification channel selected.",

@@ -46,6 +46,7 @@ export const topics = {
     count === 1
       ? "1 message is missing because this page was too slow. The numbers and charts do not include it. Try a narrower filter."
       : `${shown} messages are missing because this page was too slow. The numbers and charts do not include them. Try a narrower filter.`,
+  moreRetained: (count: string) => `Only the first ${count} retained messages are shown. Narrow the topic filter to see the others.`,
   passedOver: (shown: string, topics: string) =>
     `This page has reached its limit of ${topics} topics. Messages skipped on other topics: ${shown}. Try a narrower filter.`,
   panelOf: "Selected topic",
@@ -85,6 +86,11 @@ export const topics = {
   noFiltersText: "Subscribe with any client to see its filter here:",
   publishTitle: "Publish message",
   publishAbout: "Access rules do not apply to messages from the dashboard.",
+  publishedOutcomes: {
+    queued: "Published, and queued. No client can receive it now.",
+    dropped: "Published, but no subscriber gets it. The Explain page shows why.",
+    delayed: "The message will be published after the delay",
+  },
   published: (count: number, shown: string) =>
     count === 0
       ? "Published. This topic has no subscribers."

@@ -9,6 +9,7 @@ export const boards: Text["boards"] = {
   addToBoard: "Añadir a un tablero",
   added: (board: string): string => `Añadido a ${board}.`,
   title: "Título",
+  unitOfDevice: "Solo se usa si el dispositivo no anuncia ninguna unidad",
   unit: "Unidad",
   showAs: "Mostrar como",
   kinds: {

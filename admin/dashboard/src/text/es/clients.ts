@@ -122,6 +122,8 @@ export const clients: typeof English = {
     `${id} deja de recibir mensajes en ${filter}. MQTT no permite avisar al cliente. Puede volver a suscribirse.`,
   unsubscribed: "La suscripción se ha eliminado",
 
+  inMemory: (count) => `Mensajes en espera en memoria: ${count}`,
+  inMemoryText: "Solo se pueden listar los mensajes de una sesión persistente.",
   noQueue: "No hay mensajes en espera",
   noQueueText: "Los mensajes esperan aquí mientras el cliente está desconectado o lee despacio.",
   place: "Posición",

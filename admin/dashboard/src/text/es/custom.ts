@@ -40,6 +40,7 @@ export const custom: Text["custom"] = {
   offline: "Contenido para desconectado",
   expiry: "Desconectado tras un silencio de",
   expiryHint: "Por ejemplo 15m o 2h.",
+  stopRecording: "Para dejar de registrar, elimine las reglas del dispositivo en la página Reglas de datos.",
   record: "Registrar su historial, que todas las cuentas pueden leer",
   showOnBoard: (board): string => `Mostrarlo en el tablero ${board}`,
   removalEffect: "Esto finaliza las alarmas del dispositivo y elimina su definición.",

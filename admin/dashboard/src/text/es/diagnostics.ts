@@ -16,6 +16,8 @@ export const diagnostics: typeof English = {
     "De un cliente conectado, Relais conoce el nombre de usuario y la dirección. Déjelo vacío para cualquier cliente.",
   listener: "Puerto de escucha",
   firstListener: "Primer puerto de escucha",
+  recipientsOnly: "Mostrar solo los destinatarios, publique quien publique",
+  usernameUnknown: "Relais no guarda el nombre de usuario de un inicio de sesión rechazado. Escriba el que envía el dispositivo.",
   publishVerdicts: {
     delivered: "El mensaje se entregaría.",
     queued: "El mensaje quedaría en cola para los clientes desconectados. Ningún cliente lo recibiría ahora.",

@@ -12,6 +12,7 @@ export const notifications: Text["notifications"] = {
     below: "bajo el umbral",
     outside: "fuera de rango",
     silence: "no envía datos",
+    offline: "sin conexión",
   },
   acknowledge: "Confirmar",
   acknowledgedBy: (who: string): string => `Confirmada por ${who}`,
@@ -63,6 +64,11 @@ export const notifications: Text["notifications"] = {
       hint: "Relais publica el mensaje de la alarma en este topic, por ejemplo para Home Assistant.",
       to: "Topic",
     },
+    heartbeat: {
+      name: "Señal de vida (Uptime Kuma, healthchecks.io)",
+      hint: "Relais solicita esta URL periódicamente mientras puede enviar alarmas. El servicio de monitorización le avisa cuando cesan las solicitudes.",
+      url: "URL de push o de ping",
+    },
   },
   keepsSecret: "Déjelo vacío para conservar el valor guardado.",
   channelKeys: {
@@ -76,6 +82,8 @@ export const notifications: Text["notifications"] = {
   nodeAlarms: "Incluir las alarmas del sistema, como un disco lleno",
   test: "Probar",
   testSent: "Notificación de prueba enviada.",
+  heartbeatSent: "El servicio ha aceptado la solicitud.",
+  interval: "Intervalo en segundos",
   setAlarms: "Alarmas configuradas",
   noneSet: "No hay alarmas configuradas",
   noChannel: "No hay ningún canal de notificación seleccionado.",

@@ -46,6 +46,7 @@ export const topics: typeof English = {
     count === 1
       ? "Falta 1 mensaje porque esta página era demasiado lenta. Las cifras y las gráficas no lo incluyen. Pruebe con un filtro más concreto."
       : `Faltan ${shown} mensajes porque esta página era demasiado lenta. Las cifras y las gráficas no los incluyen. Pruebe con un filtro más concreto.`,
+  moreRetained: (count) => `Solo se muestran los primeros ${count} mensajes retenidos. Restrinja el filtro para ver los demás.`,
   passedOver: (shown, topics) =>
     `Esta página ha alcanzado su límite de ${topics} topics. Mensajes omitidos de otros topics: ${shown}. Pruebe con un filtro más concreto.`,
   panelOf: "Topic seleccionado",
@@ -85,6 +86,11 @@ export const topics: typeof English = {
   noFiltersText: "Suscriba cualquier cliente para ver aquí su filtro:",
   publishTitle: "Publicar un mensaje",
   publishAbout: "Las reglas de acceso no se aplican a los mensajes del panel.",
+  publishedOutcomes: {
+    queued: "Publicado y puesto en cola. Ningún cliente puede recibirlo ahora.",
+    dropped: "Publicado, pero ningún suscriptor lo recibe. La página Explicar muestra por qué.",
+    delayed: "El mensaje se publicará tras el retardo",
+  },
   published: (count, shown) =>
     count === 0
       ? "Publicado. Nadie está suscrito a este topic."

@@ -10,6 +10,7 @@ export const boards: Text["boards"] = {
   addToBoard: "Ajouter à un tableau",
   added: (board: string): string => `Ajouté à ${board}.`,
   title: "Titre",
+  unitOfDevice: "Utilisée seulement si l’appareil n’annonce aucune unité",
   unit: "Unité",
   showAs: "Afficher comme",
   kinds: {

@@ -127,6 +127,8 @@ export const clients: typeof English = {
     `${id} ne reçoit plus les messages sur ${filter}. MQTT ne permet pas d’en avertir le client. Il peut se réabonner.`,
   unsubscribed: "L’abonnement a été supprimé",
 
+  inMemory: (count) => `Messages en attente en mémoire : ${count}`,
+  inMemoryText: "Seuls les messages d’une session persistante peuvent être listés.",
   noQueue: "Aucun message en attente",
   noQueueText: "Les messages attendent ici quand le client est hors ligne ou lit lentement.",
   place: "Position",

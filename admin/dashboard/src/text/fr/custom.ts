@@ -40,6 +40,7 @@ export const custom: Text["custom"] = {
   offline: "Contenu pour hors ligne",
   expiry: "Hors ligne après un silence de",
   expiryHint: "Par exemple 15m ou 2h.",
+  stopRecording: "Pour arrêter l’enregistrement, supprimez les règles de l’appareil sur la page Règles de données.",
   record: "Enregistrer son historique, que tous les comptes peuvent lire",
   showOnBoard: (board): string => `L’afficher sur le tableau ${board}`,
   removalEffect: "Cela met fin aux alarmes de l’appareil et supprime sa définition.",

@@ -17,6 +17,8 @@ export const diagnostics: typeof English = {
     "Pour un client connecté, Relais connaît le nom d’utilisateur et l’adresse. Laissez vide pour un client quelconque.",
   listener: "Port d’écoute",
   firstListener: "Premier port d’écoute",
+  recipientsOnly: "Afficher seulement les destinataires, quel que soit l’émetteur",
+  usernameUnknown: "Relais ne conserve pas le nom d’utilisateur d’une connexion refusée. Saisissez celui que l’appareil envoie.",
   publishVerdicts: {
     delivered: "Le message serait distribué.",
     queued: "Le message serait mis en file pour les clients hors ligne. Aucun client ne le recevrait maintenant.",

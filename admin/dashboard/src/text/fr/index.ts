@@ -11,6 +11,7 @@ import { diagnostics } from "./diagnostics";
 import { entries } from "./entries";
 import { frame } from "./frame";
 import { home } from "./home";
+import { imports } from "./imports";
 import { learn } from "./learn";
 import { messages } from "./messages";
 import { nodes } from "./nodes";
@@ -27,4 +28,4 @@ import { topics } from "./topics";
 import { values } from "./values";
 import { websocket } from "./websocket";
 
-export const fr: Text = { access, boards, clients, common, connectors, custom, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, notifications, overview, payloads, queues, search, setAside, start, system, telemetry, topics, values, websocket };
+export const fr: Text = { access, boards, clients, common, connectors, custom, declared, devices, diagnostics, entries, frame, home, imports, learn, messages, nodes, notifications, overview, payloads, queues, search, setAside, start, system, telemetry, topics, values, websocket };

@@ -12,6 +12,7 @@ export const notifications: Text["notifications"] = {
     below: "sous le seuil",
     outside: "hors limites",
     silence: "n’envoie plus de données",
+    offline: "hors ligne",
   },
   acknowledge: "Acquitter",
   acknowledgedBy: (who: string): string => `Acquittée par ${who}`,
@@ -63,6 +64,11 @@ export const notifications: Text["notifications"] = {
       hint: "Relais publie le message de l’alarme sur ce topic, par exemple pour Home Assistant.",
       to: "Topic",
     },
+    heartbeat: {
+      name: "Signal de vie (Uptime Kuma, healthchecks.io)",
+      hint: "Relais appelle cette URL régulièrement tant qu’il peut envoyer des alarmes. Le service de surveillance vous prévient quand les requêtes cessent.",
+      url: "URL de push ou de ping",
+    },
   },
   keepsSecret: "Laissez vide pour garder la valeur enregistrée.",
   channelKeys: {
@@ -76,6 +82,8 @@ export const notifications: Text["notifications"] = {
   nodeAlarms: "Inclure les alarmes système, comme un disque plein",
   test: "Tester",
   testSent: "Notification de test envoyée.",
+  heartbeatSent: "Le service a accepté la requête.",
+  interval: "Intervalle en secondes",
   setAlarms: "Alarmes configurées",
   noneSet: "Aucune alarme configurée",
   noChannel: "Aucun canal de notification sélectionné.",

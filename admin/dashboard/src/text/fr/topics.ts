@@ -46,6 +46,7 @@ export const topics: typeof English = {
     count === 1
       ? "Il manque 1 message, car cette page était trop lente. Les chiffres et les courbes ne le comptent pas. Essayez un filtre plus précis."
       : `Il manque ${shown} messages, car cette page était trop lente. Les chiffres et les courbes ne les comptent pas. Essayez un filtre plus précis.`,
+  moreRetained: (count) => `Seuls les ${count} premiers messages retenus sont affichés. Restreignez le filtre pour voir les autres.`,
   passedOver: (shown, topics) =>
     `Cette page a atteint sa limite de ${topics} topics. Messages ignorés sur d’autres topics : ${shown}. Essayez un filtre plus précis.`,
   panelOf: "Topic sélectionné",
@@ -86,6 +87,11 @@ export const topics: typeof English = {
   noFiltersText: "Abonnez un client quelconque pour voir son filtre ici :",
   publishTitle: "Publier un message",
   publishAbout: "Les règles d’accès ne s’appliquent pas aux messages du tableau de bord.",
+  publishedOutcomes: {
+    queued: "Publié et mis en file. Aucun client ne peut le recevoir maintenant.",
+    dropped: "Publié, mais aucun abonné ne le reçoit. La page Expliquer indique pourquoi.",
+    delayed: "Le message sera publié après le délai",
+  },
   published: (count, shown) =>
     count === 0
       ? "Publié. Personne n’est abonné à ce topic."

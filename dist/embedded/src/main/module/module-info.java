@@ -8,6 +8,7 @@ open module io.relais.embedded {
   requires com.google.re2j;
   requires com.nimbusds.jose.jwt;
   requires com.ongres.saslprep;
+  requires de.siegmar.fastcsv;
   requires java.logging;
   requires java.naming;
   requires java.sql;

@@ -259,7 +259,8 @@ public final class AdminServer implements AdminListener {
 
   private void serve(Operations operations, TrustedProxies proxies, Dashboard dashboard) {
     ApiParts api = node.api();
-    var forwarder = new CallForwarder(broker, api.questions(), api.catchUp(), operations.all());
+    var forwarder =
+        new CallForwarder(broker, api.questions(), api.catchUp(), operations.all(), node.clock());
     var router =
         new ApiRouter(
             operations,

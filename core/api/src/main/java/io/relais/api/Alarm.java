@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param message A description of what is wrong and how to fix it.
 /// @param value The measured value, in a unit that depends on the kind of alarm. The list of active
 ///   alarms has the current value. The alarm history and `$events` messages have the value that
-///   raised the alarm. It is 0 for an alarm that measures nothing, such as `sink-failing`, and
-///   `threshold` then has no meaning.
+///   raised the alarm, or the last value if an alarm of a data rule has cleared. It is 0 for an
+///   alarm that measures nothing, such as `sink-failing`, and `threshold` then has no meaning.
 /// @param threshold The value at which the alarm is raised, in the same unit as `value`.
 /// @param raisedAt When the alarm was raised.
 /// @param clearedAt When the alarm was cleared. Null if it is still active.
@@ -76,8 +76,8 @@ public record Alarm(
   /// @param unit The unit of the field, such as `°C`. Null if the data rule specifies no unit.
   /// @param binary Whether the field has only two states, such as open and closed, so that its
   ///   numeric value is not worth showing.
-  /// @param seconds How long the value must stay beyond a threshold, or the series must receive no
-  ///   value, before the alarm is raised, in seconds.
+  /// @param seconds How long the value had to stay beyond a threshold, the series silent or the
+  ///   device offline before the alarm was raised, in seconds.
   public record Watch(
       String title, StoredField series, @Nullable String unit, boolean binary, long seconds) {}
 

@@ -13,7 +13,8 @@ import tools.jackson.databind.JsonNode;
 ///
 /// @param board The definition of the board. A tile can be saved with a `device` and an `entity`,
 ///   but with an empty `measurement`. If Relais records the values of that entity, this response
-///   fills in the tile's `measurement`, `field` and `tags` to show where they are stored.
+///   fills in the tile's `measurement`, `field` and `tags` to show where they are stored. If the
+///   entity has a unit, it replaces the tile's `unit`.
 /// @param tiles The data for each tile, in the order of the board's tiles.
 public record BoardValues(Board board, List<Tile> tiles) {
   /// The data that one tile of a board shows.

@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// @param name The channel name. Can be null or omitted in requests, because the server takes it
 ///   from the path.
 /// @param type The service that delivers the notifications.
-/// @param url The URL of the server, or the webhook URL for `slack`. Required for `email`, as in
-///   `smtp://mail.example.com:587`, and unused for `mqtt`. If null or omitted, `ntfy` uses
-///   `https://ntfy.sh`, `telegram` uses `https://api.telegram.org`, and `slack` keeps its stored
-///   URL. A `slack` URL is secret, so it is null in responses.
+/// @param url The URL of the server, the webhook URL for `slack`, or the URL that a `heartbeat`
+///   requests. Required for `email`, as in `smtp://mail.example.com:587`, and unused for `mqtt`. If
+///   null or omitted, `ntfy` uses `https://ntfy.sh`, `telegram` uses `https://api.telegram.org`,
+///   and `slack` and `heartbeat` keep their stored URL. That URL is secret, so it is null in
+///   responses.
 /// @param to The recipient: the topic for `ntfy` and `mqtt`, the chat ID for `telegram`, or
-///   comma-separated addresses for `email`. Can be null or omitted only for `slack`, and for `ntfy`
-///   if `url` ends in the topic.
+///   comma-separated addresses for `email`. Can be null or omitted only for `slack` and
+///   `heartbeat`, and for `ntfy` if `url` ends in the topic.
 /// @param from The sender address for `email`. If null or omitted, Relais uses `username` if that
 ///   contains `@`, and otherwise the first recipient. Null in responses for other channel types.
 /// @param username The user name for the ntfy or mail server. If null or omitted, no user name is
@@ -47,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 /// @param dashboardUrl The base URL of the dashboard. If it is set, each notification links to the
 ///   alarms in the dashboard, unless `type` is `mqtt`. If null or omitted, notifications have no
 ///   link.
+/// @param intervalSeconds The time between the requests of a `heartbeat`, from 15 to 86,400
+///   seconds. If null or omitted, the default is 30. Other types must omit it.
 public record Channel(
     @Nullable String name,
     Kind type,
@@ -63,9 +66,48 @@ public record Channel(
     @JsonInclude(NON_NULL) @Nullable String certificateKey,
     @JsonInclude(NON_NULL) @Nullable String ehloName,
     @JsonInclude(NON_NULL) @Nullable String language,
-    @JsonInclude(NON_NULL) @Nullable String dashboardUrl) {
-  /// Creates a channel with `ca`, `certificate`, `certificateKey`, `ehloName`, `language` and
-  /// `dashboardUrl` set to null.
+    @JsonInclude(NON_NULL) @Nullable String dashboardUrl,
+    @JsonInclude(NON_NULL) @Nullable Integer intervalSeconds) {
+  /// Creates a channel with `intervalSeconds` set to null.
+  public Channel(
+      @Nullable String name,
+      Kind type,
+      @Nullable String url,
+      @Nullable String to,
+      @Nullable String from,
+      @Nullable String username,
+      @Nullable String secret,
+      @Nullable Boolean insecure,
+      @Nullable Boolean nodeAlarms,
+      @Nullable String problem,
+      @Nullable String ca,
+      @Nullable String certificate,
+      @Nullable String certificateKey,
+      @Nullable String ehloName,
+      @Nullable String language,
+      @Nullable String dashboardUrl) {
+    this(
+        name,
+        type,
+        url,
+        to,
+        from,
+        username,
+        secret,
+        insecure,
+        nodeAlarms,
+        problem,
+        ca,
+        certificate,
+        certificateKey,
+        ehloName,
+        language,
+        dashboardUrl,
+        null);
+  }
+
+  /// Creates a channel with `ca`, `certificate`, `certificateKey`, `ehloName`, `language`,
+  /// `dashboardUrl` and `intervalSeconds` set to null.
   public Channel(
       @Nullable String name,
       Kind type,
@@ -112,7 +154,10 @@ public record Channel(
     SLACK,
     /// QoS 1 messages to a topic of this broker.
     @JsonProperty("mqtt")
-    MQTT
+    MQTT,
+    /// Regular requests to a monitoring service, which reports when they stop. Carries no alarms.
+    @JsonProperty("heartbeat")
+    HEARTBEAT
   }
 
   /// The result of sending a test notification. Returned by `POST /api/v1/channels/{name}/test`.

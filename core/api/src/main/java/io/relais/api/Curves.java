@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///   arrived earlier have been written, except for those in `gaps`.
 /// @param truncated Whether more series or points match than fit in the response.
 /// @param gaps The periods within the queried time range for which the responding node's history is
-///   incomplete, because it did not store all messages that arrived then.
+///   incomplete, because it did not store all messages that arrived then. If the points bring their
+///   own times, later periods are listed too.
 /// @param aggregate The aggregate function of the query: `mean`, `time-weighted-mean`, `min`,
 ///   `max`, `last`, `count`, `sum`, `increase`, `p1` to `p99`, `changes` or `none`.
 /// @param warning Why points may be missing from this result, for example because the node is still

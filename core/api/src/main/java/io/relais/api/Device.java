@@ -99,12 +99,14 @@ public record Device(
   ///   explanation, the caller needs the `operator` role. An API key with scopes also needs
   ///   `users:read` for a refused login, or `authorization:read` for a refused message or
   ///   subscription.
+  /// @param listener The name of the client's listener. Null if it is unknown.
   public record Refusal(
       Instant time,
       String address,
       @Nullable String topic,
       String reason,
-      @Nullable String detail) {}
+      @Nullable String detail,
+      @Nullable String listener) {}
 
   /// The latest known message that a device published on a topic. Relais keeps only a sample of
   /// each device's messages, so a newer message may exist.

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// @param retain Whether the message has the retain flag. If null or omitted, the default is false.
 /// @param listener The name of the publisher's listener. If null or omitted, Relais assumes the
 ///   first listener, unless the value is taken from the connected client that `clientId` names.
+/// @param recipientsOnly Whether to explain only who would receive a message on exactly this topic,
+///   without a publisher, rewrite rules or the publisher's permissions. If null or omitted, the
+///   default is false.
 public record ExplainPublish(
     @Nullable String clientId,
     @Nullable String username,
@@ -26,8 +29,9 @@ public record ExplainPublish(
     @Nullable String topic,
     @Nullable Integer qos,
     @Nullable Boolean retain,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String listener) {
-  /// Creates a request with `listener` set to null.
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String listener,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean recipientsOnly) {
+  /// Creates a request with `listener` and `recipientsOnly` set to null.
   public ExplainPublish(
       @Nullable String clientId,
       @Nullable String username,
@@ -35,6 +39,6 @@ public record ExplainPublish(
       @Nullable String topic,
       @Nullable Integer qos,
       @Nullable Boolean retain) {
-    this(clientId, username, address, topic, qos, retain, null);
+    this(clientId, username, address, topic, qos, retain, null, null);
   }
 }

@@ -16,7 +16,8 @@ public record LatestValues(String measurement, Map<String, String> tags, List<Re
   /// The latest value of one field.
   ///
   /// @param field The name of the field.
-  /// @param value The value: a number, or a string truncated to 100 characters.
+  /// @param value The value: a number or a string. A board has only the first 100 characters of a
+  ///   string.
   /// @param time The timestamp of the value.
   public record Reading(String field, JsonNode value, Instant time) {}
 }

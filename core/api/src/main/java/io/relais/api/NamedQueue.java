@@ -11,4 +11,10 @@ package io.relais.api;
 /// @param consumers The number of connected consumers, on all nodes.
 /// @param configured Whether the queue is defined in the `queues` section of the configuration.
 public record NamedQueue(
-    String name, String filter, int messages, long bytes, int consumers, boolean configured) {}
+    String name, String filter, int messages, long bytes, int consumers, boolean configured) {
+  /// A connected client that consumes a queue. Listed by `GET /api/v1/queues/{name}/consumers`.
+  ///
+  /// @param clientId The client ID.
+  /// @param node The node that the client is connected to.
+  public record Consumer(String clientId, String node) {}
+}

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 ///   `no-subscriber`, `denied` or `dropped`.
 /// @param steps The processing steps, up to 200. Null if the message is an item of a list.
 /// @param node The node that recorded the message.
+/// @param username The publisher's user name. Null if the publisher was anonymous, or not
+///   connected.
+/// @param address The publisher's network address and port. Null if no connected client published
+///   the message.
+/// @param listener The name of the publisher's listener. Null if no connected client published the
+///   message.
 public record PastMessage(
     String id,
     Instant time,
@@ -32,7 +38,10 @@ public record PastMessage(
     int payloadBytes,
     String outcome,
     @Nullable List<Step> steps,
-    String node) {
+    String node,
+    @Nullable String username,
+    @Nullable String address,
+    @Nullable String listener) {
 
   /// One step in the processing of a message.
   ///

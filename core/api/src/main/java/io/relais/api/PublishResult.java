@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 ///   memory), `persisted` (synced to disk) or `replicated` (synced on a majority of the cluster).
 /// @param missing The cluster nodes that did not respond, so `matched` may be too low. Null if all
 ///   nodes responded.
+/// @param outcome What happens to the message: `delivered` (to at least one subscriber), `queued`,
+///   `dropped` (for example with QoS 0, if all subscribers are offline), `no-subscriber` or
+///   `delayed`.
 public record PublishResult(
     int matched,
     String acknowledged,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing,
+    String outcome) {}

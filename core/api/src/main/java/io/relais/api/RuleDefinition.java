@@ -76,6 +76,8 @@ import tools.jackson.databind.JsonNode;
 ///   omitted, it is false.
 /// @param retentionPolicy For a database, the name of its retention policy in InfluxDB. Queries and
 ///   writes can then use this name as well as `autogen`. If null or omitted, only `autogen` works.
+/// @param decimal The decimal separator of numbers that are written as text: `point` or `comma`. If
+///   null or omitted, `1.234` has decimals, and `1,234` is refused as ambiguous.
 public record RuleDefinition(
     String filter,
     @Nullable List<String> to,
@@ -102,7 +104,8 @@ public record RuleDefinition(
     @JsonInclude(NON_NULL) @Nullable Republish republish,
     @JsonInclude(NON_NULL) @Nullable String readingPath,
     @JsonInclude(NON_NULL) @Nullable Boolean database,
-    @JsonInclude(NON_NULL) @Nullable String retentionPolicy) {
+    @JsonInclude(NON_NULL) @Nullable String retentionPolicy,
+    @JsonInclude(NON_NULL) @Nullable String decimal) {
 
   /// Creates a rule that uses the defaults for all components after `alarms`.
   public RuleDefinition(
@@ -123,6 +126,7 @@ public record RuleDefinition(
         timeField,
         timeUnit,
         alarms,
+        null,
         null,
         null,
         null,
@@ -244,14 +248,20 @@ public record RuleDefinition(
   ///   is no upper threshold.
   /// @param below The lower threshold. A smaller value raises the alarm. If null or omitted, there
   ///   is no lower threshold.
-  /// @param durationSeconds How long the value must stay beyond a threshold before the alarm is
-  ///   raised, in seconds. If null or omitted, it is 0.
+  /// @param durationSeconds How long the value must stay beyond a threshold, or the device offline,
+  ///   before the alarm is raised, in seconds. If null or omitted, it is 0.
   /// @param silenceSeconds How long a series must have no value before the alarm is raised, in
-  ///   seconds. If null or omitted, `above` or `below` is required.
+  ///   seconds. If null or omitted, `above`, `below` or `offline` is required.
   /// @param channels The names of the notification channels to notify about this alarm. If null or
   ///   omitted, no notifications are sent for this alarm.
   /// @param hysteresis How far the value must move back past the threshold before the alarm clears,
   ///   in the unit of the field. If null or omitted, the alarm clears at the threshold.
+  /// @param offline Whether the alarm is raised when a device that the rule records has been
+  ///   offline for `durationSeconds`. Cannot be combined with `field`, a threshold or
+  ///   `silenceSeconds`. If null or omitted, the default is false.
+  /// @param repeatSeconds The time between reminders, in seconds, at least 60. Reminders are sent
+  ///   until the alarm is acknowledged or over, but not while it is muted. If null or omitted, no
+  ///   reminders are sent.
   public record Condition(
       String name,
       @Nullable String field,
@@ -261,5 +271,32 @@ public record RuleDefinition(
       @Nullable Long durationSeconds,
       @Nullable Long silenceSeconds,
       @JsonInclude(NON_NULL) @Nullable List<String> channels,
-      @JsonInclude(NON_NULL) @Nullable Double hysteresis) {}
+      @JsonInclude(NON_NULL) @Nullable Double hysteresis,
+      @JsonInclude(NON_NULL) @Nullable Boolean offline,
+      @JsonInclude(NON_NULL) @Nullable Long repeatSeconds) {
+    /// Creates a condition with `offline` and `repeatSeconds` set to null.
+    public Condition(
+        String name,
+        @Nullable String field,
+        @Nullable List<String> tags,
+        @Nullable Double above,
+        @Nullable Double below,
+        @Nullable Long durationSeconds,
+        @Nullable Long silenceSeconds,
+        @Nullable List<String> channels,
+        @Nullable Double hysteresis) {
+      this(
+          name,
+          field,
+          tags,
+          above,
+          below,
+          durationSeconds,
+          silenceSeconds,
+          channels,
+          hysteresis,
+          null,
+          null);
+    }
+  }
 }

@@ -16,8 +16,9 @@ public enum ValueStatus {
   /// The most recent message contained null or something unreadable instead of the value.
   @JsonProperty("missing")
   MISSING,
-  /// The value is outdated: it has not been updated for a long time (two hours by default), or the
-  /// device's messages have omitted it for 15 minutes.
+  /// The value is outdated: it has not been updated for a long time (two hours by default), the
+  /// device's messages have omitted it for 15 minutes, or the device has since sent a state that
+  /// means neither on nor off.
   @JsonProperty("stale")
   STALE,
   /// No value has arrived yet, or Relais cannot tell whether the device is online.

@@ -5,6 +5,7 @@ import io.relais.broker.administration.Administration;
 import io.relais.storage.Command;
 import io.relais.storage.KeptSession;
 import io.relais.storage.Outcome;
+import io.relais.storage.State.RetainedPage;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,6 +37,8 @@ public record BridgeRecord(
     List<Route> in,
     @Nullable String remoteSession) {
   public static final String COLLECTION = "bridges";
+
+  private static final int RETAINED_PAGE = 1_000;
 
   /// Forwards the topics that match `from + pattern`, and replaces the prefix `from` with `to`.
   public record Route(String pattern, String from, String to) {}
@@ -88,6 +92,22 @@ public record BridgeRecord(
       throws IOException, InterruptedException {
     String id = Broker.BRIDGE_PREFIX + name;
     return await(broker.clients().keptSessions(List.of(id))).get(id);
+  }
+
+  /// Passes the topics and payloads of this broker's retained messages to the visitor, until it
+  /// returns false.
+  public static void eachRetained(
+      String filter, Administration broker, BiPredicate<String, byte[]> visitor)
+      throws IOException, InterruptedException {
+    String after = null;
+    do {
+      RetainedPage page = await(broker.messages().retained(filter, after, RETAINED_PAGE));
+      if (!page.messages().stream()
+          .allMatch(message -> visitor.test(message.topic(), message.payload()))) {
+        return;
+      }
+      after = page.next();
+    } while (after != null);
   }
 
   static <T> T await(Future<T> future) throws IOException, InterruptedException {

@@ -57,7 +57,11 @@ public final class NodeToolkit implements Toolkit {
 
   @Override
   public String text(byte[] file) {
-    return SavedText.lenient(file);
+    try {
+      return SavedText.strict(file);
+    } catch (SavedText.UndecodableTextException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   @Override

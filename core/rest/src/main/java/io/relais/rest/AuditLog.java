@@ -6,33 +6,40 @@ import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.TimeIds;
 import io.relais.runtime.problem.ApiException;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Records all changes made through the API: who changed something, from where, and the values
 /// before and after.
 ///
 /// Owner: any thread. The audit entries are kept in the store. Limits: the newest [#KEPT_MAX]
-/// entries, or fewer if they are large. Values have at most [#VALUE_CHARS_MAX] characters.
+/// entries, or fewer if they are large, and the newest [#SIGN_INS_MAX] sign-ins, which cannot
+/// displace other entries. See [AuditedChange] for the size of the values.
 public final class AuditLog {
+  /// Stands for the new value of a secret.
+  public static final String CHANGED = "(changed)";
+
   static final int KEPT_MAX = 10_000;
-  static final int VALUE_CHARS_MAX = 8_192;
+  private static final int SIGN_INS_MAX = 1_000;
   private static final int PATH_CHARS_MAX = 1_024;
   // the maximum number of entries that can wait for a quorum before they are stored
   private static final int WAITING_MAX = 1_000;
 
   private final DocumentCollection<AuditEntry> entries;
+  private final DocumentCollection<AuditEntry> signIns;
   private final Administration broker;
   private final TimeIds ids;
   private final AtomicLong waiting = new AtomicLong();
+  private final AtomicLong waitingSignIns = new AtomicLong();
 
   public AuditLog(Administration broker) {
     this.broker = broker;
     this.entries = new DocumentCollection<>(broker, "audit", AuditEntry.class);
+    this.signIns = new DocumentCollection<>(broker, "sign-ins", AuditEntry.class);
     this.ids = new TimeIds("%019d", broker.store());
   }
 
@@ -41,12 +48,29 @@ public final class AuditLog {
   /// @param before the old value without secrets, or null if there was none
   /// @param after the new value without secrets, or null if the value was removed
   public void note(Call call, @Nullable Object before, @Nullable Object after) {
-    note(
-        call.caller().name(),
-        call.address(),
-        call.origin().method() + " " + path(call),
-        before,
-        after);
+    note(call, action(call), before, after);
+  }
+
+  /// Records a change that the request's method and path would not describe.
+  ///
+  /// @param action the request that makes only this change, like `DELETE /api/v1/keys/1`
+  public void note(Call call, String action, @Nullable Object before, @Nullable Object after) {
+    note(call.caller().name(), call.address(), action, before, after);
+  }
+
+  /// Records a successful sign-in. It does not wait, because signing in must work when the store
+  /// does not.
+  public void noteSignIn(Call call, String account) {
+    if (broker.store().hasQuorum()) {
+      waitingSignIns.set(0);
+    } else if (waitingSignIns.incrementAndGet() > SIGN_INS_MAX) {
+      return;
+    }
+    signIns.putLater(
+        ids.next(broker.store().logTimeMillis()),
+        new AuditEntry(
+            broker.store().calendar().now(), account, call.address(), action(call), null, null));
+    signIns.ids().descendingSet().stream().skip(SIGN_INS_MAX).forEach(signIns::dropLater);
   }
 
   /// Records a change that was made from the command line on this node's machine.
@@ -57,14 +81,10 @@ public final class AuditLog {
   private void note(
       String who, String from, String action, @Nullable Object before, @Nullable Object after) {
     long now = broker.store().logTimeMillis();
+    AuditedChange change = AuditedChange.of(before, after);
     var entry =
         new AuditEntry(
-            broker.store().calendar().now(),
-            who,
-            from,
-            action,
-            toLimitedJson(before),
-            toLimitedJson(after));
+            broker.store().calendar().now(), who, from, action, change.before(), change.after());
     if (!broker.store().hasQuorum()) {
       noteLater(ids.next(now), entry);
       return;
@@ -85,26 +105,28 @@ public final class AuditLog {
     entries.putLater(id, entry);
   }
 
-  private static String path(Call call) {
+  /// Returns the method and the path of a request.
+  public static String action(Call call) {
     String path = call.origin().path();
-    return path.length() <= PATH_CHARS_MAX ? path : path.substring(0, PATH_CHARS_MAX) + "...";
+    return call.origin().method()
+        + " "
+        + (path.length() <= PATH_CHARS_MAX ? path : path.substring(0, PATH_CHARS_MAX) + "...");
   }
 
-  /// Replaces a value with its size if it is too large.
-  private static @Nullable JsonNode toLimitedJson(@Nullable Object value) {
-    if (value == null) {
-      return null;
-    }
-    int length = Json.MAPPER.writeValueAsString(value).length();
-    return Json.MAPPER.valueToTree(
-        length <= VALUE_CHARS_MAX ? value : Map.of("leftOutCharacters", length));
+  /// Returns a user or an account as JSON, with a property that says that the password was
+  /// replaced.
+  public static ObjectNode withNewPassword(Object owner) {
+    return Json.MAPPER.<ObjectNode>valueToTree(owner).put("password", CHANGED);
   }
 
   public NavigableSet<String> newestFirst() {
-    return entries.ids().descendingSet();
+    var all = new TreeSet<>(entries.ids());
+    all.addAll(signIns.ids());
+    return all.descendingSet();
   }
 
   public @Nullable AuditEntry get(String id) {
-    return entries.get(id);
+    AuditEntry change = entries.get(id);
+    return change == null ? signIns.get(id) : change;
   }
 }

@@ -4,6 +4,8 @@ import io.relais.api.ApiClient;
 import io.relais.api.Json;
 import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,14 +37,26 @@ public final class CallForwarder {
   private final List<Operation> operations;
   private final NodeRpc.Question<Passed, JsonNode> calls;
   private final CatchUp catchUp;
+  private final Versions versions;
 
   public CallForwarder(
-      Administration broker, NodeRpc rpc, CatchUp catchUp, List<Operation> operations) {
+      Administration broker,
+      NodeRpc rpc,
+      CatchUp catchUp,
+      List<Operation> operations,
+      Clock clock) {
     this.broker = broker;
     this.rpc = rpc;
     this.operations = List.copyOf(operations);
     this.calls = rpc.define("call", Passed.class, JsonNode.class, this::handleForwarded);
     this.catchUp = catchUp;
+    versions =
+        new Versions(
+            broker.store().isShared()
+                ? new DocumentCollection<>(broker, "edit-leases", Long.class)
+                : null,
+            broker.store()::logTimeMillis,
+            clock);
   }
 
   /// Runs an operation on this node or on the nodes that its [NodeScope] selects.
@@ -55,7 +69,7 @@ public final class CallForwarder {
     if (operation.change() == Operation.Change.SHARED) {
       QuorumCheck.require(broker.store());
     }
-    Object response = route(operation, call);
+    Object response = versions.handle(operation, call, () -> route(operation, call));
     if (operation.change() == Operation.Change.SHARED) {
       letLoopsCatchUp();
     }

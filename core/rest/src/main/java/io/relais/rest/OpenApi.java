@@ -148,6 +148,14 @@ public final class OpenApi {
       }
       parameter.set("schema", schema(query.type()));
     }
+    if (operation.state() != null && !operation.readOnly()) {
+      parameters
+          .addObject()
+          .put("name", "If-Match")
+          .put("in", "header")
+          .put("description", "The `ETag` that you have read. If it is outdated, the status is 412")
+          .set("schema", schema(String.class));
+    }
     if (operation.body() != null) {
       ObjectNode content = to.putObject("requestBody").put("required", true).putObject("content");
       switch (operation.body()) {
@@ -164,6 +172,13 @@ public final class OpenApi {
     ObjectNode success = responses.putObject(Integer.toString(operation.status()));
     success.put("description", operation.summary());
     content(operation.result(), success);
+    if (operation.state() != null && !operation.method().equals("DELETE")) {
+      success
+          .putObject("headers")
+          .putObject("ETag")
+          .put("description", "The version, for `If-Match`")
+          .set("schema", schema(String.class));
+    }
     responses
         .putObject("default")
         .put("description", "Error details")

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param place the nodes that handle the request, or null if any node can
 /// @param edits the objects, such as users, that the endpoint changes and that `relais ctl apply`
 ///   can also manage from files. Null if the endpoint changes no such objects
+/// @param state see [Operations.Draft#versioned]. Null if the resource has no version
 /// @param status the status code of a successful response
 public record Operation(
     String method,
@@ -33,6 +34,7 @@ public record Operation(
     @Nullable NodeScope place,
     Change change,
     @Nullable Edits edits,
+    @Nullable Function<Call, @Nullable Object> state,
     int status,
     Handler handler) {
 
@@ -135,6 +137,7 @@ public record Operation(
         place,
         change,
         edits,
+        state,
         status,
         replacement);
   }

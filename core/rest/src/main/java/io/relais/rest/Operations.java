@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The registry of all API endpoints.
@@ -40,6 +41,7 @@ public final class Operations {
     private @Nullable NodeScope nodeScope;
     private Operation.Change change = Operation.Change.SHARED;
     private Operation.@Nullable Edits edits;
+    private @Nullable Function<Call, @Nullable Object> state;
     private int status;
 
     private Draft(String method, String path, @Nullable Role role, String summary) {
@@ -183,6 +185,16 @@ public final class Operations {
       return this;
     }
 
+    /// Gives the resource a version, which a `GET` returns as `ETag`, and a change can require with
+    /// `If-Match`.
+    ///
+    /// @param stored returns what a change can replace, or null if the resource does not exist. The
+    ///   version is a hash of its JSON, so it must not contain a secret that can be guessed
+    public Draft versioned(Function<Call, @Nullable Object> stored) {
+      state = stored;
+      return this;
+    }
+
     /// Declares that the endpoint creates a resource, so its status code is 201.
     public Draft creates() {
       status = 201;
@@ -221,6 +233,7 @@ public final class Operations {
               nodeScope,
               readOnly ? Operation.Change.NONE : change,
               edits,
+              state,
               status,
               handler));
     }

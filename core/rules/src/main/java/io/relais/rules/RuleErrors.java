@@ -40,6 +40,7 @@ public final class RuleErrors {
   private final Map<String, Long> countedBelow = new HashMap<>();
   private @Nullable LastError last;
   private @Nullable Instant lastDrop;
+  private final Map<String, Instant> lastByReason = new HashMap<>();
 
   public synchronized void onUnreadable(StreamBlock.Entry entry, Unreadable error) {
     if (count(entry, error)) {
@@ -47,7 +48,13 @@ public final class RuleErrors {
       // this error.
       last = LastError.now("A message could not be read (" + error.reason() + ")");
       lastDrop = last.at();
+      lastByReason.put(error.reason(), Instant.ofEpochMilli(entry.arrivalMillis()));
     }
+  }
+
+  /// Whether a message that has arrived after a given time was unreadable for this reason.
+  public synchronized boolean hasFailedSince(String reason, Instant time) {
+    return lastByReason.getOrDefault(reason, time).isAfter(time);
   }
 
   /// Counts an outcome that may be intended, such as a message that yields no point. Unlike

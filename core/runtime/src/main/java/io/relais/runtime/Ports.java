@@ -19,8 +19,18 @@ public final class Ports {
   public static boolean isInUse(InetSocketAddress address) {
     return !address.isUnresolved()
         && !canBind(address)
-        && canBind(new InetSocketAddress(address.getAddress(), 0))
-        && (address.getPort() >= UNPRIVILEGED_MIN || acceptsConnections(address));
+        && isLocal(address.getAddress())
+        && (!isPrivileged(address) || acceptsConnections(address));
+  }
+
+  /// Whether this machine has the address.
+  public static boolean isLocal(InetAddress address) {
+    return canBind(new InetSocketAddress(address, 0));
+  }
+
+  /// Whether binding the port may need a permission.
+  public static boolean isPrivileged(InetSocketAddress address) {
+    return address.getPort() > 0 && address.getPort() < UNPRIVILEGED_MIN;
   }
 
   /// Whether a socket can be bound to the address. The test socket never listens, so no client can

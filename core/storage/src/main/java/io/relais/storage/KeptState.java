@@ -18,6 +18,9 @@ public interface KeptState {
   /// Reads a page of a session's queue, starting at a sequence number.
   List<QueueEntry> readQueue(String clientId, long from, int entriesMax, long bytesMax);
 
+  /// Reads a page of a shared subscription's queue.
+  List<QueueEntry> readShared(SubscriptionFilter filter, long from, int entriesMax, long bytesMax);
+
   /// Looks for expired and unreadable messages in a few parts of the queues. The caller must submit
   /// the commands, because these parts are not read again.
   ///

@@ -4,6 +4,7 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command.Due;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.Tables;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -145,6 +146,32 @@ public final class State implements KeptState, AutoCloseable {
   /// rest of the state.
   public static long logTimeIn(Tables tables) {
     return metaIn(tables).logTimeMillis();
+  }
+
+  /// Moves the offset of each node's history back to that of the slowest history. Call this before
+  /// the tables begin a new cluster: the history files that come with them may be those of any
+  /// former member, and the store must deliver all that these files lack. A history skips the
+  /// messages that it already has.
+  public static void rewindHistoriesIn(Tables tables) {
+    var batch = new Batch(tables);
+    List<StoredStream> rewound = new ArrayList<>();
+    new Restoration(tables, unused -> {})
+        .each(
+            Keys.STREAM,
+            "streams",
+            (key, value) -> {
+              long id = new ByteReader(key, 1).u8();
+              if (id > Streams.LIMIT_ID) {
+                var stream = new StoredStream(batch, StreamState.read(id, new ByteReader(value)));
+                if (stream.rewindHistories()) {
+                  rewound.add(stream);
+                }
+              }
+            });
+    if (!rewound.isEmpty()) {
+      rewound.forEach(StoredStream::flush);
+      batch.write(true, metaIn(tables).numbers());
+    }
   }
 
   private static Meta metaIn(Tables tables) {
@@ -665,7 +692,7 @@ public final class State implements KeptState, AutoCloseable {
         .read(stream, from, bytesMax);
   }
 
-  /// Reads a page of a shared subscription's queue.
+  @Override
   public List<QueueEntry> readShared(
       SubscriptionFilter filter, long from, int entriesMax, long bytesMax) {
     return sharedQueues.read(filter, from, entriesMax, bytesMax);

@@ -4,6 +4,7 @@ import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.Cursor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One stream: a stored log of the messages that match a topic filter, for a data rule or for
@@ -123,6 +124,16 @@ public final class StoredStream {
     if (!followers.skipped.isEmpty()) {
       closeBlock(); // so that the skipped messages can be deleted without the earlier ones
     }
+  }
+
+  /// See [State#rewindHistoriesIn].
+  ///
+  /// @return whether the offset of a history has changed
+  boolean rewindHistories() {
+    return followers.rewindTogether(
+        followers.positions.keySet().stream()
+            .filter(follower -> follower.startsWith(Streams.HISTORY_OF))
+            .collect(Collectors.toSet()));
   }
 
   void discard(String follower) {

@@ -115,6 +115,41 @@ final class StreamFollowers {
     settleIfNeeded(next);
   }
 
+  /// Moves each of these followers back, so that it gets every message that any of them needs.
+  ///
+  /// @return whether a follower has moved
+  boolean rewindTogether(Set<String> names) {
+    long from = firstNeeded(names, 0);
+    Map<String, Position> rewound = new TreeMap<>(positions);
+    Map<String, OffsetRanges> ahead = new TreeMap<>(skipped);
+    for (String name : names) {
+      Position at = requireNonNull(positions.get(name));
+      if (at.offset() > from) {
+        rewound.put(
+            name,
+            new Position(
+                Math.min(at.start(), from),
+                from,
+                at.lost(),
+                at.unread(),
+                at.written(),
+                at.rejected()));
+        OffsetRanges skips = skippedBy(name);
+        for (long unneeded = firstUnneeded(names, from); unneeded < at.offset(); ) {
+          long needed = firstNeeded(names, unneeded);
+          skips = skips.plus(unneeded, Math.min(needed, at.offset()));
+          unneeded = firstUnneeded(names, needed);
+        }
+        ahead.put(name, skips);
+      }
+    }
+    ahead.values().removeIf(OffsetRanges::isEmpty);
+    boolean hasMoved = !rewound.equals(positions);
+    positions = rewound;
+    skipped = ahead;
+    return hasMoved;
+  }
+
   /// Gives up the messages that wait for one follower, and its counters.
   void discard(String name, long next) {
     positions = new TreeMap<>(positions);
@@ -167,8 +202,12 @@ final class StreamFollowers {
 
   /// The first offset at or after `from` that any follower needs, or [OffsetRanges#OPEN].
   long firstNeeded(long from) {
+    return firstNeeded(positions.keySet(), from);
+  }
+
+  private long firstNeeded(Set<String> names, long from) {
     long first = OffsetRanges.OPEN;
-    for (String name : positions.keySet()) {
+    for (String name : names) {
       first = Math.min(first, needed(name, from));
     }
     return first;
@@ -176,11 +215,15 @@ final class StreamFollowers {
 
   /// The first offset at or after `from` that no follower needs, or [OffsetRanges#OPEN].
   long firstUnneeded(long from) {
+    return firstUnneeded(positions.keySet(), from);
+  }
+
+  private long firstUnneeded(Set<String> names, long from) {
     long offset = from;
     long before;
     do {
       before = offset;
-      for (String name : positions.keySet()) {
+      for (String name : names) {
         if (needed(name, offset) == offset) {
           offset = skippedBy(name).firstInside(offset);
         }

@@ -40,9 +40,12 @@ public final class Streams {
   /// that keep up therefore go on when other messages or backlogs have filled the store.
   private static final long RESERVE_BYTES = 1 << 20;
 
-  /// The topic of an entry that deletes recorded values. A full backlog accepts such entries,
-  /// because they free disk space.
+  /// The topic of an entry that deletes recorded values. A full backlog or disk accepts such
+  /// entries, because they free disk space.
   public static final String DELETION_TOPIC = "$delete";
+
+  /// The name prefix of the readers that are the histories of a cluster's nodes.
+  public static final String HISTORY_OF = "history of ";
 
   /// The reserved stream ID whose record holds the total size limit.
   public static final long LIMIT_ID = 0;

@@ -157,7 +157,7 @@ class FanOutTest {
   }
 
   @Test
-  @Tag("modules")
+  @Tag("release")
   void a_message_that_evicts_a_million_entries_is_written_in_parts() {
     limit(100_000, 200_000);
     subscribeAndLeave(1_000);

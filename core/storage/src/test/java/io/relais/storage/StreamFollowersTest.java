@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.storage.StreamState.Position;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StreamFollowersTest {
@@ -28,6 +29,20 @@ class StreamFollowersTest {
 
   private Position position(String name) {
     return requireNonNull(followers.positions.get(name));
+  }
+
+  @Test
+  void a_rewound_follower_skips_only_what_all_the_others_skip() {
+    request(10, "other");
+    request(30, "live", "dead", "other");
+    catchUp("live", 40);
+    request(40, "live", "other");
+
+    followers.rewindTogether(Set.of("live", "dead"));
+
+    assertThat(position("live").offset()).isZero();
+    assertThat(requireNonNull(followers.skipped.get("live")).ranges())
+        .containsExactly(new OffsetRanges.Range(10, 30));
   }
 
   @Test

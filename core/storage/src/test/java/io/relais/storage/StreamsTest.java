@@ -62,6 +62,26 @@ class StreamsTest {
   }
 
   @Test
+  void a_new_cluster_delivers_to_each_history_what_the_slowest_history_lacks() {
+    batch(want("n1", wanted("a", "db", "history of n1", "history of n3")), message("a/0", 1));
+    batch(message("a/1", 1), message("a/2", 1));
+    batch(
+        followed("a", "db", 2),
+        followed("a", "history of n1", 3),
+        followed("a", "history of n3", 1));
+    long position = State.positionIn(tables);
+
+    State.rewindHistoriesIn(tables);
+
+    state = open();
+    assertThat(stream("a").followers().values())
+        .extracting(StreamState.Position::offset)
+        .containsExactly(2L, 1L, 1L);
+    assertThat(read("a")).containsExactly("1 a/1 42", "2 a/2 42");
+    assertThat(State.positionIn(tables)).isEqualTo(position);
+  }
+
+  @Test
   void matching_messages_of_all_kinds_get_dense_offsets_and_survive_a_restart() {
     batch(
         want("n1", wanted("a", "db")),

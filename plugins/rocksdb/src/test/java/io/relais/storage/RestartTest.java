@@ -30,17 +30,31 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("modules")
 class RestartTest {
   @Test
-  void a_restarted_state_is_the_same_on_the_heap() throws MalformedPacket, InvalidItemException {
-    for (int seed = 0; seed < 150; seed++) {
+  void a_restarted_state_is_the_same(@TempDir Path folder)
+      throws MalformedPacket, InvalidItemException {
+    compareOnHeap(0, 30);
+    compareOnDisk(folder, 1_000, 1_002);
+  }
+
+  @Test
+  @Tag("release")
+  void a_restarted_state_is_the_same_with_further_seeds(@TempDir Path folder)
+      throws MalformedPacket, InvalidItemException {
+    compareOnHeap(30, 150);
+    compareOnDisk(folder, 1_002, 1_010);
+  }
+
+  private static void compareOnHeap(int firstSeed, int belowSeed)
+      throws MalformedPacket, InvalidItemException {
+    for (int seed = firstSeed; seed < belowSeed; seed++) {
       var tables = new HeapTables();
       compare(seed, 60, () -> tables, false);
     }
   }
 
-  @Test
-  void a_restarted_state_is_the_same_on_disk(@TempDir Path folder)
+  private static void compareOnDisk(Path folder, int firstSeed, int belowSeed)
       throws MalformedPacket, InvalidItemException {
-    for (int seed = 1_000; seed < 1_010; seed++) {
+    for (int seed = firstSeed; seed < belowSeed; seed++) {
       Path storeFolder = folder.resolve("s" + seed);
       compare(seed, 60, () -> RocksTables.open(storeFolder, 1 << 20), true);
     }

@@ -258,7 +258,7 @@ class StateTest {
   }
 
   @Test
-  @Tag("modules")
+  @Tag("release")
   void ending_a_group_counts_every_message_of_a_large_queue() throws Exception {
     var group = SubscriptionFilter.parse("$share/g/t");
     long epoch = claim("c", false, 60, null).epoch();

@@ -3,6 +3,7 @@ package io.relais.cli;
 import io.relais.api.ApiFailure;
 import io.relais.cli.manager.ManagerCommand;
 import io.relais.cli.text.Printable;
+import io.relais.cli.text.SystemError;
 import io.relais.manager.group.GroupBusyException;
 import io.relais.manager.group.InvalidInputException;
 import io.relais.node.loader.InvalidConfiguration;
@@ -85,7 +86,7 @@ final class Failures implements IExecutionExceptionHandler {
       case java.nio.file.NoSuchFileException _ -> message + ": no such file or directory";
       case java.nio.file.AccessDeniedException _ -> message + ": permission denied";
       case java.nio.file.FileAlreadyExistsException _ -> message + " already exists";
-      case IOException _ when message.equals("Input/output error") ->
+      case IOException _ when SystemError.INPUT_OUTPUT.message().equals(thrown.getMessage()) ->
           "a disk has failed a read or a write (" + message + "); check the disk, and try again";
       default -> message;
     };

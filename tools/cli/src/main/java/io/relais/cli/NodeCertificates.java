@@ -1,6 +1,8 @@
 package io.relais.cli;
 
 import io.relais.cli.text.FileArguments;
+import io.relais.formats.tls.Pem;
+import io.relais.formats.tls.TlsFile;
 import io.relais.manager.secrets.CertificateAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -140,7 +142,7 @@ final class NodeCertificates {
           "%s has no %s. Name the folder of the cluster's certificates with --dir"
               .formatted(dir, name));
     }
-    return Files.readString(dir.resolve(name), StandardCharsets.ISO_8859_1);
+    return Pem.text(TlsFile.read(dir.resolve(name)));
   }
 
   private void write(String name, String text) throws IOException {

@@ -31,6 +31,8 @@ final class NodeProcess {
   static int run(ConfigurationOptions options, PrintWriter out, PrintWriter err)
       throws IOException, InterruptedException {
     shortenDnsCache();
+    // Listeners use the pooled allocator, so Netty need not set up its adaptive one as well.
+    System.getProperties().putIfAbsent("io.netty.allocator.type", "pooled");
     Loaded loaded = options.load();
     if (loaded.configuration().cluster() != null
         && !loaded.configuration().usesIsolatedCopy()

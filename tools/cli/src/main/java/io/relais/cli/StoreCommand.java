@@ -4,6 +4,7 @@ import io.relais.cli.ctl.BackupCommand;
 import io.relais.cli.ctl.PassphraseOption;
 import io.relais.cli.text.FileArguments;
 import io.relais.cli.text.Printable;
+import io.relais.formats.SavedText;
 import io.relais.manager.group.PrivateFile;
 import io.relais.node.config.SecretsConfiguration;
 import io.relais.node.secrets.WrongPassphraseException;
@@ -11,7 +12,7 @@ import io.relais.server.store.PasswordReset;
 import io.relais.server.store.StoreFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -402,11 +403,9 @@ final class StoreCommand implements Runnable {
       throws IOException {
     Path path = directory.path();
     String name = input == null ? "standard input" : input.toString();
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(
-                input == null ? System.in : FileArguments.read(input),
-                StandardCharsets.UTF_8.newDecoder()))) {
+    try (InputStream bytes = input == null ? System.in : FileArguments.read(input);
+        var lines =
+            new BufferedReader(SavedText.Encoded.of(bytes, StandardCharsets.UTF_8).reader())) {
       StoreFiles.Contents contents = StoreFiles.importLines(path, lines, name);
       PrintWriter out = spec.commandLine().getOut();
       out.printf(

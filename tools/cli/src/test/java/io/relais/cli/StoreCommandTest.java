@@ -3,6 +3,7 @@ package io.relais.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreCommandTest {
   private static final List<String> LINES =
@@ -49,9 +51,10 @@ class StoreCommandTest {
             .toArray(String[]::new));
   }
 
-  @Test
-  void an_export_that_was_saved_on_windows_is_imported() throws IOException {
-    Files.writeString(file, "\uFEFF" + String.join("\r\n", LINES));
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void an_export_that_was_saved_on_windows_is_imported(Charset charset) throws IOException {
+    Files.writeString(file, "\uFEFF" + String.join("\r\n", LINES), charset);
 
     Ran imported = store("import", "-i", file.toString());
 

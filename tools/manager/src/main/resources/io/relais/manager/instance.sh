@@ -8,6 +8,7 @@
 # The manager sets $instance, $runner, $provider, $base, $data and $programs. Every function can be cut off and run again.
 set -eu
 umask 077
+unset LANGUAGE # it translates messages even with LC_ALL, and the manager reads them
 export LC_ALL=C.UTF-8 PATH="$PATH:/usr/sbin:/sbin"
 
 fail() {

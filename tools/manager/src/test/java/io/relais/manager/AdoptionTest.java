@@ -176,6 +176,7 @@ class AdoptionTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("release")
   void an_export_and_a_backup_bring_the_group_to_new_hosts(boolean wasAdopted) throws Exception {
     install(
         "  settings: {log: {level: debug}}\n" + TLS + "settings: {mqtt: {max-qos: 1}}\n", "a", "b");

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("modules")
 class CommandSequencesTest {
   private static final int COMMANDS = 10;
+  private static final int QUICK_SEQUENCES = 5;
   private static final String TYPO = "typo";
   private static final List<String> GREETINGS =
       List.of("", "Welcome", "claimed=true\nprocess=stopped\n", "succeeded\nyes");
@@ -61,7 +62,18 @@ class CommandSequencesTest {
 
   static LongStream seeds() {
     long first = 1_000 * Long.getLong("relais.seed", 1);
-    return LongStream.range(first, first + Integer.getInteger("relais.sequences", 25));
+    return LongStream.range(first, first + Integer.getInteger("relais.sequences", QUICK_SEQUENCES));
+  }
+
+  static LongStream furtherSeeds() {
+    return LongStream.range(1_000 + QUICK_SEQUENCES, 1_025);
+  }
+
+  @ParameterizedTest
+  @MethodSource("furtherSeeds")
+  @Tag("release")
+  void every_command_preserves_the_invariants_with_further_seeds(long seed) {
+    every_command_preserves_the_invariants(seed);
   }
 
   @ParameterizedTest

@@ -1,5 +1,7 @@
 package io.relais.admin.endpoints;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.relais.admin.account.Accounts;
 import io.relais.admin.account.KeyCreators;
 import io.relais.admin.account.Scopes;
@@ -25,11 +27,15 @@ import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
 import io.relais.runtime.problem.ApiException;
+import java.net.URLDecoder;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The endpoints for accounts, API keys, access rules and the audit log.
@@ -78,6 +84,11 @@ public final class AccessEndpoints {
         .requiresUnscopedKey()
         .handler(this::createAccount);
     operations
+        .get("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Show an account")
+        .gives(Account.class)
+        .versioned(this::accountState)
+        .handler(this::showAccount);
+    operations
         .put(
             "/api/v1/accounts/{username}",
             Role.ADMINISTRATOR,
@@ -86,12 +97,14 @@ public final class AccessEndpoints {
         .takes(Account.class)
         .requiresUnscopedKey()
         .editsEntries("api-keys") // this endpoint can revoke the account's API keys
+        .versioned(this::accountState)
         .does(this::changeAccount);
     operations
         .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
         .query(REVOKE, boolean.class, REVOKE_DESCRIPTION)
         .requiresUnscopedKey()
         .editsEntries("api-keys") // this endpoint can revoke the account's API keys
+        .versioned(this::accountState)
         .does(this::dropAccount);
     operations
         .get("/api/v1/keys", Role.ADMINISTRATOR, "List API keys")
@@ -121,11 +134,13 @@ public final class AccessEndpoints {
             Role.OPERATOR,
             "List the access rules for publishing and subscribing")
         .givesArrayOf(Rule.class)
+        .versioned(this::rulesState)
         .handler(call -> rules.list());
     operations
         .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all access rules")
         .takes(Rule[].class)
         .editsList("access-rules")
+        .versioned(this::rulesState)
         .does(this::setRules);
     operations
         .post(
@@ -150,9 +165,31 @@ public final class AccessEndpoints {
         .get(
             "/api/v1/audit",
             Role.ADMINISTRATOR,
-            "List changes that were made through the API, newest first")
+            "List sign-ins and changes that were made through the API, newest first")
+        .query("filter", String.class, "Only entries that contain this text, ignoring case")
         .givesPageOf(AuditEntry.class)
-        .handler(call -> Pages.of(audit.newestFirst(), call, audit::get));
+        .handler(this::auditEntries);
+  }
+
+  private Items<AuditEntry> auditEntries(Call call) {
+    Predicate<String> containsText = call.substringFilter("filter");
+    return Pages.of(
+        audit.newestFirst(),
+        call,
+        id -> {
+          AuditEntry entry = audit.get(id);
+          return entry != null && searchedTexts(entry).anyMatch(containsText) ? entry : null;
+        });
+  }
+
+  private static Stream<String> searchedTexts(AuditEntry entry) {
+    String action =
+        URLDecoder.decode(
+            entry.action().replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
+    return Stream.<@Nullable Object>of(
+            entry.who(), entry.address(), action, entry.before(), entry.after())
+        .filter(Objects::nonNull)
+        .map(String::valueOf);
   }
 
   // ---- accounts
@@ -160,6 +197,15 @@ public final class AccessEndpoints {
   private @Nullable Account account(String username) {
     Accounts.Stored stored = accounts.get(username);
     return stored == null ? null : new Account(username, stored.role(), null, stored.createdAt());
+  }
+
+  private Accounts.@Nullable Stored accountState(Call call) {
+    return accounts.get(call.path("username"));
+  }
+
+  private Account showAccount(Call call) {
+    Accounts.Stored stored = existing(call.path("username"));
+    return new Account(call.path("username"), stored.role(), null, stored.createdAt());
   }
 
   private Items<Account> accounts(Call call) {
@@ -213,7 +259,8 @@ public final class AccessEndpoints {
     if (password != null) {
       tokens.closeOthers(username, call.caller().tokenId());
     }
-    audit.note(call, before, account(username));
+    var after = new Account(username, role, null, stored.createdAt());
+    audit.note(call, before, password == null ? after : AuditLog.withNewPassword(after));
     if (revokes || !role.includes(stored.role())) {
       revokeOrReportKeys(KeyCreators.ACCOUNT + username, revokes, call);
     }
@@ -273,7 +320,7 @@ public final class AccessEndpoints {
       for (String id : remaining) {
         Key before = key(id);
         tokens.dropKey(id);
-        audit.note(call, before, null);
+        audit.note(call, "DELETE /api/v1/keys/" + id, before, null);
       }
       remaining = tokens.keysOf(creator); // the revoked keys may have just created more keys
     }
@@ -331,6 +378,11 @@ public final class AccessEndpoints {
 
   // ---- rules
 
+  /// Includes the stored rules, which another node may have changed a moment ago.
+  private List<List<Rule>> rulesState(Call unused) {
+    return List.of(rules.list(), rules.inStore());
+  }
+
   private void setRules(Call call) {
     List<Rule> before = rules.list();
     List<Rule> newRules = Arrays.asList(call.body(Rule[].class));
@@ -338,7 +390,7 @@ public final class AccessEndpoints {
     MissingListeners.check(
         rules.asWritten().rules(), configuration, AccessRules.parse(newRules), configuration);
     rules.set(newRules);
-    audit.note(call, before, newRules);
+    audit.note(call, before, rules.list());
   }
 
   private List<Rule> copyRules(Call call) {

@@ -24,12 +24,10 @@ import io.relais.rest.ListOrder;
 import io.relais.rest.NodeAnswers;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
-import io.relais.rest.Payloads;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
-import io.relais.storage.QueueEntry;
 import io.relais.storage.SessionUser;
 import io.relais.storage.StoredSubscription;
 import java.net.SocketAddress;
@@ -249,7 +247,7 @@ public final class ClientEndpoints {
     if (!found && !session) {
       throw ApiException.conflict("The client '" + clientId + "' is not connected");
     }
-    audit.note(call, before, null);
+    audit.note(call, AuditLog.action(call) + (session ? "?session=true" : ""), before, null);
   }
 
   private void release(Call call) {
@@ -301,36 +299,8 @@ public final class ClientEndpoints {
   private Items<QueuedMessage> queue(Call call) {
     String clientId = call.path("clientId");
     existing(clientId);
-    int limit = call.limit();
-    String cursor = call.cursor();
-    List<QueueEntry> entries =
-        BrokerAnswers.await(
-            broker.clients().queue(clientId, cursor == null ? 0 : sequence(cursor), limit + 1));
-    boolean more = entries.size() > limit;
-    return new Items<>(
-        entries.stream().limit(limit).map(this::toApi).toList(),
-        more ? Call.cursor(Long.toString(entries.get(limit).sequence())) : null);
-  }
-
-  private static long sequence(String cursor) {
-    try {
-      return Long.parseLong(cursor);
-    } catch (NumberFormatException e) {
-      throw ApiException.invalid("cursor", "is not a cursor from this endpoint");
-    }
-  }
-
-  private QueuedMessage toApi(QueueEntry entry) {
-    Payloads.EncodedPayload payload = Payloads.encode(entry.message().payload());
-    long expires = entry.message().expiresAtMillis();
-    return new QueuedMessage(
-        entry.sequence(),
-        entry.message().topic(),
-        payload.payload(),
-        payload.encoding(),
-        entry.qos(),
-        entry.retain(),
-        expires == 0 ? null : broker.store().calendar().toInstant(expires));
+    return new QueuePages(broker.store())
+        .read(call, (from, limit) -> broker.clients().queue(clientId, from, limit));
   }
 
   private Items<Subscription> subscriptions(Call call) {

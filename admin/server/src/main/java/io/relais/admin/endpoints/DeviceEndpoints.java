@@ -283,7 +283,8 @@ public final class DeviceEndpoints {
             of.reason(),
             caller.maySee(of.topic() == null ? "users:read" : "authorization:read")
                 ? of.detail()
-                : null);
+                : null,
+            of.listener());
   }
 
   private Device.Value toApi(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {

@@ -48,6 +48,7 @@ public final class EntryEndpoints {
             "Show the settings and editable entries of " + String.join(", ", SECTIONS))
         .requiresUnscopedKey()
         .gives(ConfigurationSection.class)
+        .versioned(configuration::state)
         .handler(this::show);
     operations
         .post(

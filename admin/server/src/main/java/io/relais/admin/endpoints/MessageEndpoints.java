@@ -12,6 +12,7 @@ import io.relais.api.Role;
 import io.relais.broker.administration.Administration;
 import io.relais.broker.control.Audience;
 import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.Deliveries;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.routing.Tap;
 import io.relais.broker.settings.AckLevel;
@@ -56,6 +57,7 @@ public final class MessageEndpoints {
   private static final long ALL_WAITING_BYTES_MAX = 128 << 20;
 
   private static final int RETAINED_PAGE_SIZE = 1_000;
+  private static final int RETAINED_MAX = 100_000;
 
   private final Administration broker;
   private final AuditLog audit;
@@ -87,6 +89,10 @@ public final class MessageEndpoints {
         .query("filter", String.class, "Topic filter; required")
         .requires("filter")
         .query("qos", int.class, "Maximum QoS; default 2")
+        .query(
+            "retainedMax",
+            int.class,
+            "The most retained messages to send first: 1 to 100000, default 1000. If it is set, a `retained` event follows them, and says whether they were `complete`")
         .query(
             "decode",
             boolean.class,
@@ -133,8 +139,13 @@ public final class MessageEndpoints {
       QuorumCheck.require(broker.store());
     }
     Audience found = audience.of(topic);
+    String outcome =
+        isDelayed
+            ? "delayed"
+            : new Deliveries(broker, topic, qos, null).predict(found, new ArrayList<>());
     AckLevel level = BrokerAnswers.await(broker.messages().publish(message));
-    return new PublishResult(isDelayed ? 0 : found.count(), level.label(), found.missing());
+    return new PublishResult(
+        isDelayed ? 0 : found.count(), level.label(), found.missing(), outcome);
   }
 
   private static byte[] payload(
@@ -257,17 +268,18 @@ public final class MessageEndpoints {
     check.none("filter", filter == null ? null : Topics.problemWithFilter(topicFilter));
     check.throwIfAny();
     int qosMax = call.number("qos", 2, 0, 2);
+    int retainedMax = call.number("retainedMax", RETAINED_PAGE_SIZE, 1, RETAINED_MAX);
     var stream = new Stream(slots);
     try (var unused = slots.take(call)) {
       broker.messages().tap(topicFilter, stream);
       BrokerAnswers.await(broker.messages().afterAllKnow());
-      send(call, topicFilter, qosMax, stream);
+      send(call, topicFilter, qosMax, retainedMax, stream);
     } finally {
       broker.messages().untap(topicFilter, stream);
     }
   }
 
-  private void send(Call call, String filter, int qosMax, Stream stream)
+  private void send(Call call, String filter, int qosMax, int retainedMax, Stream stream)
       throws IOException, InterruptedException {
     List<MessageInspector.Viewer> viewers =
         call.flag("decode")
@@ -275,10 +287,11 @@ public final class MessageEndpoints {
             : List.of();
     try (EventStream events = EventStream.begin(call, "listening to " + filter)) {
       String after = null;
-      int left = RETAINED_PAGE_SIZE;
+      int left = retainedMax;
       do {
         RetainedPage retained =
-            BrokerAnswers.await(broker.messages().retained(filter, after, left));
+            BrokerAnswers.await(
+                broker.messages().retained(filter, after, Math.min(left, RETAINED_PAGE_SIZE)));
         for (int i = 0; i < retained.messages().size(); i++) {
           events.send(
               "message",
@@ -290,7 +303,10 @@ public final class MessageEndpoints {
         }
         left -= retained.messages().size();
         after = retained.next();
-      } while (after != null && left > 0);
+      } while (after != null && left > 0 && events.shouldContinue());
+      if (call.query("retainedMax") != null) {
+        events.send("retained", Map.of("complete", after == null));
+      }
       events.flush();
       for (Message message = stream.next(); events.shouldContinue(); message = stream.next()) {
         if (message != null) {

@@ -4,6 +4,7 @@ import io.relais.admin.trace.WaitingEntries;
 import io.relais.api.Items;
 import io.relais.api.PastMessage;
 import io.relais.api.Role;
+import io.relais.broker.access.Client;
 import io.relais.broker.administration.History;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
@@ -109,6 +110,7 @@ public final class PastMessageEndpoints {
                             step.micros(), step.step(), step.outcome(), step.detail()))
                 .toList()
             : null;
+    Client publisher = trace.client();
     return new PastMessage(
         id(trace),
         WaitingEntries.time(trace.micros()),
@@ -120,6 +122,9 @@ public final class PastMessageEndpoints {
         trace.payloadBytes(),
         trace.ending().label(),
         steps,
-        rpc.self());
+        rpc.self(),
+        publisher == null ? null : publisher.username(),
+        publisher == null ? null : Client.written(publisher.address()),
+        publisher == null ? null : publisher.listener());
   }
 }

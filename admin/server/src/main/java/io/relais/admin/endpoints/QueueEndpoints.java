@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.api.Items;
 import io.relais.api.NamedQueue;
+import io.relais.api.QueuedMessage;
 import io.relais.api.ReplayStream;
 import io.relais.api.Role;
 import io.relais.broker.administration.Administration;
@@ -13,6 +14,8 @@ import io.relais.cluster.Store;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
+import io.relais.rest.Caller;
+import io.relais.rest.ListOrder;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
@@ -24,6 +27,7 @@ import io.relais.storage.StreamState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /// Lists `$queue` queues and replay streams (stored messages that clients can read again), and
@@ -42,6 +46,25 @@ public final class QueueEndpoints {
         .get("/api/v1/queues", Role.VIEWER, "List queues, with their messages and consumers")
         .givesPageOf(NamedQueue.class)
         .handler(this::queues);
+    operations
+        .get(
+            "/api/v1/queues/{name}/messages",
+            Role.OPERATOR,
+            "List the messages of a queue, in order; an API key also needs the subscribe:read scope")
+        .query("filter", String.class, "The queue's topic filter, if several queues have this name")
+        .givesPageOf(QueuedMessage.class)
+        .handler(this::messages);
+    operations
+        .get(
+            "/api/v1/queues/{name}/consumers",
+            Role.VIEWER,
+            "List the connected consumers of a queue; an API key also needs the clients:read scope")
+        .query("filter", String.class, "The queue's topic filter, if several queues have this name")
+        .givesPageOf(NamedQueue.Consumer.class)
+        .of(
+            NodeScope.paged(
+                NamedQueue.Consumer.class, ListOrder.ascending(NamedQueue.Consumer::clientId)))
+        .handler(this::consumers);
     operations
         .delete(
             "/api/v1/queues/{name}",
@@ -85,6 +108,25 @@ public final class QueueEndpoints {
         broker.queues().isConfigured(filter));
   }
 
+  private KeptQueue namedQueue(Call call) {
+    return chosen(call, BrokerAnswers.await(broker.queues().list()), KeptQueue::filter);
+  }
+
+  private Items<QueuedMessage> messages(Call call) {
+    call.caller().needs(Role.OPERATOR, Caller.PAYLOADS);
+    SubscriptionFilter queue = namedQueue(call).filter();
+    return new QueuePages(broker.store())
+        .read(call, (from, limit) -> broker.queues().read(queue, from, limit));
+  }
+
+  private Items<NamedQueue.Consumer> consumers(Call call) {
+    call.caller().needs(Role.VIEWER, "clients:read");
+    return Pages.of(
+        new TreeSet<>(broker.queues().localConsumers(namedQueue(call).filter())),
+        call,
+        clientId -> new NamedQueue.Consumer(clientId, broker.store().node()));
+  }
+
   private void delete(Call call) {
     if (call.flag("share")) {
       deleteGroupQueue(call);
@@ -95,7 +137,7 @@ public final class QueueEndpoints {
 
   private void deleteNamedQueue(Call call) {
     String name = call.path("name");
-    KeptQueue found = chosen(call, BrokerAnswers.await(broker.queues().list()), KeptQueue::filter);
+    KeptQueue found = namedQueue(call);
     NamedQueue before = queue(found);
     if (before.configured()) {
       List<String> nodes = broker.queues().configuringNodes(found.filter());

@@ -23,11 +23,18 @@ public final class RewriteEndpoints {
     operations
         .get("/api/v1/rewrite", Role.OPERATOR, "List topic rewrite rules")
         .givesArrayOf(RewriteRule.class)
+        .versioned(this::state)
         .handler(call -> rewriting.inForce());
     operations
         .put("/api/v1/rewrite", Role.ADMINISTRATOR, "Replace all topic rewrite rules")
         .takes(RewriteRule[].class)
+        .versioned(this::state)
         .does(this::set);
+  }
+
+  private List<RewriteRule> state(Call unused) {
+    rewriting.refresh();
+    return rewriting.inForce();
   }
 
   private void set(Call call) {

@@ -116,7 +116,12 @@ public final class SessionEndpoints {
     if (account == null) {
       throw ApiException.unauthorized("Wrong account or password");
     }
-    return tokens.open(username, account, first, Boolean.TRUE.equals(given.staySignedIn()), now);
+    Session session =
+        tokens.open(username, account, first, Boolean.TRUE.equals(given.staySignedIn()), now);
+    if (!first) { // a new node stores nothing until its password is chosen
+      audit.noteSignIn(call, username);
+    }
+    return session;
   }
 
   /// Returns the map key under which an account's failed sign-ins are counted. It includes the

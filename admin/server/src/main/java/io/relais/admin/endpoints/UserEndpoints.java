@@ -22,6 +22,7 @@ import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
 import io.relais.cluster.Store;
+import io.relais.formats.SavedText;
 import io.relais.node.authentication.CredentialChecks;
 import io.relais.node.configuration.RunningConfiguration;
 import io.relais.node.tenant.TenantMembers;
@@ -34,6 +35,7 @@ import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -81,8 +83,14 @@ public final class UserEndpoints {
     operations
         .get("/api/v1/users", Role.OPERATOR, "List MQTT users")
         .query("filter", String.class, "Only user names that contain this text, ignoring case")
+        .query("group", String.class, "Only members of this group")
         .givesPageOf(User.class)
         .handler(this::users);
+    operations
+        .get("/api/v1/users/{username}", Role.OPERATOR, "Show an MQTT user")
+        .gives(User.class)
+        .versioned(this::userState)
+        .handler(this::showUser);
     operations
         .post("/api/v1/users", Role.ADMINISTRATOR, "Add a user")
         .takes(UserChange.class)
@@ -108,6 +116,19 @@ public final class UserEndpoints {
         .post("/api/v1/users/import", Role.ADMINISTRATOR, "Add users from a file")
         .query("format", String.class, "csv, json or mosquitto; required")
         .requires("format")
+        .query(
+            "encoding",
+            String.class,
+            "The encoding of a file without a byte order mark, like `windows-1252`; default: UTF-8")
+        .query(
+            "usernameColumn",
+            String.class,
+            "In CSV, the column of the user names; default: `username`")
+        .query(
+            "passwordColumn",
+            String.class,
+            "In CSV, the column of the passwords; default: `password`")
+        .query("groupsColumn", String.class, "In CSV, the column of the groups; default: `groups`")
         .query("replace", boolean.class, "Replace existing users")
         .query("dryRun", boolean.class, "Only report what would happen")
         .query("scram", boolean.class, "Store passwords that are not hashed yet as SCRAM verifiers")
@@ -132,10 +153,12 @@ public final class UserEndpoints {
         .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(UserChange.class)
         .editsEntry("users", "username")
+        .versioned(this::userState)
         .does(this::changeUser);
     operations
         .delete("/api/v1/users/{username}", Role.ADMINISTRATOR, "Remove a user")
         .editsEntry("users", "username")
+        .versioned(this::userState)
         .does(this::dropUser);
   }
 
@@ -144,13 +167,33 @@ public final class UserEndpoints {
     var names = new TreeSet<String>(broker.store().users().names());
     names.addAll(inFile);
     names.removeIf(call.substringFilter("filter").negate());
+    String group = call.query("group");
     return Pages.of(
         names,
         call,
-        name ->
-            inFile.contains(name)
-                ? new User(name, "file", List.of(), users.hasVerifier(name))
-                : user(name));
+        name -> {
+          User user = inFile.contains(name) ? userInFile(name) : user(name);
+          return group == null || user.groups().contains(group) ? user : null;
+        });
+  }
+
+  private User userInFile(String username) {
+    return new User(username, "file", List.of(), users.hasVerifier(username));
+  }
+
+  private User showUser(Call call) {
+    String username = call.path("username");
+    if (!users.has(username)) {
+      throw noUser(username);
+    }
+    return users.namesInFile().contains(username) ? userInFile(username) : user(username);
+  }
+
+  /// The hash has a salt that callers do not know, so the version does not reveal the password.
+  private @Nullable List<Object> userState(Call call) {
+    String username = call.path("username");
+    String hash = broker.store().users().passwordHash(username);
+    return hash == null ? null : List.of(hash, broker.store().users().groups(username));
   }
 
   private LoginTime loginTime(Call call) {
@@ -245,7 +288,8 @@ public final class UserEndpoints {
             broker.submit(new Command.ChangeUser(username, null, hash, groups)))) {
       throw noUser(username);
     }
-    audit.note(call, before, user(username));
+    User after = user(username);
+    audit.note(call, before, password == null ? after : AuditLog.withNewPassword(after));
   }
 
   /// Returns the user's stored hash if the user already has this password, and null otherwise. A
@@ -305,12 +349,21 @@ public final class UserEndpoints {
   private static final int PLAINTEXT_PASSWORDS_MAX = 1_000;
 
   private static final int AUDITED_NAMES_MAX = 100;
+  private static final int PREVIEW_ROWS_MAX = 5;
 
   /// The result of an import.
   private static final class Report {
     final List<String> added = new ArrayList<>();
     final List<String> replaced = new ArrayList<>();
     final List<Refusal> refusals = new ArrayList<>();
+    final List<UsersImported.Row> firstRows = new ArrayList<>();
+
+    void accept(UserFile.Line line, String username, boolean isNew) {
+      (isNew ? added : replaced).add(username);
+      if (firstRows.size() < PREVIEW_ROWS_MAX) {
+        firstRows.add(new UsersImported.Row(line.line(), username, line.user().groups(), !isNew));
+      }
+    }
 
     void refuse(UserFile.Line line, String reason) {
       refusals.add(new Refusal(line.line(), line.user().username(), reason));
@@ -319,7 +372,12 @@ public final class UserEndpoints {
     UsersImported toApi(boolean dryRun) {
       refusals.sort(Comparator.comparingInt(Refusal::line));
       return new UsersImported(
-          dryRun, added.size(), replaced.size(), refusals.size(), List.copyOf(refusals));
+          dryRun,
+          added.size(),
+          replaced.size(),
+          refusals.size(),
+          List.copyOf(refusals),
+          dryRun ? firstRows : null);
     }
   }
 
@@ -327,7 +385,13 @@ public final class UserEndpoints {
     UserFile.Format format = format(call.query("format"));
     boolean replace = call.flag("replace");
     boolean dryRun = call.flag("dryRun");
-    List<UserFile.Line> lines = UserFile.read(call.bytes(), format);
+    UserFile.Columns usual = UserFile.Columns.DEFAULT;
+    var columns =
+        new UserFile.Columns(
+            Objects.requireNonNullElse(call.query("usernameColumn"), usual.username()),
+            Objects.requireNonNullElse(call.query("passwordColumn"), usual.password()),
+            Objects.requireNonNullElse(call.query("groupsColumn"), usual.groups()));
+    List<UserFile.Line> lines = UserFile.read(call.bytes(), format, encoding(call), columns);
     long toHash = lines.stream().filter(line -> line.user().password() != null).count();
     if (toHash > PLAINTEXT_PASSWORDS_MAX) {
       throw ApiException.invalid(
@@ -403,6 +467,14 @@ public final class UserEndpoints {
     return report.toApi(dryRun);
   }
 
+  private static Charset encoding(Call call) {
+    try {
+      return SavedText.encoding(call.query("encoding"));
+    } catch (IllegalArgumentException e) {
+      throw ApiException.invalid("encoding", String.valueOf(e.getMessage()));
+    }
+  }
+
   private static UserFile.Format format(@Nullable String requested) {
     for (UserFile.Format format : UserFile.Format.values()) {
       if (format.label().equals(requested)) {
@@ -457,7 +529,7 @@ public final class UserEndpoints {
       } else if (orphaned != null) {
         report.refuse(line, orphaned);
       } else if (dryRun) {
-        (isNew ? report.added : report.replaced).add(username);
+        report.accept(line, username, isNew);
       } else {
         tenants.recordIfOrphaned(username);
         sent.add(new Sent(line, username, isNew, submit(username, user, isNew, scram)));
@@ -468,7 +540,7 @@ public final class UserEndpoints {
         if (BrokerAnswers.found(submission.answer) == submission.isNew) {
           report.refuse(submission.line, "was changed by somebody else at the same time");
         } else {
-          (submission.isNew ? report.added : report.replaced).add(submission.username);
+          report.accept(submission.line, submission.username, submission.isNew);
         }
       } catch (ApiException e) {
         // a store error; earlier lines are already stored, so still return the report

@@ -2,9 +2,11 @@ package io.relais.admin.endpoints;
 
 import io.relais.api.ImportedUser;
 import io.relais.api.Json;
-import io.relais.formats.CsvReader;
+import io.relais.formats.Csv;
 import io.relais.formats.SavedText;
 import io.relais.runtime.problem.ApiException;
+import java.io.StringReader;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,20 +45,49 @@ final class UserFile {
     }
   }
 
-  private final List<Line> lines = new ArrayList<>();
+  /// The titles of a CSV file's columns.
+  record Columns(String username, String password, String groups) {
+    static final Columns DEFAULT = new Columns("username", "password", "groups");
 
-  private UserFile() {}
+    /// Returns `username`, `password` or `groups` if the title is one of these, and otherwise the
+    /// title, marked so that it differs from them.
+    String roleOf(String title) {
+      String name = simplified(title);
+      if (name.equals(simplified(username))) {
+        return "username";
+      }
+      if (name.equals(simplified(password))) {
+        return "password";
+      }
+      return name.equals(simplified(groups)) ? "groups" : name.isEmpty() ? "" : "=" + name;
+    }
+
+    private static String simplified(String title) {
+      String name = title.toLowerCase(Locale.ROOT).replaceAll("[\\h\\s_\"-]", "");
+      return name.equals("group") ? "groups" : name;
+    }
+  }
+
+  private final List<Line> lines = new ArrayList<>();
+  private final Columns titled;
+
+  private UserFile(Columns titled) {
+    this.titled = titled;
+  }
+
+  static List<Line> read(byte[] content, Format format, Charset encoding) {
+    return read(content, format, encoding, Columns.DEFAULT);
+  }
 
   /// @throws ApiException if the file has the wrong format or encoding, or is too long
-  static List<Line> read(byte[] content, Format format) {
+  static List<Line> read(byte[] content, Format format, Charset encoding, Columns columns) {
     String text;
     try {
-      text =
-          format == Format.MOSQUITTO ? SavedText.withComments(content) : SavedText.strict(content);
+      text = SavedText.strict(content, encoding);
     } catch (SavedText.UndecodableTextException e) {
-      throw ApiException.badRequest("The file " + e.getMessage());
+      throw ApiException.badRequest("The file " + e.getMessage() + SavedText.ENCODING_ADVICE);
     }
-    var file = new UserFile();
+    var file = new UserFile(columns);
     switch (format) {
       case CSV -> file.csv(text);
       case JSON -> file.json(text);
@@ -143,27 +174,29 @@ final class UserFile {
 
   /// Reads CSV, and detects the separator from the header.
   private void csv(String text) {
+    long linesMax = text.lines().limit(HEADER_LINE_MAX).count();
     for (char separator : ",;\t|".toCharArray()) {
-      var reader = new CsvReader(text, separator);
-      for (List<String> row = reader.next();
-          row != null && reader.line() <= HEADER_LINE_MAX;
-          row = reader.next()) {
-        List<String> columns = row.stream().map(UserFile::column).toList();
+      for (int titleLines = 0; titleLines < linesMax; titleLines++) {
+        Csv.Row row = Csv.tryRow(text, separator, titleLines);
+        List<String> titles = row == null ? List.of() : row.cells();
+        List<String> columns = titles.stream().map(titled::roleOf).toList();
         if (columns.contains("username") && columns.contains("password")) {
-          rows(reader, columns, row.stream().anyMatch(UserFile::isPadded));
+          try {
+            rows(
+                new Csv(new StringReader(text), separator, titleLines),
+                columns,
+                titles.stream().anyMatch(UserFile::isPadded));
+          } catch (Csv.InvalidCsvException e) {
+            throw ApiException.invalid("body", e.getMessage() + " in line " + e.line());
+          }
           return;
         }
       }
     }
     throw ApiException.invalid(
         "body",
-        "has no header username,password or username,password,groups in its first %d lines"
-            .formatted(HEADER_LINE_MAX));
-  }
-
-  private static String column(String title) {
-    String name = title.toLowerCase(Locale.ROOT).replaceAll("[\\h\\s_\"-]", "");
-    return name.equals("group") ? "groups" : name;
+        "has no header %1$s,%2$s or %1$s,%2$s,%3$s in its first %4$d lines. If its columns have other titles, name them"
+            .formatted(titled.username, titled.password, titled.groups, HEADER_LINE_MAX));
   }
 
   private static boolean isPadded(String cell) {
@@ -171,17 +204,21 @@ final class UserFile {
   }
 
   /// @param isTyped whether the header has spaces around its separators
-  private void rows(CsvReader reader, List<String> columns, boolean isTyped) {
+  private void rows(Csv csv, List<String> columns, boolean isTyped) throws Csv.InvalidCsvException {
     for (String name : List.of("username", "password", "groups")) {
       if (columns.indexOf(name) != columns.lastIndexOf(name)) {
         throw ApiException.invalid("body", "has the column %s twice in its header".formatted(name));
       }
     }
+    if (!columns.contains("groups") && !titled.groups.equals(Columns.DEFAULT.groups)) {
+      throw ApiException.invalid("groupsColumn", "is not a column of the file");
+    }
     int width = width(columns);
-    for (List<String> cells = reader.next(); cells != null; cells = reader.next()) {
-      int line = reader.line();
-      if (width(cells) == 0 || cells.stream().map(UserFile::column).toList().equals(columns)) {
-        continue; // an empty row, or a repeated header, as in concatenated files
+    for (Csv.Row row = csv.next(); row != null; row = csv.next()) {
+      List<String> cells = row.cells();
+      int line = Math.toIntExact(row.line());
+      if (width(cells) == 0 || cells.stream().map(titled::roleOf).toList().equals(columns)) {
+        continue; // an empty row, or the header, which concatenated files repeat
       }
       String given = cell(cells, columns, "username");
       String username = given == null ? null : given.strip();
@@ -194,7 +231,7 @@ final class UserFile {
         continue;
       }
       int password = columns.indexOf("password");
-      if (isTyped && isPadded(cells.get(password)) && !reader.wasQuoted(password)) {
+      if (isTyped && isPadded(cells.get(password)) && !row.quoted().get(password)) {
         add(
             Line.wrong(
                 line,
@@ -208,10 +245,6 @@ final class UserFile {
               line,
               new ImportedUser(username, cell(cells, columns, "password"), null, split(groups)),
               null));
-    }
-    if (reader.isOpen()) {
-      throw ApiException.invalid(
-          "body", "has an unclosed quotation mark in line %d".formatted(reader.line()));
     }
   }
 
@@ -230,7 +263,7 @@ final class UserFile {
   }
 
   private static @Nullable List<String> split(@Nullable String groups) {
-    return groups == null
+    return groups == null || groups.isBlank()
         ? null
         : Arrays.stream(groups.split(";", -1))
             .map(String::strip)

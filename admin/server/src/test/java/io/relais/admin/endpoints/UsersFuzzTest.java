@@ -5,6 +5,7 @@ import io.relais.broker.access.Passwords;
 import io.relais.protocol.FuzzTarget;
 import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,7 +51,7 @@ class UsersFuzzTest implements FuzzTarget {
 
   private static List<UserFile.Line> imported(byte[] content, UserFile.Format format) {
     try {
-      return UserFile.read(content, format);
+      return UserFile.read(content, format, StandardCharsets.UTF_8);
     } catch (ApiException refused) {
       return List.of();
     }

@@ -10,7 +10,6 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.relais.formats.SavedText;
 import io.relais.formats.tls.TlsFile;
 import io.relais.protocol.ReasonCode;
 import io.relais.runtime.WebService;
@@ -177,7 +176,7 @@ final class JwkSet implements TokenKeys {
   }
 
   private static String read(Path file) throws IOException {
-    return SavedText.lenient(TlsFile.read(file, BYTES_MAX).bytes());
+    return TlsFile.read(file, BYTES_MAX).text();
   }
 
   private List<TokenKey> parse(String text) throws ParseException, IOException {

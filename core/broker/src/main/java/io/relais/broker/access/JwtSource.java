@@ -37,6 +37,8 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
   private static final long LEEWAY_MILLIS = 30_000;
   private static final int THREADS = 2;
   private static final long NEVER = Long.MAX_VALUE;
+  private static final String MARKED_SECRET =
+      "begins with a byte order mark, which counts as a part of the secret; if the secret is text, save it as UTF-8 without that mark";
   private static final String AUDIENCE_REQUIRED =
       "authentication.jwt.jwks needs authentication.jwt.audience, so all tokens are refused until you set it";
 
@@ -79,7 +81,11 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
   /// @throws IOException if the secret cannot be read. The message names the file and the problem
   public static JwtSource withSecret(Path file, Checks checks, InstantSource clock)
       throws IOException {
-    return new JwtSource(new TokenKeys.FixedKey(TokenKey.readSecret(file)), checks, clock);
+    TokenKey key = TokenKey.readSecret(file);
+    if (key.hasByteOrderMark()) {
+      LOG.warn("{} {}", file, MARKED_SECRET);
+    }
+    return new JwtSource(new TokenKeys.FixedKey(key), checks, clock);
   }
 
   /// Creates a source for tokens that are signed with a single key.
@@ -208,7 +214,11 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
           return judge(token.getJWTClaimsSet(), clientId);
         }
       }
-      return refused("the token has an invalid signature");
+      return refused(
+          "the token has an invalid signature"
+              + (matchingKeys.getFirst().hasByteOrderMark()
+                  ? "; hmac-secret-file " + MARKED_SECRET
+                  : ""));
     } catch (ParseException unused) {
       // do not pass on the exception's message, which quotes the token
       return refused("the token has malformed claims");

@@ -10,6 +10,7 @@ import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.SignedJWT;
+import io.relais.formats.SavedText;
 import io.relais.formats.tls.Pem;
 import io.relais.formats.tls.TlsFile;
 import java.io.IOException;
@@ -35,7 +36,13 @@ import org.jspecify.annotations.Nullable;
 /// Owner: immutable.
 ///
 /// @param id the key ID to compare with the token's `kid`, or null to match any token
-record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier verifier) {
+/// @param hasByteOrderMark whether the key is a secret that begins with a byte order mark. A secret
+///   can be binary, so the mark remains a part of it
+record TokenKey(
+    @Nullable String id,
+    Set<JWSAlgorithm> algorithms,
+    Verifier verifier,
+    boolean hasByteOrderMark) {
   static final int SECRET_BYTES_MIN = 32;
   static final int RSA_BITS_MIN = 2048;
 
@@ -56,6 +63,10 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
   interface Verifier {
     boolean verify(JWSHeader header, byte[] signed, Base64URL signature)
         throws JOSEException, GeneralSecurityException;
+  }
+
+  TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier verifier) {
+    this(id, algorithms, verifier, false);
   }
 
   /// Whether a token with this header could have been signed with this key.
@@ -83,7 +94,11 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
               .formatted(file, end, SECRET_BYTES_MIN));
     }
     try {
-      return new TokenKey(null, HMAC, verifier(new MACVerifier(Arrays.copyOf(all, end))));
+      return new TokenKey(
+          null,
+          HMAC,
+          verifier(new MACVerifier(Arrays.copyOf(all, end))),
+          SavedText.hasByteOrderMark(all));
     } catch (JOSEException e) {
       throw new IOException(file + " does not contain a token secret: " + e.getMessage(), e);
     }
@@ -157,7 +172,10 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
   /// Returns a copy of this key that is restricted to one of its algorithms.
   TokenKey only(JWSAlgorithm algorithm) {
     return new TokenKey(
-        id, algorithms.contains(algorithm) ? Set.of(algorithm) : Set.of(), verifier);
+        id,
+        algorithms.contains(algorithm) ? Set.of(algorithm) : Set.of(),
+        verifier,
+        hasByteOrderMark);
   }
 
   private static Verifier verifier(JWSVerifier verifier) {

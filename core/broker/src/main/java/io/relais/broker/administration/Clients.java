@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread. Limits: the caller chooses the page size.
 public final class Clients {
-  private static final long QUEUE_PAGE_BYTES_MAX = 4 << 20;
+  static final long QUEUE_PAGE_BYTES_MAX = 4 << 20;
 
   private final Store store;
   private final SessionRegistry sessionRegistry;

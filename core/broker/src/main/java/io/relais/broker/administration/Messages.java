@@ -276,6 +276,12 @@ public final class Messages {
     return done;
   }
 
+  /// Counts the links that were opened to other nodes. Before each of them, a [Tap] may have missed
+  /// messages.
+  public long linksOpened() {
+    return remote.linksOpened();
+  }
+
   public void untap(String filter, Tap tap) {
     tree.remove(filter, tap);
   }

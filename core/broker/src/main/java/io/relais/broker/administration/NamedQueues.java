@@ -13,6 +13,7 @@ import io.relais.storage.Command;
 import io.relais.storage.KeptQueue;
 import io.relais.storage.KeptState;
 import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
 import io.relais.storage.Records;
 import io.relais.storage.StoredQueue;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The queues of `$queue` and `$share` filters, and the longest of all stored queues, for operators
@@ -172,6 +174,12 @@ public final class NamedQueues {
         });
   }
 
+  /// Reads a page of a queue, from a sequence number on.
+  public CompletableFuture<List<QueueEntry>> read(SubscriptionFilter queue, long from, int limit) {
+    return adminExecutor.queryState(
+        state -> state.readShared(queue, from, limit, Clients.QUEUE_PAGE_BYTES_MAX));
+  }
+
   /// Returns the queues of the `$share` subscriptions with this group name.
   public CompletableFuture<List<StoredQueue>> ofGroup(String group) {
     return adminExecutor.queryState(state -> state.groupQueues(group));
@@ -182,6 +190,14 @@ public final class NamedQueues {
     SharedGroup localGroup = tree.group(queue);
     return (localGroup == null ? 0 : localGroup.size())
         + tree.elsewhere(queue).stream().mapToInt(RemoteMembers::count).sum();
+  }
+
+  /// Returns the IDs of the clients on this node that subscribe to this queue.
+  public List<String> localConsumers(SubscriptionFilter queue) {
+    SharedGroup group = tree.group(queue);
+    return group == null
+        ? List.of()
+        : Stream.of(group.members()).map(member -> member.subscriber.clientId()).toList();
   }
 
   /// Deletes a queue with its messages and subscriptions, and disconnects its consumers. See

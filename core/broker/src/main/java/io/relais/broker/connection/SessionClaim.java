@@ -105,7 +105,9 @@ final class SessionClaim {
     Session previous = sessionRegistry.get(clientId);
     SessionUser user = sessionRegistry.userOf(clientId, previous);
     Cause refusal = claimant.refusalBy(user);
-    if (refusal != null) {
+    // A node of a cluster may have applied a claim just now, but not yet the release after it. So
+    // the store decides, unless a client of this node must be protected.
+    if (refusal != null && (previous != null || !store.isShared())) {
       connectHandler.onClientIdRefused(refusal);
       return;
     }

@@ -323,6 +323,9 @@ public final class Explainer {
     check.throwIfAny();
     boolean retain = Boolean.TRUE.equals(request.retain());
     List<Step> steps = new ArrayList<>();
+    if (Boolean.TRUE.equals(request.recipientsOnly())) {
+      return distribute(topic, qos, null, audience, extraSteps, steps);
+    }
     Client client =
         client(
             request.clientId(), request.username(), request.address(), request.listener(), steps);
@@ -380,9 +383,19 @@ public final class Explainer {
       steps.add(
           new Step("retain", "kept", "stored as the retained message of '" + targetTopic + "'"));
     }
-    Audience recipients = audience.apply(targetTopic);
-    String outcome = deliver(recipients, targetTopic, qos, client, steps);
-    steps.addAll(extraSteps.apply(targetTopic));
+    return distribute(targetTopic, qos, client.clientId(), audience, extraSteps, steps);
+  }
+
+  private Explanation distribute(
+      String topic,
+      int qos,
+      @Nullable String publisher,
+      Function<String, Audience> audience,
+      Function<String, List<Step>> extraSteps,
+      List<Step> steps) {
+    Audience recipients = audience.apply(topic);
+    String outcome = new Deliveries(broker, topic, qos, publisher).predict(recipients, steps);
+    steps.addAll(extraSteps.apply(topic));
     return new Explanation(outcome, steps, recipients.missing());
   }
 
@@ -391,95 +404,6 @@ public final class Explainer {
       return DelayedTopic.parse(topic) == null ? "expected " + DelayedTopic.SHAPE : null;
     }
     return Topics.isReserved(topic) ? "only the broker itself publishes to this topic" : null;
-  }
-
-  private static String counted(long count, String noun) {
-    return count + " " + noun + (count == 1 ? "" : "s");
-  }
-
-  /// Adds a step to the explanation for each recipient, and returns the overall outcome.
-  private static String deliver(
-      Audience recipients, String topic, int qos, Client publisher, List<Step> steps) {
-    if (recipients.count() == 0) {
-      steps.add(new Step("match", "no-subscriber", "no subscription matches '" + topic + "'"));
-      return "no-subscriber";
-    }
-    steps.add(
-        new Step(
-            "match",
-            "matched",
-            "%s and %s"
-                .formatted(
-                    counted(recipients.sessionCount(), "session"),
-                    counted(recipients.groups().size(), "shared group"))));
-    boolean delivered = false;
-    boolean queued = false;
-    for (Audience.Subscriber subscriber : recipients.sessions()) {
-      boolean isPublisher = subscriber.clientId().equals(publisher.clientId());
-      List<Audience.Match> effectiveMatches =
-          subscriber.matches().stream().filter(s -> !(isPublisher && s.noLocal())).toList();
-      int maxQos = effectiveMatches.stream().mapToInt(Audience.Match::qos).max().orElse(0);
-      int given = Math.min(qos, maxQos);
-      String filterList = filters(subscriber.matches());
-      if (effectiveMatches.isEmpty()) {
-        steps.add(
-            new Step(
-                "deliver",
-                "dropped",
-                "not sent to '%s', subscription %s: the client published it, and does not want its own messages (No Local)"
-                    .formatted(subscriber.clientId(), filterList)));
-      } else if (subscriber.heldBack()) {
-        steps.add(
-            new Step(
-                "deliver",
-                "denied",
-                "not sent to '%s', subscription %s: a rule or a plugin does not allow the client to receive this topic"
-                    .formatted(subscriber.clientId(), filterList)));
-      } else if (subscriber.connected() && !(subscriber.stalled() && given > 0)) {
-        delivered = true;
-        steps.add(
-            new Step(
-                "deliver",
-                "delivered",
-                "sent to '%s', subscription %s, with QoS %d"
-                    .formatted(subscriber.clientId(), filterList, given)));
-      } else if (given > 0) {
-        queued = true;
-        steps.add(
-            new Step(
-                "deliver",
-                "queued",
-                "queued for '%s', subscription %s, with QoS %d: the client %s"
-                    .formatted(
-                        subscriber.clientId(),
-                        filterList,
-                        given,
-                        subscriber.connected()
-                            ? "is not acknowledging its in-flight messages"
-                            : "is offline")));
-      } else {
-        steps.add(
-            new Step(
-                "deliver",
-                "dropped",
-                "not queued for '%s', subscription %s: the client is offline, and QoS 0 messages are not stored"
-                    .formatted(subscriber.clientId(), filterList)));
-      }
-    }
-    if (recipients.sessionCount() > recipients.sessions().size()) {
-      int more = recipients.sessionCount() - recipients.sessions().size();
-      steps.add(new Step("deliver", "more", more + " more sessions"));
-    }
-    for (String group : recipients.groups()) {
-      delivered = true;
-      steps.add(new Step("shared-group", "delivered", "sent to one member of '" + group + "'"));
-    }
-    return delivered ? "delivered" : queued ? "queued" : "dropped";
-  }
-
-  private static String filters(List<Audience.Match> subscriptions) {
-    return String.join(
-        ", ", subscriptions.stream().map(match -> "'" + match.filter() + "'").toList());
   }
 
   // ---- SUBSCRIBE

@@ -41,7 +41,8 @@ public final class RewriteRules {
     return rewriting;
   }
 
-  private synchronized void refresh() {
+  /// Applies the stored rules, which another node may have changed.
+  public synchronized void refresh() {
     if (origin == null) {
       change(Rewrites.NONE, null);
     }

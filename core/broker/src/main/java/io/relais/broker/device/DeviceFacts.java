@@ -68,12 +68,14 @@ public record DeviceFacts(
   /// A refused login, message or subscription.
   ///
   /// @param topic the topic, or null for a login
+  /// @param listener null in the response of a node that runs version 1
   public record Refusal(
       long millis,
       String address,
       @Nullable String topic,
       String reason,
-      @Nullable String detail) {}
+      @Nullable String detail,
+      @Nullable String listener) {}
 
   public DeviceFacts {
     visits = List.copyOf(visits);

@@ -139,7 +139,8 @@ public final class DeviceMemory {
         Client.written(client.address()),
         topic,
         reason,
-        detail == null ? null : PacketText.cut(detail, DETAIL_CHARS_MAX));
+        detail == null ? null : PacketText.cut(detail, DETAIL_CHARS_MAX),
+        client.listener());
   }
 
   public void onLeft(Client client, DeviceFacts.Visit visit) {

@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +81,8 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// The nodes whose subscriptions this node knows.
   private final Set<String> known = ConcurrentHashMap.newKeySet();
+
+  private final AtomicLong linksOpened = new AtomicLong();
 
   public RemoteNodes(
       Store store,
@@ -267,6 +270,7 @@ public final class RemoteNodes implements Bus.Receiver {
       }
       case TOLD_ALL -> {
         known.add(node);
+        linksOpened.incrementAndGet();
         groupObserver.onNodeKnown();
       }
       case ANNOUNCE, CATCH_UP, TAKE_OVER -> barrier.received(node, kind, reader);
@@ -304,6 +308,11 @@ public final class RemoteNodes implements Bus.Receiver {
   /// thread.
   public boolean isLinked(String node) {
     return known.contains(node);
+  }
+
+  /// Counts how often [#isLinked] has become true. May be called from any thread.
+  public long linksOpened() {
+    return linksOpened.get();
   }
 
   /// Whether it is certain that no member of a shared subscription is connected to another node.

@@ -8,6 +8,7 @@ import io.netty.util.AttributeKey;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.TokenBucket;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -147,13 +148,13 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     counters.count(Refusal.ACCEPT);
     if (errorLog.tryStart()) {
-      String message = String.valueOf(cause.getMessage());
-      if (message.contains("Too many open files")) {
+      if (cause instanceof IOException) {
         LOG.error(
-            "listener {}: connections have to wait, because the process has reached its limit of"
-                + " open files ({} are open); raise it with `ulimit -n`, or with LimitNOFILE for a"
-                + " service",
+            "listener {}: connections have to wait, because the system cannot accept them: {}. If"
+                + " the process has reached its limit of open files ({} connections are open),"
+                + " raise it with `ulimit -n`, or with LimitNOFILE for a service",
             limits.settings.name(),
+            cause.getMessage(),
             open.get());
       } else {
         LOG.error("listener {}: cannot accept connections", limits.settings.name(), cause);

@@ -1,8 +1,11 @@
 package io.relais.broker.listener;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -205,7 +208,7 @@ public final class Listener implements AutoCloseable {
         unixPath.restrict();
       } catch (IOException e) {
         stopAccepting();
-        throw cannotBind(e);
+        throw cannotBind((String) null, e);
       }
     }
     if (tls != null) {
@@ -250,7 +253,7 @@ public final class Listener implements AutoCloseable {
         where = BindAddress.parse(settings.bind()).resolve();
       }
     } catch (IOException e) {
-      throw cannotBind(e);
+      throw cannotBind(e instanceof UnknownHostException ? "the host name is unknown" : null, e);
     }
     ChannelFuture bind = bootstrap.bind(where).awaitUninterruptibly();
     Throwable failure = bind.cause();
@@ -277,10 +280,26 @@ public final class Listener implements AutoCloseable {
     return bind.channel();
   }
 
+  /// Finds the reason by testing the address, because the system's message can be in any language.
   private IOException cannotBind(SocketAddress where, Throwable cause) {
-    return where instanceof InetSocketAddress port && Ports.isInUse(port)
-        ? inUse(cause)
-        : cannotBind(cause);
+    if (cause instanceof ChannelException) { // the socket could not be created
+      return cannotBind((String) null, cause);
+    }
+    if (!(where instanceof InetSocketAddress port)) {
+      return cannotBind(requireNonNull(unixPath).obstacle(), cause);
+    }
+    if (!Ports.isLocal(port.getAddress())) {
+      return cannotBind("this machine does not have that address", cause);
+    }
+    // If the port can be bound now, it has become free since binding failed.
+    if (Ports.isInUse(port) || (port.getPort() != 0 && Ports.canBind(port))) {
+      return inUse(cause);
+    }
+    return cannotBind(
+        Ports.isPrivileged(port)
+            ? "permission denied; ports below 1024 need root or CAP_NET_BIND_SERVICE"
+            : null,
+        cause);
   }
 
   /// Wraps the failure in a `BindException`, which callers recognize. Epoll throws its own
@@ -291,29 +310,10 @@ public final class Listener implements AutoCloseable {
     return failure;
   }
 
-  private IOException cannotBind(Throwable cause) {
-    String message = String.valueOf(cause.getMessage());
-    String reason;
-    if (cause instanceof UnknownHostException) {
-      reason = "the host name is unknown";
-    } else if (message.contains("Address already in use")) {
-      // The address was in use, although `Ports.isInUse` reported otherwise. Either it is a Unix
-      // socket, or the port has become free since binding failed.
-      return inUse(cause);
-    } else if (message.contains("Permission denied")) {
-      reason =
-          settings.transport() == Transport.UNIX
-              ? "the user '" + System.getProperty("user.name") + "' may not write to its directory"
-              : "permission denied; ports below 1024 need root or CAP_NET_BIND_SERVICE";
-    } else if (message.contains("Cannot assign requested address")) {
-      reason = "this machine does not have that address";
-    } else if (settings.transport() == Transport.UNIX
-        && message.contains("No such file or directory")) {
-      reason = "the directory of the socket does not exist";
-    } else {
-      reason = message;
-    }
-    return new IOException(bindMessage(reason), cause);
+  /// @param reason null to quote the cause
+  private IOException cannotBind(@Nullable String reason, Throwable cause) {
+    return new IOException(
+        bindMessage(reason == null ? String.valueOf(cause.getMessage()) : reason), cause);
   }
 
   private String bindMessage(String reason) {

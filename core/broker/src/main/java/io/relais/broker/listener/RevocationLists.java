@@ -1,5 +1,8 @@
 package io.relais.broker.listener;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.formats.tls.Pem;
 import io.relais.formats.tls.TlsFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,6 +36,8 @@ import javax.net.ssl.TrustManagerFactory;
 ///
 /// Owner: immutable.
 final class RevocationLists {
+  private static final byte DER_SEQUENCE = 0x30;
+
   /// A CRL together with its file, for error messages.
   private record Listed(Path file, X509CRL list) {}
 
@@ -46,7 +51,7 @@ final class RevocationLists {
   static RevocationLists of(List<TlsFile> files) throws IOException {
     List<Listed> all = new ArrayList<>();
     for (TlsFile file : files) {
-      for (X509CRL list : read(file.path(), file.bytes())) {
+      for (X509CRL list : read(file)) {
         all.add(new Listed(file.path(), list));
       }
     }
@@ -59,7 +64,11 @@ final class RevocationLists {
     return new RevocationLists(List.of());
   }
 
-  private static List<X509CRL> read(Path file, byte[] content) throws IOException {
+  private static List<X509CRL> read(TlsFile file) throws IOException {
+    byte[] content = file.bytes();
+    if (content.length > 0 && content[0] != DER_SEQUENCE) {
+      content = Pem.text(file).getBytes(UTF_8);
+    }
     List<X509CRL> lists = new ArrayList<>();
     try {
       for (CRL list :

@@ -53,6 +53,20 @@ final class UnixPath {
     }
   }
 
+  /// Returns why the socket cannot be created, or null if no reason can be found.
+  @Nullable String obstacle() {
+    Path directory = path.toAbsolutePath().getParent();
+    if (directory == null || Files.notExists(directory)) {
+      return "the directory of the socket does not exist";
+    }
+    if (!Files.isWritable(directory)) {
+      return "the user '" + System.getProperty("user.name") + "' may not write to its directory";
+    }
+    return Files.exists(path, LinkOption.NOFOLLOW_LINKS)
+        ? "another process is using the socket"
+        : null;
+  }
+
   /// Removes the permissions of other users. Must be called after the socket was created. On
   /// Windows, the socket keeps the permissions that it inherits from its directory.
   void restrict() throws IOException {

@@ -317,7 +317,7 @@ public final class Distributor implements Loop.HandOffs {
   private void tap(Route route, boolean once) {
     for (Tap tap : route.taps()) {
       if (once || !tap.isOncePerCluster()) {
-        tap.offer(delivery.message());
+        tap.offer(delivery.message(), once);
       }
     }
   }

@@ -61,6 +61,7 @@ public final class PublishTracing {
         trace.add("match", "no-subscriber", "no subscription matches '" + route.topic() + "'");
       }
       otherNodes(trace, route);
+      offlineSubscribers(trace, route);
       if (message.retain()) {
         trace.add("retain", "kept", "stored as the retained message of '" + route.topic() + "'");
       }
@@ -80,6 +81,7 @@ public final class PublishTracing {
     }
     MessageTrace trace = begin(message, route, 0);
     otherNodes(trace, route);
+    offlineSubscribers(trace, route);
     if (stored && route.hasPersistents()) {
       trace.queued();
     }
@@ -91,6 +93,16 @@ public final class PublishTracing {
   /// @return null if no operator has requested a trace of the message's topic
   @Nullable MessageTrace resume(Delivery message, Route route) {
     return route.watches().length == 0 ? null : traces.resume(publish(message, 0), route.watches());
+  }
+
+  private static void offlineSubscribers(MessageTrace trace, Route route) {
+    if (Math.min(trace.qos(), route.durableQosMax()) == 0 && !route.hasConnectedSubscribers()) {
+      trace.dropped();
+      trace.add(
+          "deliver",
+          "dropped",
+          "no subscriber is connected, and sessions and queues store no messages with QoS 0");
+    }
   }
 
   private static void otherNodes(MessageTrace trace, Route route) {

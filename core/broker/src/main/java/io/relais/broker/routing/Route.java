@@ -121,7 +121,11 @@ public record Route(
 
   /// Whether anybody would get a QoS 0 message.
   public boolean hasListeners() {
-    return groups.length > 0 || taps.length > 0 || hasOtherNodes() || hasLists();
+    return taps.length > 0 || hasConnectedSubscribers();
+  }
+
+  boolean hasConnectedSubscribers() {
+    return groups.length > 0 || hasOtherNodes() || hasLists();
   }
 
   private boolean hasLists() {

@@ -40,18 +40,22 @@ public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSu
   @Override
   public void release(Takeover takeover, Runnable onReleased) {
     Session session = sessionRegistry.get(takeover.clientId());
-    // If the store will refuse the other node's claim, this node's client must stay connected.
-    if (session == null || takeover.isRefusedBy(sessionRegistry.storedUser(takeover.clientId()))) {
+    if (session == null) {
       onReleased.run();
       return;
     }
+    boolean isRefused = takeover.isRefusedBy(sessionRegistry.storedUser(takeover.clientId()));
     SessionConnection connection = session.connection();
     session
         .loop()
         .eventLoop()
         .execute(
             () -> {
-              if (connection.isClaimingSession()) {
+              if (isRefused) {
+                // The client stays connected, and the store refuses the other node's claim. But if
+                // the client has left, the store must learn that first.
+                connection.life().awaitIfLeaving(onReleased);
+              } else if (connection.isClaimingSession()) {
                 // The client is connecting to two nodes at once. If each connection closed the
                 // other, neither would survive. So the connection whose request for the session
                 // comes later in the cluster log wins.

@@ -13,6 +13,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.access.Tokens.ChecksBuilder;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -412,5 +413,21 @@ class JwtSourceTest {
     assertThatThrownBy(() -> TokenKey.readPublic(weak))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("1024 bits");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void a_secret_stays_bytes_and_a_refusal_names_its_byte_order_mark(Charset charset)
+      throws Exception {
+    byte[] saved = ("\uFEFF" + new String(SECRET, UTF_8)).getBytes(charset);
+    Path file = Files.write(folder.resolve("secret"), saved);
+    JwtSource source = JwtSource.withSecret(file, Tokens.checks(builder -> builder), CLOCK);
+    open.add(source);
+
+    String ofBytes = Tokens.hmac(JWSAlgorithm.HS256, saved, Tokens.claims().build());
+
+    assertThat(Tokens.refusal(source, ofBytes)).isNull();
+    assertThat(Tokens.refusal(source, token(Tokens.claims())))
+        .contains("invalid signature", "begins with a byte order mark", "UTF-8");
   }
 }

@@ -2,11 +2,14 @@ package io.relais.broker.listener;
 
 import static io.relais.runtime.CertificateAuthority.pem;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.formats.tls.TlsFile;
 import io.relais.runtime.CertificateAuthority;
 import io.relais.runtime.CertificateAuthority.Issued;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509CRL;
@@ -16,6 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientTrustTest {
   private final Instant now = Instant.now();
@@ -69,5 +74,25 @@ class ClientTrustTest {
     assertThat(revocationWith(List.of(other.certificate()), chain))
         .isEqualTo(ClientTrust.CA_REMOVED);
     assertThat(revocationWith(List.of(ca.certificate()), chain)).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void a_list_may_be_saved_with_a_byte_order_mark(Charset charset) throws IOException {
+    String list = "\uFEFF" + pem(ca.revoked(tomorrow, device));
+    Path file = Files.writeString(folder.resolve("crl"), list, charset);
+
+    RevocationLists lists = RevocationLists.of(List.of(TlsFile.read(file)));
+
+    assertThat(lists.revokes(device.certificate(), List.of(ca.certificate()), now)).isTrue();
+  }
+
+  @Test
+  void a_list_in_utf_16_without_a_byte_order_mark_is_refused_with_the_cause() throws IOException {
+    String list = pem(ca.revoked(tomorrow, device));
+    Path file = Files.writeString(folder.resolve("crl"), list, StandardCharsets.UTF_16LE);
+
+    assertThatThrownBy(() -> RevocationLists.of(List.of(TlsFile.read(file))))
+        .hasMessage(file + ": is UTF-16 without a byte order mark; save it as UTF-8");
   }
 }

@@ -150,11 +150,12 @@ public final class NodeFiles {
     return new Opened(engines.openTables(folder), checkpoints.newest());
   }
 
-  /// Turns the tables of a standalone node, or empty tables, into the first checkpoint of a
-  /// cluster.
+  /// Turns the tables of a standalone node, restored or recovered tables, or empty tables, into the
+  /// first checkpoint of a cluster.
   public void makeFirstCheckpoint(Position at) throws IOException {
     PrivateFiles.createFolder(tables);
     try (Tables single = engines.openTables(tables)) {
+      State.rewindHistoriesIn(single);
       checkpoints.make(single, at);
     }
   }

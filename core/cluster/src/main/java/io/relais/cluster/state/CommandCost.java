@@ -3,6 +3,7 @@ package io.relais.cluster.state;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.SetAsideMessage;
+import io.relais.storage.Streams;
 import java.util.List;
 
 /// How the store treats a command before it applies it. [#of] has no default case, so a new command
@@ -49,7 +50,10 @@ public record CommandCost(long bytes, OnFullDisk onFullDisk, boolean canWaitForI
           ofMessages(
               c.messages().stream().mapToLong(replayed -> replayed.message().heapBytes()).sum());
       case Command.Republish c -> ofMessages(bytesOf(c.messages()));
-      case Command.AddToStream c -> ofMessages(c.message().heapBytes());
+      case Command.AddToStream c ->
+          c.message().topic().equals(Streams.DELETION_TOPIC)
+              ? new CommandCost(c.message().heapBytes(), OnFullDisk.ACCEPTED, false)
+              : ofMessages(c.message().heapBytes());
       case Command.QueueFor c -> ofMessages(c.message().heapBytes());
       case Command.Delay c -> ofMessages(c.message().heapBytes());
       case Command.PutBack c -> new CommandCost(bytesOf(c.messages()), OnFullDisk.ACCEPTED, false);

@@ -107,7 +107,7 @@ class CalendarTimeTest {
   }
 
   @Test
-  @Tag("modules")
+  @Tag("release")
   void ten_years_of_daily_corrections_do_not_add_up_in_old_times() {
     List<Event> events = new ArrayList<>();
 

@@ -124,10 +124,17 @@ public final class Requests implements HttpSender {
   @Override
   public Answer post(URI url, String contentType, byte[] body)
       throws IOException, InterruptedException {
-    HttpRequest.Builder request =
+    return send(
         HttpRequest.newBuilder(reachable(url))
             .header("Content-Type", contentType)
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body)));
+  }
+
+  public Answer get(URI url) throws IOException, InterruptedException {
+    return send(HttpRequest.newBuilder(reachable(url)));
+  }
+
+  private Answer send(HttpRequest.Builder request) throws IOException, InterruptedException {
     addHeaders(request);
     var bodyHandler = LimitedBody.truncating(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX);
     // Retry only with an existing HTTP client, whose keep-alive connection the server may have

@@ -1,6 +1,5 @@
 package io.relais.formats.tls;
 
-import io.relais.formats.SavedText;
 import java.io.IOException;
 import java.io.StringReader;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -32,7 +31,7 @@ final class EncryptedKey {
   }
 
   static Pem.Block ofOldFormat(TlsFile file, String password) throws IOException {
-    try (var parser = new PEMParser(new StringReader(SavedText.lenient(file.bytes())))) {
+    try (var parser = new PEMParser(new StringReader(Pem.text(file)))) {
       for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
         if (part instanceof PEMEncryptedKeyPair pair) {
           var decryptor = new BcPEMDecryptorProvider(password.toCharArray());

@@ -59,6 +59,31 @@ public final class Pem {
     return certificates;
   }
 
+  /// Returns the certificates of a PEM or DER file as plain PEM, for libraries that take a string.
+  public static String certificatesText(TlsFile file) throws IOException {
+    Base64.Encoder base64 = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    var text = new StringBuilder();
+    for (X509Certificate certificate : certificates(file)) {
+      try {
+        text.append("-----BEGIN CERTIFICATE-----\n")
+            .append(base64.encodeToString(certificate.getEncoded()))
+            .append("\n-----END CERTIFICATE-----\n");
+      } catch (CertificateException e) {
+        throw new IOException(file + ": a certificate is damaged", e);
+      }
+    }
+    return text.toString();
+  }
+
+  /// Decodes a PEM file. Its blocks are ASCII, and the text around them may contain any bytes.
+  public static String text(TlsFile file) throws IOException {
+    String text = SavedText.lenient(file.bytes());
+    if (text.contains("-\0B\0E\0G\0I\0N")) {
+      throw new IOException(file + ": is UTF-16 without a byte order mark; save it as UTF-8");
+    }
+    return text;
+  }
+
   /// Returns the first public key in a PEM file, in the X.509 encoding.
   public static byte[] publicKey(TlsFile file) throws IOException {
     for (Block block : blocks(file)) {
@@ -85,7 +110,7 @@ public final class Pem {
           : block;
     }
     // An encrypted key in a legacy format has headers, so the BLOCK pattern does not match it.
-    if (SavedText.lenient(file.bytes()).contains("Proc-Type: 4,ENCRYPTED")) {
+    if (text(file).contains("Proc-Type: 4,ENCRYPTED")) {
       return EncryptedKey.ofOldFormat(file, requirePassword(file, password));
     }
     throw new IOException(
@@ -113,7 +138,7 @@ public final class Pem {
       return List.of(new Block(label, file.bytes()));
     }
     List<Block> blocks = new ArrayList<>();
-    Matcher matcher = BLOCK.matcher(SavedText.lenient(file.bytes()));
+    Matcher matcher = BLOCK.matcher(text(file));
     while (matcher.find()) {
       try {
         blocks.add(new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));

@@ -71,8 +71,17 @@ public record TlsFile(Path path, byte[] bytes) {
   }
 
   /// Returns the first line, which is how OpenSSL reads a password file.
-  public String firstLine() {
-    return SavedText.lenient(bytes).lines().findFirst().orElse("");
+  public String firstLine() throws IOException {
+    return text().lines().findFirst().orElse("");
+  }
+
+  /// @throws IOException with a message that names the file and the line that is not text
+  public String text() throws IOException {
+    try {
+      return SavedText.strict(bytes);
+    } catch (SavedText.UndecodableTextException e) {
+      throw new IOException(path + ": " + e.getMessage(), e);
+    }
   }
 
   @Override

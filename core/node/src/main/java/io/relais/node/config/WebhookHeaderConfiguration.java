@@ -5,7 +5,6 @@ import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.toolkit.HeaderKeys;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ public record WebhookHeaderConfiguration(
     if (valueFile == null) {
       return Objects.requireNonNull(value);
     }
-    String text = SavedText.lenient(Files.readAllBytes(valueFile)).strip();
+    String text = SavedText.read(valueFile).strip();
     if (!isValue(text)) {
       throw new IOException(
           valueFile + ": it contains characters that are not allowed in a header");

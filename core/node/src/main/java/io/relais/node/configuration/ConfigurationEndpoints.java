@@ -114,6 +114,13 @@ public final class ConfigurationEndpoints {
     running.follow();
   }
 
+  /// Returns the number of the newest revision, which is the version of all settings.
+  public synchronized long state(Call unused) {
+    ConfigurationRevision newest = revisions.newest();
+    refresh(); // so that the settings that a request then reads are not older
+    return newest == null ? 0 : newest.number();
+  }
+
   public void addTo(Operations operations) {
     operations
         .get(
@@ -122,6 +129,7 @@ public final class ConfigurationEndpoints {
             "List every setting with its value, where the value comes from, and when changes apply")
         .givesPageOf(ConfigurationKey.class)
         .of(NodeScope.CHOSEN)
+        .versioned(this::state)
         .handler(this::keys);
     operations
         .get("/api/v1/configuration/warnings", Role.OPERATOR, "List configuration warnings")
@@ -138,6 +146,7 @@ public final class ConfigurationEndpoints {
         .takes(ConfigurationPatch.class)
         .gives(ConfigurationResult.class)
         .editsEntries("configuration")
+        .versioned(this::state)
         .handler(this::change);
     operations
         .post(
@@ -173,7 +182,19 @@ public final class ConfigurationEndpoints {
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .gives(ConfigurationResult.class)
         .editsEntries("configuration")
+        .versioned(this::state)
         .handler(this::revert);
+    operations
+        .post(
+            "/api/v1/configuration/revisions/{number}/undo",
+            Role.ADMINISTRATOR,
+            "Undo the changes of one revision, and keep those of later revisions")
+        .query(DRY_RUN, boolean.class, DRY_RUN_DESCRIPTION)
+        .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
+        .gives(ConfigurationResult.class)
+        .editsEntries("configuration")
+        .versioned(this::state)
+        .handler(this::undo);
   }
 
   private Items<ConfigurationKey> keys(Call call) {
@@ -321,10 +342,38 @@ public final class ConfigurationEndpoints {
 
   private synchronized ConfigurationResult revert(Call call) {
     long number = number(call);
-    Map<String, JsonNode> stored = number == 0 ? Map.of() : Revisions.values(revision(number));
-    Map<String, JsonNode> values = OriginMigration.valuesOf(number, stored, broker.store());
+    Map<String, JsonNode> values = valuesOf(number);
     requireScopeAllows(call.caller(), values);
     return set(call, values, number);
+  }
+
+  private Map<String, JsonNode> valuesOf(long number) {
+    Map<String, JsonNode> stored = number == 0 ? Map.of() : Revisions.values(revision(number));
+    return OriginMigration.valuesOf(number, stored, broker.store());
+  }
+
+  private synchronized ConfigurationResult undo(Call call) {
+    long number = revision(number(call)).number();
+    if (number > 1 && revisions.get(number - 1) == null) {
+      throw ApiException.conflict(
+          "Revision %d is the oldest that the node keeps, so the values before it are unknown"
+              .formatted(number));
+    }
+    Map<String, JsonNode> before = valuesOf(number - 1);
+    Map<String, JsonNode> after = valuesOf(number);
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    var keys = new TreeSet<>(before.keySet());
+    keys.addAll(after.keySet());
+    keys.removeIf(key -> Objects.equals(before.get(key), after.get(key)));
+    for (String key : keys) {
+      if (!Objects.equals(values.get(key), after.get(key))) {
+        throw ApiException.conflict(
+            "A later revision has changed %s again; undo that revision first".formatted(key));
+      }
+      values.compute(key, (unused, unused2) -> before.get(key));
+    }
+    requireScopeAllows(call.caller(), values);
+    return set(call, values, null);
   }
 
   private ConfigurationResult set(

@@ -22,6 +22,12 @@ public interface HistoryKeeper extends Backup.Lender {
   /// @throws ApiException if the history is damaged, or if another node can supply a better backup
   @Nullable String checkBackup() throws IOException;
 
+  /// Describes the points that the history is known to have missed. Unlike the result of
+  /// [#checkBackup], this does not make a backup incomplete, because no later backup can have them.
+  ///
+  /// @return null if the history has no gaps
+  @Nullable String describeGaps() throws IOException;
+
   /// Checks whether the cluster keeps all points if it loses a member.
   ///
   /// @return a warning if that cannot be known because the member is unreachable, otherwise null

@@ -18,6 +18,8 @@ public interface Taps {
 
   CompletableFuture<AckLevel> publish(Message message);
 
+  long linksOpened();
+
   static Taps of(Messages messages) {
     return new Taps() {
       @Override
@@ -39,6 +41,11 @@ public interface Taps {
       @Override
       public CompletableFuture<AckLevel> publish(Message message) {
         return messages.publish(message);
+      }
+
+      @Override
+      public long linksOpened() {
+        return messages.linksOpened();
       }
     };
   }

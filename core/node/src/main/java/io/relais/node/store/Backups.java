@@ -1,6 +1,7 @@
 package io.relais.node.store;
 
 import static java.util.Objects.requireNonNullElse;
+import static java.util.stream.Collectors.joining;
 
 import io.relais.api.Json;
 import io.relais.broker.administration.Administration;
@@ -19,8 +20,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes backups of a running node.
@@ -47,7 +50,8 @@ public final class Backups {
   }
 
   /// @param passphrase encrypts the encryption keys in the backup, or null to omit the keys
-  /// @param warnings is told before the first byte is written if the history is incomplete
+  /// @param warnings is told before the first byte is written if the history is incomplete or has
+  ///   gaps
   /// @throws ApiException if a backup is not possible at the moment. It is thrown before the first
   ///   byte is written
   public void write(
@@ -67,8 +71,10 @@ public final class Backups {
       HistoryKeeper history =
           withHistory ? features.all(HistoryKeeper.class).stream().findFirst().orElse(null) : null;
       String warning = history == null ? null : history.checkBackup();
-      if (warning != null) {
-        warnings.accept(warning);
+      String gaps = history == null ? null : history.describeGaps();
+      String all = Stream.of(warning, gaps).filter(Objects::nonNull).collect(joining(". "));
+      if (!all.isEmpty()) {
+        warnings.accept(all);
       }
       Backup.write(
           data.resolve(DataDirectory.BACKUP),

@@ -27,6 +27,8 @@ public final class MemoryTaps implements Taps {
   private final Set<Tapped> taps = new LinkedHashSet<>();
   private final NavigableMap<String, Retained> retained = new TreeMap<>();
 
+  private long linksOpened;
+
   public MemoryTaps(Clock clock) {
     this.clock = clock;
   }
@@ -76,5 +78,14 @@ public final class MemoryTaps implements Taps {
         .filter(tapped -> Topics.matches(tapped.filter, message.topic()))
         .forEach(tapped -> tapped.tap.offer(message));
     return CompletableFuture.completedFuture(AckLevel.RECEIVED);
+  }
+
+  public void openLink() {
+    linksOpened++;
+  }
+
+  @Override
+  public long linksOpened() {
+    return linksOpened;
   }
 }

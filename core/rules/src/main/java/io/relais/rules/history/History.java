@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The node's history, which keeps points for charts and queries. It is a sink that stores its
@@ -166,6 +167,17 @@ public interface History extends Sink {
   }
 
   Coverage coverage() throws IOException;
+
+  /// Whether the points of a measurement bring their own times, which can precede their arrival.
+  default boolean hasOwnTimes(String measurement) {
+    return false;
+  }
+
+  /// See [Coverage#describeGaps].
+  default @Nullable String describeGaps(Predicate<String> isRead, long fromMillis, long belowMillis)
+      throws IOException {
+    return coverage().describeGaps(isRead, this::hasOwnTimes, fromMillis, belowMillis);
+  }
 
   /// Gives `to` access to the history's files, for a backup or for a copy to another node. Writes
   /// of new points wait until `to` has finished.

@@ -31,6 +31,18 @@ public interface Queries {
   /// Returns the measurements, sorted by name, ignoring case.
   List<Measurement> measurements() throws IOException;
 
+  /// Like [Series#latest], but also reads the long strings and large integers of which memory has
+  /// only an approximation.
+  ///
+  /// @param series series of one measurement, as [#measurements] returns them
+  /// @return the values of each series. Null if the long strings exceed `charsMax` characters
+  default @Nullable List<List<Series.Exact>> exactLatest(
+      Measurement measurement, List<Series> series, long charsMax) throws IOException {
+    return series.stream()
+        .map(member -> member.latest().stream().map(Series.Exact::of).toList())
+        .toList();
+  }
+
   Curves curves(Query query) throws IOException;
 
   Rows sql(String sql) throws IOException;

@@ -14,6 +14,16 @@ public interface Series {
   ///   numeric and its value is in `number`
   record Value(Column column, long timeNanos, double number, @Nullable String text) {}
 
+  /// The newest value of a field, as it is stored.
+  ///
+  /// @param value a `Double`, a `Long` or a `String`
+  record Exact(String field, long timeNanos, Object value) {
+    public static Exact of(Value value) {
+      return new Exact(
+          value.column.name(), value.timeNanos, value.text == null ? value.number : value.text);
+    }
+  }
+
   /// The key that identifies the series within its measurement, and defines its order in lists.
   String key();
 

@@ -113,7 +113,7 @@ public final class Decoder {
       case TEXT -> new Decoded(as, TextPayload.text(payload));
       case LINE_PROTOCOL -> new LinePayload(TextPayload.text(payload), ruleName).read();
       case PAIRS -> new Decoded(as, TextPayload.pairs(TextPayload.text(payload)));
-      case CSV -> new Decoded(as, TextPayload.csv(TextPayload.text(payload)));
+      case CSV -> new Decoded(as, TextPayload.csv(TextPayload.untrimmed(payload)));
       case SENML ->
           SenMl.read(
               decode(isText(payload) ? Format.JSON : Format.CBOR, arrival).tree(), arrival.nanos());

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timeZone the time zone for times without an offset, or null for UTC
 /// @param timeFormat a `DateTimeFormatter` pattern, or null to accept the common formats
 /// @param readingPath a [ReadingPath], as an alternative to `readings`
+/// @param decimal the decimal separator of numbers in strings, or null if it is unknown
 public record Layout(
     Format format,
     @Nullable String proto,
@@ -29,7 +30,8 @@ public record Layout(
     List<String> ignore,
     @Nullable ZoneId timeZone,
     @Nullable String timeFormat,
-    @Nullable String readingPath) {
+    @Nullable String readingPath,
+    @Nullable Decimal decimal) {
   public Layout(
       Format format,
       @Nullable String proto,
@@ -52,12 +54,31 @@ public record Layout(
         ignore,
         timeZone,
         timeFormat,
+        null,
         null);
   }
 
   public static Layout of(Format format, @Nullable String proto, @Nullable String protoMessage) {
     return new Layout(
         format, proto, protoMessage, null, null, null, List.of(), List.of(), null, null);
+  }
+
+  /// Whether the payload is read without any setting that describes its structure.
+  boolean isDetected() {
+    return equals(
+        new Layout(
+            Format.AUTO,
+            null,
+            null,
+            null,
+            null,
+            null,
+            List.of(),
+            List.of(),
+            null,
+            null,
+            null,
+            decimal));
   }
 
   /// Whether the data rule splits a payload into several records, such as the elements of an array,

@@ -35,10 +35,15 @@ public record LayoutConfiguration(
             "Path through arrays and objects, like `{device}.*`. Use it instead of `readings`. See"
                 + " [payloads.md](payloads.md#batches).")
         @NewKey(5)
-        @Nullable String readingPath) {
+        @Nullable String readingPath,
+    @Key(
+            "Decimal separator of numbers that are written as text. It decides whether `1,234` and"
+                + " `1.234` have decimals. See [data-rules.md](data-rules.md#fields).")
+        @NewKey(9)
+        @Nullable Decimal decimal) {
   static final LayoutConfiguration DEFAULT =
       new LayoutConfiguration(
-          Format.AUTO, null, null, null, null, null, List.of(), List.of(), null, null);
+          Format.AUTO, null, null, null, null, null, List.of(), List.of(), null, null, null, null);
 
   public LayoutConfiguration {
     tags = List.copyOf(tags);
@@ -68,31 +73,6 @@ public record LayoutConfiguration(
     violations.parses("time-zone", () -> PayloadTime.zone(requireNonNullElse(timeZone, "UTC")));
     violations.parses("time-format", () -> new PayloadTime(null, null, timeFormat));
     violations.throwIfAny();
-  }
-
-  public LayoutConfiguration(
-      Format format,
-      @Nullable String proto,
-      @Nullable String protoMessage,
-      @Nullable String readings,
-      @Nullable String nameField,
-      @Nullable String valueField,
-      List<String> tags,
-      List<String> ignore,
-      @Nullable String timeZone,
-      @Nullable String timeFormat) {
-    this(
-        format,
-        proto,
-        protoMessage,
-        readings,
-        nameField,
-        valueField,
-        tags,
-        ignore,
-        timeZone,
-        timeFormat,
-        null);
   }
 
   /// For each key, whether it differs from its default.

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.relais.rules.rule.Unreadable.Reason;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -27,8 +28,13 @@ public final class PayloadTime {
   private static final long AHEAD_SECONDS_MAX = 86_400;
   private static final int LENGTH_MAX = 80;
 
+  /// Less than the smallest offset of a time zone east of UTC, and more than a clock usually
+  /// drifts.
+  private static final Duration ZONELESS_AHEAD_MAX = Duration.ofMinutes(30);
+
   private final @Nullable TimeUnit unit;
   private final ZoneId zone;
+  private final boolean hasZone;
   private final @Nullable DateTimeFormatter format;
 
   /// @param unit the unit of a numeric time, or null to infer it from the magnitude
@@ -37,6 +43,7 @@ public final class PayloadTime {
   /// @throws IllegalArgumentException if the pattern is invalid
   public PayloadTime(@Nullable TimeUnit unit, @Nullable ZoneId zone, @Nullable String pattern) {
     this.unit = unit;
+    hasZone = zone != null;
     this.zone = zone == null ? ZoneOffset.UTC : zone;
     try {
       format =
@@ -76,15 +83,40 @@ public final class PayloadTime {
     return nanos(text, arrivalNanos, arrivalNanos);
   }
 
+  /// Like [#nanos(String, long)], for a message that has just arrived. If a time without a zone is
+  /// well ahead, the device writes its local time, which must not be taken for UTC.
+  long nanosOfMessage(String text, long arrivalNanos) throws Unreadable {
+    long nanos = nanos(text, arrivalNanos);
+    if (!hasZone && nanos - arrivalNanos > ZONELESS_AHEAD_MAX.toNanos() && lacksZone(text)) {
+      throw new Unreadable(
+          Reason.NEEDS_TIME_ZONE,
+          "The time %s has no time zone, and as UTC, it is %s minutes after the message arrived. Set the rule's time-zone to that of the device."
+              .formatted(text, Math.round((nanos - arrivalNanos) / 60e9)));
+    }
+    return nanos;
+  }
+
+  private boolean lacksZone(String text) {
+    return !isTimestamp(text) && written(text).zone() == null;
+  }
+
+  private boolean isTimestamp(String text) {
+    // Treat a number like 20260301120000 as a date. As milliseconds, it would be in the year 2612.
+    boolean isDate = unit == null && text.length() == 14 && text.matches("20\\d+");
+    return format == null && !isDate && Texts.isNumber(text);
+  }
+
+  private TimeSpellings.Written written(String text) {
+    return format == null ? TimeSpellings.read(text.strip()) : written(text.strip(), format);
+  }
+
   /// @param nearNanos resolves the ambiguous hour at the end of daylight saving time: the instant
   ///   that is closer to this time is chosen
   public long nanos(String text, long arrivalNanos, long nearNanos) throws Unreadable {
     if (text.length() > LENGTH_MAX) {
       throw invalid(text);
     }
-    // Treat a number like 20260301120000 as a date. As milliseconds, it would be in the year 2612.
-    boolean isDate = unit == null && text.length() == 14 && text.matches("20\\d+");
-    if (format == null && !isDate && Texts.isNumber(text)) {
+    if (isTimestamp(text)) {
       double number = Texts.number(text);
       long unitNanos = (unit == null ? guessUnit(number) : unit).toNanos(1);
       checkClock(text, number * (double) unitNanos / 1e9, arrivalNanos);
@@ -93,10 +125,7 @@ public final class PayloadTime {
     }
     Instant time;
     try {
-      time =
-          nearest(
-              format == null ? TimeSpellings.read(text.strip()) : written(text.strip(), format),
-              Instant.EPOCH.plusNanos(nearNanos));
+      time = nearest(written(text), Instant.EPOCH.plusNanos(nearNanos));
     } catch (DateTimeException e) {
       throw invalid(text);
     }

@@ -2,6 +2,7 @@ package io.relais.rules.rule;
 
 import java.math.BigDecimal;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// An unquoted value, which may be a number, a boolean or a string.
@@ -9,10 +10,13 @@ public record PlainValue(String text) {
   /// A double represents every integer up to this value exactly.
   public static final long EXACT_MAX = 1L << 53;
 
+  private static final Pattern INTEGER = Pattern.compile("[-+]?\\d+");
+  private static final Pattern DECIMAL = Pattern.compile("[-+]?(0|[1-9]\\d*)(\\.\\d+)?");
+
   public @Nullable Object value() {
     if (Texts.isNumber(text)) {
       double number = Texts.number(text);
-      boolean isId = Math.abs(number) >= EXACT_MAX && text.matches("[-+]?\\d+");
+      boolean isId = Math.abs(number) >= EXACT_MAX && INTEGER.matcher(text).matches();
       return isId ? text : number;
     }
     return switch (Texts.cut(text, 16).toLowerCase(Locale.ROOT)) {
@@ -30,7 +34,7 @@ public record PlainValue(String text) {
     if (!Texts.isNumber(text)) {
       return value();
     }
-    return text.matches("[-+]?(0|[1-9]\\d*)(\\.\\d+)?") && value() instanceof Number
+    return DECIMAL.matcher(text).matches() && value() instanceof Number
         ? new BigDecimal(text)
         : text;
   }

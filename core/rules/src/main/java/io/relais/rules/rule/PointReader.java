@@ -27,6 +27,18 @@ import org.jspecify.annotations.Nullable;
 public final class PointReader {
   private static final Map<String, ?> NO_INPUT = Map.of();
 
+  /// What the points of a message are for.
+  public enum Purpose {
+    /// Values stay as the device sent them, unless the data rule explicitly converts them.
+    AS_SENT,
+    /// Values are converted. The points include each [NoValue], for the destination to decide on.
+    STORAGE,
+    /// Values are converted, and a [NoValue] is left out.
+    VALUES,
+    /// Like [#VALUES], but a reading whose time is refused gets the arrival time.
+    ALARMS
+  }
+
   private final Rule rule;
   private final NamedFilter filter;
   private final Decoder decoder;
@@ -58,7 +70,7 @@ public final class PointReader {
     // payload usually need not be parsed into a tree.
     boolean needsTree =
         !hasOnlyTemplates
-            || !rule.layout().equals(Layout.of(Format.AUTO, null, null))
+            || !rule.layout().isDetected()
             || !rule.computed().isEmpty()
             || Stream.of(rule.schema(), rule.condition(), rule.timeField(), rule.republish())
                 .anyMatch(Objects::nonNull);
@@ -84,7 +96,7 @@ public final class PointReader {
   public List<Point> read(String topic, byte[] payload, long arrivalNanos) throws Unreadable {
     var arrival = new Arrival(Message.of(topic, payload, 0, false), arrivalNanos, unused -> "");
     Decoded decoded = admit(arrival);
-    return decoded == null ? List.of() : read(arrival, decoded, false).points();
+    return decoded == null ? List.of() : read(arrival, decoded, Purpose.VALUES).points();
   }
 
   /// Whether the data rule accepts only some messages, because it has a JSON Schema or a condition.
@@ -134,27 +146,26 @@ public final class PointReader {
   }
 
   /// Converts a decoded payload into points.
-  ///
-  /// @param asSent whether to keep values as the device sent them, unless the data rule explicitly
-  ///   converts them
-  public Points read(Arrival arrival, Decoded payload, boolean asSent) throws Unreadable {
-    return new Pass(arrival, payload, asSent).read();
+  public Points read(Arrival arrival, Decoded payload, Purpose purpose) throws Unreadable {
+    return new Pass(arrival, payload, purpose).read();
   }
 
   /// The conversion of one message into points.
   private final class Pass {
     private final Arrival arrival;
     private final Decoded payload;
+    private final Purpose purpose;
     private final boolean asSent;
     private final NamedFilter.Match topic;
     private final Points points = new Points();
     private @Nullable Map<String, Object> computedOfWhole;
     private boolean computes = !computed.isEmpty();
 
-    Pass(Arrival arrival, Decoded payload, boolean asSent) {
+    Pass(Arrival arrival, Decoded payload, Purpose purpose) {
       this.arrival = arrival;
       this.payload = payload;
-      this.asSent = asSent;
+      this.purpose = purpose;
+      asSent = purpose == Purpose.AS_SENT;
       // A Sparkplug birth message carries the device's first values. Take the tags from the
       // device's DATA topic, so that these values go into the same series as later ones.
       String data =
@@ -333,15 +344,12 @@ public final class PointReader {
         return value instanceof PlainValue plain ? plain.inTree() : value;
       }
       try {
-        if (value instanceof String text
-            ? text.length() > Values.TEXT_MAX
-            : value instanceof PlainValue plain && plain.text().length() > Values.TEXT_MAX) {
-          points.onNotice(
-              Reason.TOO_LARGE,
-              "The string \"%s\" is truncated to 1,024 characters. Ignore it, or send it to a sink that accepts whole messages."
-                  .formatted(field.name()));
+        Object result =
+            new Values(field, isTyped, fields.hasThreshold(field.name()), rule.layout().decimal())
+                .convert(asWritten(value));
+        if (result instanceof NoValue && purpose != Purpose.STORAGE) {
+          return null;
         }
-        Object result = Values.convert(value, field, isTyped, fields.hasThreshold(field.name()));
         // Round, so that a republished message contains 0.3 instead of 0.30000000000000004.
         return asSent && result instanceof Double number && Double.isFinite(number)
             ? (Object) new BigDecimal(number, new MathContext(15)).doubleValue()
@@ -350,6 +358,15 @@ public final class PointReader {
         points.onLeftOut(e);
         return null;
       }
+    }
+
+    /// Unlike in JSON, the point in a cell like `1.234` can separate thousands.
+    private Object asWritten(Object value) {
+      return rule.layout().decimal() == Decimal.COMMA
+              && (payload.format() == Format.CSV || payload.format() == Format.PAIRS)
+              && value instanceof BigDecimal number
+          ? new PlainValue(number.toPlainString())
+          : value;
     }
 
     /// @return the time of the reading, or null if the reading is left out because its time is
@@ -363,10 +380,10 @@ public final class PointReader {
         }
         return reading.time() == null
             ? arrival.nanos()
-            : times.nanos(reading.time(), arrival.nanos());
+            : times.nanosOfMessage(reading.time(), arrival.nanos());
       } catch (Unreadable e) {
         points.onLeftOut(e);
-        return null;
+        return purpose == Purpose.ALARMS ? arrival.nanos() : null;
       }
     }
 

@@ -34,6 +34,7 @@ public final class Points {
             switch (entry.getValue()) {
               case Double number -> Field.of(entry.getKey(), number);
               case Long integer -> Field.ofInteger(entry.getKey(), integer);
+              case NoValue word -> word.toField(entry.getKey());
               case Object text -> Field.of(entry.getKey(), text.toString());
             };
       }

@@ -1,5 +1,6 @@
 package io.relais.rules.rule;
 
+import io.relais.storage.Streams;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -125,14 +126,15 @@ public record Rule(
       @Nullable Integer qos,
       @Nullable Boolean retain) {}
 
-  /// The condition under which a series raises an alarm: either a value crosses a threshold, or no
-  /// value arrives for the `silence` period.
+  /// The condition under which a series raises an alarm: a value crosses a threshold, no value
+  /// arrives for the `silence` period, or the series' device is offline.
   ///
   /// @param field the field to watch, or null for any field. Null is allowed only together with
-  ///   `silence`
+  ///   `silence` or `offline`
   /// @param tags restricts the alarm to series that have these tags
-  /// @param duration how long the value must be beyond a threshold
+  /// @param duration how long the value must be beyond a threshold, or the device offline
   /// @param hysteresis how far the value must move back from the threshold before the alarm clears
+  /// @param repeat the time between reminders, or null for none
   public record Condition(
       String name,
       @Nullable String field,
@@ -142,7 +144,22 @@ public record Rule(
       Duration duration,
       @Nullable Duration silence,
       List<String> channels,
-      @Nullable Double hysteresis) {
+      @Nullable Double hysteresis,
+      boolean offline,
+      @Nullable Duration repeat) {
+    public Condition(
+        String name,
+        @Nullable String field,
+        Map<String, String> tags,
+        @Nullable Double above,
+        @Nullable Double below,
+        Duration duration,
+        @Nullable Duration silence,
+        List<String> channels,
+        @Nullable Double hysteresis) {
+      this(name, field, tags, above, below, duration, silence, channels, hysteresis, false, null);
+    }
+
     public Condition(
         String name,
         @Nullable String field,
@@ -246,11 +263,11 @@ public record Rule(
   ///
   /// @param node empty outside a cluster
   public static String historyOf(String node) {
-    return node.isEmpty() ? HISTORY : HISTORY + " of " + node;
+    return node.isEmpty() ? HISTORY : Streams.HISTORY_OF + node;
   }
 
   /// Whether a follower of a stream is the history of any node.
   public static boolean isHistory(String follower) {
-    return follower.equals(HISTORY) || follower.startsWith(HISTORY + " of ");
+    return follower.equals(HISTORY) || follower.startsWith(Streams.HISTORY_OF);
   }
 }

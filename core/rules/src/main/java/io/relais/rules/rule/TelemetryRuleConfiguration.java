@@ -342,7 +342,8 @@ public record TelemetryRuleConfiguration(
       @Key("Raise the alarm if the value is above this threshold.") @Nullable Double above,
       @Key("Raise the alarm if the value is below this threshold.") @Nullable Double below,
       @Key(
-              value = "How long the value must stay above or below the threshold.",
+              value =
+                  "How long the value must stay above or below the threshold, or the device offline.",
               defaultValue = "0s")
           Duration duration,
       @Key(
@@ -354,7 +355,19 @@ public record TelemetryRuleConfiguration(
       @Key(
               "How far the value must move back past the `above` or `below` threshold before the alarm clears.")
           @NewKey(4)
-          @Nullable Double hysteresis) {
+          @Nullable Double hysteresis,
+      @Key(
+              value =
+                  "Raise the alarm if a [device](discovery.md) that the rule records is offline. Cannot be"
+                      + " combined with `field`, a threshold or `silence`.",
+              defaultValue = "false")
+          @NewKey(9)
+          boolean offline,
+      @Key(
+              "Send a [reminder](notifications.md#reminders) at this interval until the alarm is acknowledged"
+                  + " or over. At least `1m`.")
+          @NewKey(9)
+          @Nullable Duration repeat) {
     private static final Duration LONGEST = Duration.ofDays(365);
 
     public Alarm {
@@ -378,7 +391,19 @@ public record TelemetryRuleConfiguration(
             "hysteresis",
             "must be at least 0, and at most the distance between below and above");
       }
-      if (silence != null) {
+      if (repeat != null) {
+        violations.range("repeat", repeat, Duration.ofMinutes(1), LONGEST);
+      }
+      if (offline) {
+        violations.require(
+            field == null
+                && above == null
+                && below == null
+                && hysteresis == null
+                && silence == null,
+            "offline",
+            "cannot be combined with field, above, below, hysteresis or silence; add a second alarm");
+      } else if (silence != null) {
         violations.range("silence", silence, Duration.ofSeconds(1), LONGEST);
         violations.require(
             above == null && below == null && duration.isZero(),
@@ -386,7 +411,11 @@ public record TelemetryRuleConfiguration(
             "cannot be combined with a threshold or its duration; add a second alarm");
       } else if (above == null && below == null) {
         violations.add(
-            "above", "is missing; an alarm needs above, below or silence", "below", "silence");
+            "above",
+            "is missing; an alarm needs above, below, silence or offline",
+            "below",
+            "silence",
+            "offline");
       } else {
         violations.require(field != null, "field", "is missing; name the field to watch");
         violations.require(

@@ -2,11 +2,11 @@ package io.relais.rules.rule;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.formats.Csv;
 import io.relais.formats.SavedText;
 import io.relais.rules.rule.Unreadable.Reason;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +21,18 @@ final class TextPayload {
   private static final Pattern NAME =
       Pattern.compile("(?:^|(?<![\\s,;&|])[\\s,;&|]++)([\\p{L}_][\\p{L}\\d_.-]{0,199}+) ?[=:]");
 
+  /// Matches a quoted cell, whose content must not decide the separator.
+  private static final Pattern QUOTED = Pattern.compile("(?<![^\\s,;])(?:\"[^\"]*+\")++");
+
   private TextPayload() {}
 
   /// Decodes a payload as text, without surrounding whitespace and without the trailing NUL bytes
   /// of a C buffer.
   static String text(byte[] payload) throws Unreadable {
+    return untrimmed(payload).trim();
+  }
+
+  static String untrimmed(byte[] payload) throws Unreadable {
     int end = payload.length;
     while (end > 1 && payload[end - 1] == 0) {
       end--;
@@ -48,7 +55,7 @@ final class TextPayload {
         throw binary(wrong, "not valid UTF-8");
       }
     }
-    return SavedText.withoutByteOrderMark(text).trim();
+    return SavedText.withoutByteOrderMark(text);
   }
 
   private static Unreadable binary(int at, String problem) {
@@ -68,7 +75,10 @@ final class TextPayload {
   static Decoded plain(String text, boolean endsInNul) throws Unreadable {
     if (endsInNul && COLLECTD.matcher(text).matches()) {
       String[] parts = text.split(":", 2);
-      List<?> values = row(parts[1], ":");
+      List<@Nullable Object> values = new ArrayList<>();
+      for (String value : parts[1].split(":", -1)) {
+        values.add(unquoted(value.strip()));
+      }
       Object tree = values.size() == 1 ? values.getFirst() : values;
       return new Decoded(
           Format.AUTO, tree, List.of(new Reading(parts[0], Map.of(), "", tree)), null);
@@ -92,10 +102,10 @@ final class TextPayload {
       budget.count(0);
       String key = name.group(1);
       int from = name.end();
-      hasMore = name.find();
+      hasMore = name.find(afterQuotes(text, from));
       pairs.put(
           key,
-          cell(
+          pairValue(
               hasMore
                   ? text.substring(from, name.start())
                   : text.substring(from).replaceFirst("[,;&|]$", "")));
@@ -103,38 +113,66 @@ final class TextPayload {
     return pairs;
   }
 
+  /// Returns the position after the closing quote if a quoted value begins at `from`, and otherwise
+  /// `from`.
+  private static int afterQuotes(String text, int from) {
+    int start = text.startsWith(" ", from) ? from + 1 : from;
+    return text.startsWith("\"", start) ? Math.max(from, text.indexOf('"', start + 1) + 1) : from;
+  }
+
   /// Parses CSV into an array of values, or into an array of arrays if there are several lines.
-  static Object csv(String text) throws Unreadable {
-    String separator =
-        text.contains(";") ? ";" : text.contains("\t") ? "\t" : text.contains(",") ? "," : " +";
+  static Object csv(String untrimmed) throws Unreadable {
+    String text = untrimmed.trim();
+    String bare = text.indexOf('"') < 0 ? text : QUOTED.matcher(text).replaceAll("");
+    char separator =
+        bare.contains(";") ? ';' : bare.contains("\t") ? '\t' : bare.contains(",") ? ',' : ' ';
+    // A tab at the start follows an empty cell, unless the text has another separator.
+    if (untrimmed.startsWith("\t") && (separator == '\t' || bare.indexOf(separator) < 0)) {
+      text = untrimmed.stripTrailing();
+      separator = '\t';
+    }
     var budget = new Trees.Budget();
     List<List<?>> rows = new ArrayList<>();
-    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
-      rows.add(row(lines.next(), separator));
-      for (var unused : rows.getLast()) {
-        budget.count(0);
+    var csv = new Csv(text, separator);
+    try {
+      for (Csv.Row row = csv.next(); row != null; row = csv.next()) {
+        rows.add(values(row, separator, budget));
       }
+    } catch (Csv.InvalidCsvException e) {
+      throw new Unreadable(Reason.INVALID_PAYLOAD, "Line " + e.line() + " " + e.getMessage() + ".");
     }
     return rows.size() == 1 ? rows.getFirst() : rows;
   }
 
-  private static List<?> row(String line, String separator) throws Unreadable {
-    String[] cells = line.split(separator, 1_001);
-    if (cells.length > 1_000) {
-      throw new Unreadable(Reason.TOO_LARGE, "A line has more than 1,000 values.");
-    }
+  private static List<?> values(Csv.Row row, char separator, Trees.Budget budget)
+      throws Unreadable {
     List<@Nullable Object> values = new ArrayList<>();
-    for (String cellText : cells) {
-      values.add(cell(cellText));
+    for (int i = 0; i < row.cells().size(); i++) {
+      String cell = row.cells().get(i);
+      if (row.quoted().get(i)) {
+        values.add(cell);
+      } else if (separator == ' ' && cell.isEmpty()) {
+        continue; // a run of spaces is one separator
+      } else {
+        values.add(unquoted(cell.strip()));
+      }
+      budget.count(0);
+      if (values.size() > 1_000) {
+        throw new Unreadable(Reason.TOO_LARGE, "A line has more than 1,000 values.");
+      }
     }
     return values;
   }
 
-  private static @Nullable Object cell(String written) {
+  private static @Nullable Object pairValue(String written) {
     String text = written.strip();
     if (text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")) {
       return text.substring(1, text.length() - 1);
     }
+    return unquoted(text);
+  }
+
+  private static @Nullable Object unquoted(String text) {
     return text.isEmpty() ? null : new PlainValue(text).inTree();
   }
 }

@@ -2,7 +2,7 @@ package io.relais.rules.rule;
 
 import tools.jackson.core.io.NumberInput;
 
-/// Sanitizes strings from devices so that they are safe to store, and recognizes numeric strings.
+/// Checks that strings from devices are safe to store, and recognizes numeric strings.
 public final class Texts {
   static final char REPLACEMENT = 0xFFFD;
 
@@ -15,26 +15,10 @@ public final class Texts {
 
   /// Sanitizes a name by replacing control characters and lone surrogates.
   public static String name(String text) {
-    return clean(text, false);
-  }
-
-  /// Sanitizes a value by replacing NUL and lone surrogates, which databases reject.
-  static String value(String text) {
-    return clean(text, true);
-  }
-
-  private static String clean(String text, boolean allowsControls) {
     char[] changed = null;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (c >= ' ' && c <= '~') {
-        continue;
-      }
-      if (i + 1 < text.length() && Character.isSurrogatePair(c, text.charAt(i + 1))) {
-        i++;
-      } else if (c == 0
-          || Character.isSurrogate(c)
-          || (!allowsControls && Character.isISOControl(c))) {
+      if (Character.isISOControl(c) || isLoneSurrogate(text, i)) {
         if (changed == null) {
           changed = text.toCharArray();
         }
@@ -42,6 +26,24 @@ public final class Texts {
       }
     }
     return changed == null ? text : new String(changed);
+  }
+
+  /// Returns the index of the first NUL or lone surrogate, which databases reject, or -1.
+  static int firstUnstorable(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) == 0 || isLoneSurrogate(text, i)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private static boolean isLoneSurrogate(String text, int at) {
+    char c = text.charAt(at);
+    return Character.isHighSurrogate(c)
+        ? at + 1 == text.length() || !Character.isLowSurrogate(text.charAt(at + 1))
+        : Character.isLowSurrogate(c)
+            && (at == 0 || !Character.isHighSurrogate(text.charAt(at - 1)));
   }
 
   public static String cut(String text, int lengthMax) {

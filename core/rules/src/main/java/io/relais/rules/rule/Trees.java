@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -33,6 +34,8 @@ public final class Trees {
       }
     }
   }
+
+  private static final Pattern POSITION = Pattern.compile("\\d{1,9}");
 
   private Trees() {}
 
@@ -70,7 +73,7 @@ public final class Trees {
 
   private static @Nullable Object member(@Nullable Object tree, String key) {
     if (tree instanceof List<?> list) {
-      int position = key.matches("\\d{1,9}") ? Integer.parseInt(key) : list.size();
+      int position = POSITION.matcher(key).matches() ? Integer.parseInt(key) : list.size();
       return position < list.size() ? list.get(position) : null;
     }
     return members(tree).get(key);

@@ -23,7 +23,9 @@ public final class Unreadable extends Exception {
     LOOP,
     NO_POINT,
     BAD_QUALITY,
-    NEW_SERIES
+    NEW_SERIES,
+    NEEDS_DECIMAL,
+    NEEDS_TIME_ZONE
   }
 
   private final Reason reason;

@@ -181,7 +181,8 @@ class PointReaderTest {
   void a_message_cannot_grow_without_limit() throws Unreadable {
     assertThat(read(PLANT, numbered("m,t=N a=1\n", 5_000))).hasSize(5_000);
     assertThat(read(PLANT, "x".repeat(1_023) + "😀").getFirst().fields().getFirst().text())
-        .hasSize(1_023);
+        .hasSize(1_025);
+    assertFails(PLANT, "x".repeat(2_000_001), "too-large", "2,000,000");
     assertThat(read(PLANT, "m " + "x".repeat(201) + "=1")).isEmpty();
     assertFails(PLANT, numbered("m,t=N a=1\n", 5_001), "too-large", "5,000 points");
     assertFails(PLANT, numbered("m aN=1\n", 201), "too-large", "200 fields");

@@ -81,7 +81,8 @@ class ReadingPathTest {
             List.of(),
             null,
             null,
-            readingPath);
+            readingPath,
+            null);
     var rule =
         new Rule(
             "r", "a", List.of(), null, List.of(), false, null, null, List.of(), layout, null, null,

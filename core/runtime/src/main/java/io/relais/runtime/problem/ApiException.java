@@ -98,6 +98,10 @@ public class ApiException extends RuntimeException {
     return of(409, "Conflict", detail);
   }
 
+  public static ApiException preconditionFailed(String detail) {
+    return of(412, "Precondition failed", detail);
+  }
+
   /// Creates the exception for an error response from another node.
   public static ApiException of(Problem problem) {
     return new ApiException(

@@ -25,8 +25,8 @@ public record Secret(@Nullable String value, @Nullable Path file) {
   /// Returns the current secret. From a file, this method reads at most 64 KiB, decodes it with
   /// [Toolkit#text], and strips leading and trailing whitespace.
   ///
-  /// @throws IOException If the file cannot be read, or Relais could not decrypt the stored secret,
-  ///   so that the value is [#MISSING].
+  /// @throws IOException If the file cannot be read or is not text, or Relais could not decrypt the
+  ///   stored secret, so that the value is [#MISSING].
   public String read() throws IOException {
     if (MISSING.equals(value)) {
       throw new IOException(
@@ -37,6 +37,8 @@ public record Secret(@Nullable String value, @Nullable Path file) {
     }
     try (InputStream in = Files.newInputStream(file)) {
       return Toolkit.get().text(in.readNBytes(BYTES_MAX)).strip();
+    } catch (IllegalArgumentException e) {
+      throw new IOException(file + " " + e.getMessage(), e);
     } catch (IOException e) {
       throw new IOException("Cannot read the secret in " + file, e);
     }

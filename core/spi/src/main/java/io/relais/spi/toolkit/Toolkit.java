@@ -77,10 +77,12 @@ public interface Toolkit {
   /// 8601, in UTC), `tags` and `fields`.
   String json(List<Point> points);
 
-  /// Decodes the content of a text file in UTF-8 or UTF-16, with or without a byte order mark.
-  /// Invalid bytes become the replacement character U+FFFD.
+  /// Decodes the content of a text file. The file is in UTF-8, unless it begins with the byte order
+  /// mark of UTF-16.
   ///
   /// @param file The content of the file.
+  /// @throws IllegalArgumentException If the content is not valid text. The exception's message
+  ///   names the line, and is written to follow the name of the file.
   String text(byte[] file);
 
   /// Returns the wall clock that Relais uses.

@@ -29,7 +29,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -294,17 +293,16 @@ public final class StoreFiles {
         for (String line; (line = bounded.readLine()) != null; ) {
           number++;
           if (!line.isBlank()) {
-            to.put(ItemLine.read(number == 1 ? SavedText.withoutByteOrderMark(line) : line));
+            to.put(ItemLine.read(line));
           }
         }
       } catch (InvalidItemException e) {
         throw importFailure(name + " line " + number, String.valueOf(e.getMessage()));
       } catch (LineLimit.LineTooLongException e) {
         throw importFailure(name + " line " + (number + 1), String.valueOf(e.getMessage()));
-      } catch (CharacterCodingException e) {
+      } catch (SavedText.UndecodableTextException e) {
         throw importFailure(
-            number == 0 ? name : name + " after line " + number,
-            "it is not UTF-8 (for a backup, use 'relais store restore')");
+            name, "it " + e.getMessage() + " (for a backup, use 'relais store restore')");
       }
       try {
         return contents(to.finish());

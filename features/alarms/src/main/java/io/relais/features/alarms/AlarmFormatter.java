@@ -16,6 +16,8 @@ record AlarmFormatter(
     char decimalMark,
     String normal,
     String noData,
+    String offline,
+    String reminder,
     String justNow,
     String lasting,
     String ago,
@@ -27,6 +29,8 @@ record AlarmFormatter(
           '.',
           "back to normal",
           "no data",
+          "offline",
+          "Reminder: %s",
           "just now",
           "for %s",
           "%s ago",
@@ -44,6 +48,8 @@ record AlarmFormatter(
               ',',
               "de nuevo normal",
               "sin datos",
+              "sin conexión",
+              "Recordatorio: %s",
               "ahora mismo",
               "durante %s",
               "hace %s",
@@ -55,6 +61,8 @@ record AlarmFormatter(
               ',',
               "retour à la normale",
               "aucune donnée",
+              "hors ligne",
+              "Rappel : %s",
               "à l’instant",
               "depuis %s",
               "il y a %s",
@@ -81,8 +89,11 @@ record AlarmFormatter(
   }
 
   /// Describes the observed value and its duration, such as `-4 °C for 5 minutes`.
-  String finding(Alarm alarm, Alarm.Watch watch) {
-    String since = watch.seconds() == 0 ? "" : " " + lasting.formatted(time(watch.seconds()));
+  String finding(Alarm alarm, Alarm.Watch watch, long seconds) {
+    String since = seconds == 0 ? "" : " " + lasting.formatted(time(seconds));
+    if (alarm.name().equals(ValueConditions.OFFLINE.name())) {
+      return offline + since;
+    }
     if (alarm.name().equals(ValueConditions.MISSING.name())) {
       return noData + since;
     }

@@ -1,5 +1,7 @@
 package io.relais.features.alarms;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.Alarm;
 import io.relais.runtime.Clock;
 import java.time.Duration;
@@ -43,6 +45,7 @@ final class AlarmHandover implements Alarms.Listener {
   private final Set<String> ended = new HashSet<>(); // IDs that the store may still show as active
   private Map<String, Long> unclaimedSinceNanos = Map.of(); // by ID
   private @Nullable Map<String, Alarm> shared; // by incident key; read at most once per check
+  private final Map<String, Alarm> lastOnValues = new HashMap<>(); // as last checked, by ID
   private long ledNanos;
 
   AlarmHandover(Log log, BooleanSupplier leads, Clock clock) {
@@ -94,9 +97,13 @@ final class AlarmHandover implements Alarms.Listener {
     if (hasSteppedDown && alarm.subject() != null && log.allowsHandover()) {
       log.update(on(null, alarm));
     } else {
-      ended.add(alarm.id());
-      log.cleared(alarm);
+      clear(alarm, requireNonNull(alarm.clearedAt()));
     }
+  }
+
+  private void clear(Alarm alarm, Instant at) {
+    ended.add(alarm.id());
+    log.cleared(Alarms.cleared(lastOnValues.getOrDefault(alarm.id(), alarm), at));
   }
 
   /// On the leader, clears the stored alarms that it is responsible for and no longer has.
@@ -117,13 +124,16 @@ final class AlarmHandover implements Alarms.Listener {
           long since = unclaimedSinceNanos.getOrDefault(alarm.id(), ledNanos);
           unclaimed.put(alarm.id(), since);
           if (Notifier.isOnValues(alarm) ? knowsValues : ledNanos - since >= TAKEOVER_NANOS) {
-            ended.add(alarm.id());
-            log.cleared(Alarms.cleared(alarm, now));
+            clear(alarm, now);
           }
         }
       }
     }
     unclaimedSinceNanos = unclaimed;
+    lastOnValues.keySet().retainAll(unclaimed.keySet());
+    active.stream()
+        .filter(Notifier::isOnValues)
+        .forEach(alarm -> lastOnValues.put(alarm.id(), alarm));
   }
 
   private static Set<String> idsOf(List<Alarm> alarms) {

@@ -59,6 +59,7 @@ public final class AlarmsFeature implements Feature {
   private final Incidents incidents;
   private final NotificationQueue queue;
   private final Notifier notifier;
+  private final Heartbeats heartbeats;
   private final List<ValueConditions> conditions = new CopyOnWriteArrayList<>();
   private final Worker checks = Worker.platform("alarms", this::check);
   private final Worker notifications;
@@ -102,16 +103,19 @@ public final class AlarmsFeature implements Feature {
     queue = new NotificationQueue(documents, context.clock(), messenger::send, this::send);
     notifier = new Notifier(documents, conditions, channels, incidents, queue);
     notifications = Worker.virtual("notifier", notifier);
+    var trials = NotificationSender.forTrials(context.taps());
+    heartbeats =
+        new Heartbeats(
+            context.clock(),
+            trials::beat,
+            this::send,
+            notifier::referencedChannels,
+            queue::isBlocked);
 
     context.routes(
         new AlarmEndpoints(alarms, remote, log, incidents, api.audit(), api.questions())::addTo);
     context.routes(
-        new ChannelEndpoints(
-                store,
-                NotificationSender.forTrials(context.taps()),
-                channels,
-                notifier,
-                api.audit())
+        new ChannelEndpoints(store, trials, channels, notifier, this::channelProblems, api.audit())
             ::addTo);
     context.alarms(List.of(CHANNEL_FAILING), this::failingChannels);
     var queues =
@@ -198,6 +202,8 @@ public final class AlarmsFeature implements Feature {
     if (context.listeners().isReady()) {
       checkFeatures();
     }
+    heartbeats.check(
+        store.leads() && !context.isIsolated() ? channels.all() : Map.of(), isWorking());
     if (view != null) {
       updates.due(alarms.active(), !view.isCutOff(), context.clock().nanos()).forEach(log::update);
     }
@@ -225,6 +231,14 @@ public final class AlarmsFeature implements Feature {
     return store.hasQuorum() && conditions.stream().allMatch(ValueConditions::isCurrent);
   }
 
+  /// Whether this node would notice and store an alarm.
+  private boolean isWorking() {
+    return context.listeners().isReady()
+        && store.health().damage() == null
+        && !store.isDiskFull()
+        && knowsValues();
+  }
+
   private void send(Runnable message) {
     Threads.light()
         .name("relais-channel")
@@ -235,8 +249,14 @@ public final class AlarmsFeature implements Feature {
             });
   }
 
+  private Map<String, String> channelProblems() {
+    Map<String, String> problems = new HashMap<>(notifier.problems());
+    problems.putAll(heartbeats.problems());
+    return problems;
+  }
+
   private List<Trouble> failingChannels() {
-    return notifier.problems().entrySet().stream()
+    return channelProblems().entrySet().stream()
         .map(problem -> new Trouble(CHANNEL_FAILING, problem.getKey(), problem.getValue()))
         .toList();
   }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.api.Channel;
 import io.relais.api.Items;
+import io.relais.api.Json;
 import io.relais.api.Role;
 import io.relais.cluster.Store;
 import io.relais.rest.AuditLog;
@@ -16,6 +17,11 @@ import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The REST endpoints for notification channels.
 record ChannelEndpoints(
@@ -23,6 +29,7 @@ record ChannelEndpoints(
     NotificationSender messenger,
     Channels channels,
     Notifier notifier,
+    Supplier<Map<String, String>> channelProblems,
     AuditLog audit) {
   private static final String CHANNEL = "/api/v1/channels/{name}";
 
@@ -37,15 +44,23 @@ record ChannelEndpoints(
         .of(NodeScope.leader(store))
         .handler(this::list);
     operations
+        .get(CHANNEL, Role.ADMINISTRATOR, "Show a channel, without its secret")
+        .requiresUnscopedKey()
+        .gives(Channel.class)
+        .versioned(this::state)
+        .handler(this::show);
+    operations
         .put(CHANNEL, Role.ADMINISTRATOR, "Create or replace a channel")
         .requiresUnscopedKey()
         .takes(Channel.class)
         .editsEntry("channels", "name")
+        .versioned(this::state)
         .does(this::put);
     operations
         .delete(CHANNEL, Role.ADMINISTRATOR, "Delete a channel that no alarm uses")
         .requiresUnscopedKey()
         .editsEntry("channels", "name")
+        .versioned(this::state)
         .does(this::delete);
     operations
         .post(
@@ -61,18 +76,52 @@ record ChannelEndpoints(
 
   private Items<Channel> list(Call call) {
     NavigableMap<String, Channel> all = channels.all();
-    Map<String, String> problems = notifier.problems();
+    Map<String, String> problems = channelProblems.get();
     return Pages.of(
         all.navigableKeySet(),
         call,
         name -> Channels.withoutSecrets(requireNonNull(all.get(name)), problems.get(name)));
   }
 
+  private @Nullable Channel state(Call call) {
+    Channel channel = channels.all().get(call.path("name"));
+    return channel == null ? null : Channels.withoutSecrets(channel, null);
+  }
+
+  private Channel show(Call call) {
+    Channel channel = state(call);
+    if (channel == null) {
+      throw noChannel(call.path("name"));
+    }
+    return channel;
+  }
+
+  private static ApiException noChannel(String name) {
+    return ApiException.notFound("There is no channel '" + name + "'");
+  }
+
   private void put(Call call) {
     String name = call.path("name");
+    Channel before = channels.all().get(name);
     Channel channel = channels.completed(name, call.body(Channel.class));
     channels.put(name, channel);
-    audit.note(call, null, Map.of("name", name, "type", channel.type()));
+    ObjectNode after = summary(channel);
+    if (before != null) {
+      JsonNode old = Json.MAPPER.valueToTree(before);
+      JsonNode next = Json.MAPPER.valueToTree(channel);
+      Stream.concat(old.propertyNames().stream(), next.propertyNames().stream())
+          .filter(setting -> !after.has(setting) && !old.path(setting).equals(next.path(setting)))
+          .forEach(setting -> after.put(setting, AuditLog.CHANGED));
+    }
+    audit.note(call, before == null ? null : summary(before), after);
+  }
+
+  /// The audit log has no other values of a channel, because even an ntfy topic is a secret.
+  private static ObjectNode summary(Channel channel) {
+    return Json.MAPPER
+        .createObjectNode()
+        .put("name", channel.name())
+        .set("type", Json.MAPPER.valueToTree(channel.type()));
   }
 
   private void delete(Call call) {
@@ -82,7 +131,7 @@ record ChannelEndpoints(
           "A data rule's alarm uses the channel '" + name + "'; remove it from that alarm first");
     }
     if (!channels.remove(name)) {
-      throw ApiException.notFound("There is no channel '" + name + "'");
+      throw noChannel(name);
     }
     audit.note(call, Map.of("name", name), null);
   }

@@ -1,6 +1,7 @@
 package io.relais.features.alarms;
 
 import static io.relais.storage.ClusterFormats.FOURTH;
+import static io.relais.storage.ClusterFormats.NINTH;
 
 import io.relais.api.Channel;
 import io.relais.broker.access.Loopback;
@@ -51,7 +52,7 @@ final class Channels {
   /// and is kept if a change omits it.
   static boolean hasSecretUrl(Channel.Kind type) {
     return switch (type) {
-      case SLACK -> true;
+      case SLACK, HEARTBEAT -> true;
       case NTFY, TELEGRAM, EMAIL, MQTT -> false;
     };
   }
@@ -103,7 +104,8 @@ final class Channels {
         channel.certificateKey(),
         channel.ehloName(),
         channel.language(),
-        channel.dashboardUrl());
+        channel.dashboardUrl(),
+        channel.intervalSeconds());
   }
 
   /// Validates a channel, and fills in defaults and the stored secret. The stored secret is reused
@@ -116,7 +118,9 @@ final class Channels {
         "must begin with a letter or digit, and have up to 64 letters, digits, spaces, ', _ and -");
     check
         .require(
-            given.type() != null, "type", "is missing; write ntfy, telegram, email, slack or mqtt")
+            given.type() != null,
+            "type",
+            "is missing; write ntfy, telegram, email, slack, mqtt or heartbeat")
         .throwIfAny();
     Optional<Channel> before =
         Optional.ofNullable(documents.get(name))
@@ -125,7 +129,7 @@ final class Channels {
         switch (given.type()) {
           case NTFY -> "https://ntfy.sh";
           case TELEGRAM -> "https://api.telegram.org";
-          case SLACK, EMAIL, MQTT -> "";
+          case SLACK, EMAIL, MQTT, HEARTBEAT -> "";
         };
     Optional<String> storedUrl =
         before.filter(existing -> hasSecretUrl(existing.type())).map(Channel::url);
@@ -166,8 +170,14 @@ final class Channels {
       case MQTT ->
           check.none(
               "to", to.startsWith("$") ? "must not begin with $" : Topics.problemWithName(to));
+      case HEARTBEAT -> checkHeartbeat(given, check);
       case SLACK -> {}
     }
+    boolean isHeartbeat = given.type() == Channel.Kind.HEARTBEAT;
+    check.require(
+        isHeartbeat || given.intervalSeconds() == null,
+        "intervalSeconds",
+        "is only for a heartbeat");
     checkConnection(given, url, check);
     checkPresentation(given, check);
     check
@@ -194,7 +204,23 @@ final class Channels {
         // read these fields. They cannot be rejected instead, because the dashboard always sends
         // them.
         store.hasFormat(FOURTH) ? given.language() : null,
-        store.hasFormat(FOURTH) ? given.dashboardUrl() : null);
+        store.hasFormat(FOURTH) ? given.dashboardUrl() : null,
+        isHeartbeat ? Heartbeats.intervalSeconds(given) : null);
+  }
+
+  private void checkHeartbeat(Channel given, FieldCheck check) {
+    int seconds = Heartbeats.intervalSeconds(given);
+    check
+        .require(store.hasFormat(NINTH), "type", "cannot be heartbeat: " + Store.NOT_FINALIZED)
+        .require(
+            seconds >= Heartbeats.INTERVAL_SECONDS_MIN
+                && seconds <= Heartbeats.INTERVAL_SECONDS_MAX,
+            "intervalSeconds",
+            "must be from 15 to 86,400 seconds")
+        .require(
+            !Boolean.TRUE.equals(given.nodeAlarms()),
+            "nodeAlarms",
+            "cannot be set, because a heartbeat carries no alarms");
   }
 
   private void checkConnection(Channel given, String url, FieldCheck check) {

@@ -1,7 +1,9 @@
 package io.relais.features.alarms;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.Alarm;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
@@ -26,11 +28,14 @@ public final class Incidents {
   ///   alarm about Relais itself
   /// @param told the notification channels that have been notified, or for which a notification is
   ///   queued
+  /// @param notifiedMillis when the last notification was queued, by the store's clock. Null for an
+  ///   alarm about Relais itself, and while nodes may run version 1, which cannot read it
   record Incident(
       String title,
       Trouble.@Nullable Origin origin,
       Alarm.@Nullable Watch watch,
-      Set<String> told) {}
+      Set<String> told,
+      @JsonInclude(NON_NULL) @Nullable Long notifiedMillis) {}
 
   final DocumentCollection<Incident> open;
   private final DocumentCollection<String> acknowledged;
@@ -76,6 +81,11 @@ public final class Incidents {
 
   @Nullable Instant mutedUntil(String key) {
     return Optional.ofNullable(muted.get(key)).filter(clock.instant()::isBefore).orElse(null);
+  }
+
+  /// Whether an incident is open, and neither acknowledged nor muted.
+  boolean isUnattended(String key) {
+    return open.get(key) != null && acknowledged.get(key) == null && mutedUntil(key) == null;
   }
 
   public void acknowledge(Alarm alarm, String by) {

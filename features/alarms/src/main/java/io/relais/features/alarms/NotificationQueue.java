@@ -32,6 +32,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,8 +41,8 @@ import org.slf4j.LoggerFactory;
 /// The notifications that wait in the store to be sent to their channels. Each channel sends
 /// independently, at the pace set by its [ChannelDelivery].
 ///
-/// Owner: the thread of [Notifier]. Any thread may call [#problems] and [#dropped]. Limits:
-/// [#WAITING_MAX] notifications for each channel, each kept for at most [#KEPT_MILLIS].
+/// Owner: the thread of [Notifier]. Any thread may call [#problems], [#isBlocked] and [#dropped].
+/// Limits: [#WAITING_MAX] notifications for each channel, each kept for at most [#KEPT_MILLIS].
 final class NotificationQueue {
   private static final Logger LOG = LoggerFactory.getLogger(NotificationQueue.class);
   private static final int WAITING_MAX = 1_000;
@@ -54,6 +55,7 @@ final class NotificationQueue {
 
   private static final int WARNINGS_FREE = 2;
   private static final String END = "-end";
+  private static final String REMINDER = "-reminder";
 
   /// A pending notification. Nodes that run 1.0.0 can read only the first three fields.
   ///
@@ -134,6 +136,29 @@ final class NotificationQueue {
     if (documents.ids().contains(channel + "/" + key + END)) {
       // otherwise "back to normal" would follow the new alarm
       documents.drop(channel + "/" + key + END);
+    }
+  }
+
+  /// Queues a reminder, unless the channel has not taken the alarm's previous notification yet.
+  void addReminder(String channel, String key, String title, String text) {
+    String id = channel + "/" + key;
+    if (!documents.ids().contains(id) && !documents.ids().contains(id + REMINDER)) {
+      put(key + REMINDER, sentence(channel, title, Priority.HIGH, text, Duration.ZERO));
+    }
+  }
+
+  /// Withdraws the reminders that are no longer wanted, or that would follow "back to normal".
+  ///
+  /// @param isWanted tests the name of a channel and the key of an alarm
+  void retainReminders(BiPredicate<String, String> isWanted) {
+    for (String id : documents.ids().stream().filter(id -> id.endsWith(REMINDER)).toList()) {
+      Waiting reminder = documents.get(id);
+      String key = id.substring(id.indexOf('/') + 1, id.length() - REMINDER.length());
+      if (reminder != null
+          && (!isWanted.test(reminder.channel, key)
+              || documents.ids().contains(reminder.channel + "/" + key + END))) {
+        documents.drop(id);
+      }
     }
   }
 
@@ -271,6 +296,8 @@ final class NotificationQueue {
           line,
           attempt,
           new Answer.NoAnswer("an alarm uses this channel, but the channel does not exist"));
+    } else if (channel.type() == Channel.Kind.HEARTBEAT) {
+      onAnswer(line, attempt, new Answer.NoAnswer(Heartbeats.CARRIES_NO_ALARMS));
     } else {
       var answer = new FutureTask<>(() -> deliver(line, channel, attempt));
       threads.execute(answer);
@@ -329,6 +356,12 @@ final class NotificationQueue {
       }
     }
     lines.clear();
+  }
+
+  /// Whether notifications are waiting for a channel that fails. An e-mail that only some
+  /// recipients have refused is not waiting.
+  boolean isBlocked() {
+    return lines.values().stream().anyMatch(line -> line.delivery.problem() != null);
   }
 
   /// Returns the current delivery problems, keyed by channel name.

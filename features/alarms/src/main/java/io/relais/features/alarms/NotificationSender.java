@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// Sends a notification to a channel's service.
 ///
@@ -38,8 +39,8 @@ final class NotificationSender {
     return new NotificationSender(taps, Duration.ofMinutes(1), Duration.ofMinutes(10));
   }
 
-  /// Creates a sender for test messages. Its timeouts are short, because a user is waiting for the
-  /// result.
+  /// Creates a sender for test messages and heartbeats. Its timeouts are short, because a user or
+  /// the next heartbeat is waiting for the result.
   static NotificationSender forTrials(Taps taps) {
     return new NotificationSender(taps, Duration.ofSeconds(15), Duration.ofSeconds(15));
   }
@@ -49,9 +50,7 @@ final class NotificationSender {
   ///   if the service has responded
   Notification.@Nullable Partial send(Channel channel, Notification message)
       throws IOException, InterruptedException {
-    if (Channels.lacksSecret(channel)) {
-      throw new IOException(Channels.LACKS_SECRET);
-    }
+    requireSecret(channel);
     switch (channel.type()) {
       case NTFY -> {
         return checkTopic(channel, post(channel, WebMessage.forNtfy(channel, message)));
@@ -66,8 +65,37 @@ final class NotificationSender {
         }
       }
       case MQTT -> publish(requireNonNull(channel.to()), message.text());
+      case HEARTBEAT -> beat(channel);
     }
     return null;
+  }
+
+  private static void requireSecret(Channel channel) throws IOException {
+    if (Channels.lacksSecret(channel)) {
+      throw new IOException(Channels.LACKS_SECRET);
+    }
+  }
+
+  /// Requests the URL of a heartbeat.
+  ///
+  /// @throws IOException with a message that omits the response, which can repeat the URL's token
+  void beat(Channel channel) throws IOException, InterruptedException {
+    requireSecret(channel);
+    var endpoint =
+        new Endpoint(URI.create(requireNonNull(channel.url())), List.of(), null, httpTimeout);
+    try (var requests = new Requests(endpoint, Channels.tls(channel))) {
+      Requests.Answer response = requests.get(endpoint.url());
+      if (!response.isSuccess()) {
+        throw new IOException(
+            requests.describe(
+                new Requests.Answer(
+                    response.status(), "", MissingNode.getInstance(), Duration.ZERO)));
+      }
+      // healthchecks.io responds with 200 to a request that it ignores.
+      if (response.body().matches("OK \\((not found|rate limited)\\)")) {
+        throw new IOException(endpoint + " has ignored the request: " + response.body());
+      }
+    }
   }
 
   /// The path of a URL can be that of a proxy or a topic. Only ntfy's response tells them apart.

@@ -1,5 +1,7 @@
 package io.relais.features.alarms;
 
+import static io.relais.storage.ClusterFormats.NINTH;
+
 import io.relais.api.Alarm;
 import io.relais.api.AlarmSeverity;
 import io.relais.api.Channel;
@@ -26,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// On the cluster leader, compares the active alarms with the alarms that were already reported
-/// ([Incidents]). It sends a notification for each alarm that has begun or ended. Sleeps while
-/// there are no alarms.
+/// ([Incidents]). It sends a notification for each alarm that has begun or ended, and the reminders
+/// in between. Sleeps while there are no alarms.
 ///
 /// Owner: the `relais-notifier` thread for [#step]. Any thread may call the other methods.
 final class Notifier implements Worker.Task {
@@ -43,11 +45,18 @@ final class Notifier implements Worker.Task {
   private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   private static final Set<String> VALUE_ALARMS =
-      Set.of(ValueConditions.OUT_OF_RANGE.name(), ValueConditions.MISSING.name());
+      Set.of(
+          ValueConditions.OUT_OF_RANGE.name(),
+          ValueConditions.MISSING.name(),
+          ValueConditions.OFFLINE.name());
 
   private record Active(Alarm alarm, Trouble.@Nullable Origin origin) {}
 
-  private record Notice(List<String> channels, String title, Alarm.@Nullable Watch watch) {}
+  private record Notice(
+      List<String> channels,
+      String title,
+      Alarm.@Nullable Watch watch,
+      @Nullable Duration repeat) {}
 
   private final DocumentStore store;
   private final List<ValueConditions> conditions;
@@ -144,16 +153,21 @@ final class Notifier implements Worker.Task {
             unseen.remove(key, active);
           });
     } finally {
+      queue.retainReminders(this::wantsReminder);
       queue.send(all, referencedChannels());
     }
   }
 
   private void raise(String key, Active active, Map<String, Channel> all) {
     Trouble.Origin origin = active.origin;
-    Notice notice = notice(active.alarm, origin, all);
     Incident before = incidents.open.get(key);
+    Notice notice = notice(active.alarm, origin, before, all);
+    long now = store.logTimeMillis();
+    boolean isReminderDue = before != null && isReminderDue(key, before, notice, now);
+    boolean hasNotified = isReminderDue;
     Set<String> notified = new TreeSet<>(before == null ? Set.of() : before.told());
     for (String channel : notice.channels) {
+      AlarmFormatter formatter = AlarmFormatter.of(all.get(channel));
       if (queue.withdrawEnd(channel, key)) {
         notified.add(channel); // no new notification: the all-clear was never sent
       } else if (incidents.mutedUntil(key) == null && notified.add(channel)) {
@@ -163,39 +177,91 @@ final class Notifier implements Worker.Task {
             key,
             notice.title,
             isUrgent ? Priority.HIGH : Priority.NORMAL,
-            sentence(key, active.alarm, notice, AlarmFormatter.of(all.get(channel))));
+            sentence(key, active.alarm, notice, formatter));
+        hasNotified = true;
+      } else if (isReminderDue) {
+        queue.addReminder(channel, key, notice.title, reminder(active.alarm, notice, formatter));
       }
+    }
+    Long notifiedMillis = before == null ? null : before.notifiedMillis();
+    if (origin != null && store.hasFormat(NINTH) && (hasNotified || notifiedMillis == null)) {
+      notifiedMillis = now;
     }
     // Keep the original title of an alarm about Relais itself, so that it still names the node that
     // first raised the alarm.
     String title = before != null && origin == null ? before.title() : notice.title;
-    var incident = new Incident(title, origin, notice.watch, notified);
+    var incident = new Incident(title, origin, notice.watch, notified, notifiedMillis);
     if (!incident.equals(before)) {
       incidents.open.put(key, incident);
     }
   }
 
+  private boolean isReminderDue(String key, Incident incident, Notice notice, long nowMillis) {
+    Long notifiedMillis = incident.notifiedMillis();
+    return notice.repeat != null
+        && notifiedMillis != null
+        && nowMillis - notifiedMillis >= notice.repeat.toMillis()
+        && activeKeys.contains(key)
+        && incidents.isUnattended(key);
+  }
+
+  private boolean wantsReminder(String channel, String key) {
+    return incidents.isUnattended(key)
+        && Optional.ofNullable(incidents.open.get(key))
+            .map(Incident::origin)
+            .flatMap(this::find)
+            .filter(
+                condition -> condition.repeat() != null && condition.channels().contains(channel))
+            .isPresent();
+  }
+
   private String sentence(String key, Alarm alarm, Notice notice, AlarmFormatter formatter) {
     String finding =
-        notice.watch == null ? alarm.message() : formatter.finding(alarm, notice.watch);
+        notice.watch == null
+            ? alarm.message()
+            : formatter.finding(alarm, notice.watch, notice.watch.seconds());
     boolean isReturning = flapDetector.pause(key, store.logTimeMillis()).isPositive();
     return notice.title + ": " + finding + (isReturning ? " (" + formatter.returning() + ")" : "");
   }
 
-  private Notice notice(Alarm alarm, Trouble.@Nullable Origin origin, Map<String, Channel> all) {
+  private String reminder(Alarm alarm, Notice notice, AlarmFormatter formatter) {
+    String finding = alarm.message();
+    if (notice.watch != null) {
+      long activeSeconds = (store.logTimeMillis() - alarm.raisedAt().toEpochMilli()) / 1_000;
+      long minutes = Math.max(1, (notice.watch.seconds() + activeSeconds) / 60);
+      finding = formatter.finding(alarm, notice.watch, minutes * 60);
+    }
+    return formatter.reminder().formatted(notice.title + ": " + finding);
+  }
+
+  private Notice notice(
+      Alarm alarm,
+      Trouble.@Nullable Origin origin,
+      @Nullable Incident before,
+      Map<String, Channel> all) {
     if (origin == null) {
       List<String> channelNames =
           all.entrySet().stream()
               .filter(channel -> Boolean.TRUE.equals(channel.getValue().nodeAlarms()))
               .map(Map.Entry::getKey)
               .toList();
-      return new Notice(channelNames, AlarmFormatter.title(alarm), null);
+      return new Notice(channelNames, AlarmFormatter.title(alarm), null, null);
     }
     ValueConditions.Condition condition =
-        find(origin).orElse(new ValueConditions.Condition(List.of(), null));
+        find(origin).orElse(new ValueConditions.Condition(List.of(), null, null));
     Alarm.Watch watch = condition.watch();
+    Alarm.Watch first = before == null ? null : before.watch();
+    if (watch != null && first != null) {
+      // An edit does not change how long the condition had been met when the alarm was raised.
+      watch =
+          new Alarm.Watch(
+              watch.title(), watch.series(), watch.unit(), watch.binary(), first.seconds());
+    }
     return new Notice(
-        condition.channels(), watch == null ? origin.condition() : watch.title(), watch);
+        condition.channels(),
+        watch == null ? origin.condition() : watch.title(),
+        watch,
+        condition.repeat());
   }
 
   private Optional<ValueConditions.Condition> find(Trouble.Origin origin) {

@@ -3,6 +3,7 @@ package io.relais.features.alarms;
 import io.relais.api.Alarm;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Trouble;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 public interface ValueConditions {
   AlarmKind OUT_OF_RANGE = AlarmKind.warning("value-out-of-range");
   AlarmKind MISSING = AlarmKind.warning("value-missing");
+  AlarmKind OFFLINE = AlarmKind.warning("device-offline");
 
   /// What a notification needs to know about an alarm condition.
   ///
   /// @param watch the time series that has raised the alarm, or null if the alarm is about the
   ///   condition as a whole rather than one time series
-  record Condition(List<String> channels, Alarm.@Nullable Watch watch) {}
+  /// @param repeat the time between reminders, or null for none
+  record Condition(List<String> channels, Alarm.@Nullable Watch watch, @Nullable Duration repeat) {}
 
   /// @return null if the alarm condition was deleted, or the series or device whose values raised
   ///   the alarm was removed

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests [AlarmHandover] with two nodes that share a log.
 class AlarmHandoverTest implements AlarmHandover.Log {
@@ -30,6 +31,7 @@ class AlarmHandoverTest implements AlarmHandover.Log {
   private boolean knowsValues = true;
   private boolean isUpgraded = true;
   private boolean isStoreSlow;
+  private String text = "";
 
   private final class Node {
     final AlarmHandover handover;
@@ -42,7 +44,8 @@ class AlarmHandoverTest implements AlarmHandover.Log {
 
     void check(AlarmKind... bad) {
       clock.advance(Duration.ofSeconds(1));
-      alarms.replace(KINDS, List.of(bad).stream().map(kind -> new Trouble(kind, "x", "")).toList());
+      alarms.replace(
+          KINDS, List.of(bad).stream().map(kind -> new Trouble(kind, "x", text)).toList());
       handover.afterChecks(alarms.active(), knowsValues, clock.instant());
     }
   }
@@ -139,5 +142,20 @@ class AlarmHandoverTest implements AlarmHandover.Log {
     first.check(ValueConditions.OUT_OF_RANGE);
 
     assertThat(events).containsExactly("raised", "cleared", "raised");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_cleared_alarm_on_values_keeps_its_last_text(boolean isFinalized) {
+    isUpgraded = isFinalized;
+    text = "no data for 1h";
+    first.check(ValueConditions.OUT_OF_RANGE);
+    text = "no data for 9h";
+    first.check(ValueConditions.OUT_OF_RANGE);
+
+    first.check();
+
+    assertThat(active()).isEmpty();
+    assertThat(stored.values()).extracting(Alarm::message).containsExactly("no data for 9h");
   }
 }

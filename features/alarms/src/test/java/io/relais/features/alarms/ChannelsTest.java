@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Channel;
+import io.relais.api.Json;
 import io.relais.api.Problem.FieldError;
 import io.relais.node.feature.MemoryDocuments;
 import io.relais.runtime.problem.ApiException;
+import io.relais.storage.ClusterFormats;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,5 +75,53 @@ class ChannelsTest {
                 assertThat(e.problem().errors())
                     .extracting(FieldError::field)
                     .containsExactly(field));
+  }
+
+  @Test
+  void a_heartbeat_has_a_secret_url_and_a_default_interval() {
+    channels.put(
+        "phone", completed(Channel.Kind.HEARTBEAT, "https://example.com/hush?up", null, null));
+
+    assertThat(store.texts("channels").get("phone")).doesNotContain("hush");
+    assertThat(Json.MAPPER.writeValueAsString(channels.declarable().export()))
+        .contains("\"intervalSeconds\":30")
+        .doesNotContain("hush");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "heartbeat, intervalSeconds, 14",
+    "heartbeat, intervalSeconds, 86401",
+    "heartbeat, nodeAlarms, true",
+    "slack, intervalSeconds, 30"
+  })
+  void an_unsuitable_heartbeat_setting_is_refused(String type, String field, String value) {
+    String json =
+        "{\"type\": \"%s\", \"url\": \"https://example.com/a\", \"%s\": %s}"
+            .formatted(type, field, value);
+
+    assertThatThrownBy(() -> channels.completed("a", Json.MAPPER.readValue(json, Channel.class)))
+        .isInstanceOfSatisfying(
+            ApiException.class,
+            e ->
+                assertThat(e.problem().errors())
+                    .extracting(FieldError::field)
+                    .containsExactly(field));
+  }
+
+  @Test
+  void version_1_meets_no_heartbeat_until_the_cluster_is_finalized() {
+    store.format = ClusterFormats.EIGHTH;
+
+    channels.put("phone", completed(Channel.Kind.NTFY, null, "home", null));
+
+    assertThat(store.texts("channels").get("phone")).doesNotContain("intervalSeconds");
+    assertThatThrownBy(() -> completed(Channel.Kind.HEARTBEAT, "https://example.com/a", null, null))
+        .isInstanceOfSatisfying(
+            ApiException.class,
+            e ->
+                assertThat(e.problem().errors())
+                    .extracting(FieldError::field)
+                    .containsExactly("type"));
   }
 }

@@ -107,6 +107,7 @@ class NotificationQueueTest {
 
     assertThat(store.texts("notifications")).isEmpty();
     assertThat(queue.problems()).containsEntry("phone", "bob is refused");
+    assertThat(queue.isBlocked()).isFalse();
     assertThat(queue.dropped()).isEqualTo(2);
   }
 
@@ -115,6 +116,7 @@ class NotificationQueueTest {
     failure = NotificationException.ofHttp(403, Duration.ZERO, "forbidden");
     add("a", "b", "c");
     runFor(3_600);
+    assertThat(queue.isBlocked()).isTrue();
 
     failure = null;
     runFor(3_610);

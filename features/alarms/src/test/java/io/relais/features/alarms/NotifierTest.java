@@ -11,6 +11,7 @@ import io.relais.broker.control.DocumentStore;
 import io.relais.features.alarms.ValueConditions.Condition;
 import io.relais.node.feature.MemoryDocuments;
 import io.relais.node.feature.Trouble;
+import io.relais.storage.ClusterFormats;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,8 @@ class NotifierTest implements ValueConditions {
   private boolean isNormal;
   private boolean isDeleted;
   private int attempts;
+  private @Nullable Duration repeat;
+  private long watchSeconds = 300;
   private Notifier notifier = start(store);
 
   private static Alarm alarm(String name, @Nullable String subject) {
@@ -88,7 +91,10 @@ class NotifierTest implements ValueConditions {
     var series = new StoredField("freezer", "value", StoredField.tagsOf(Map.of()));
     return isDeleted
         ? null
-        : new Condition(conditionChannels, new Alarm.Watch("Too warm", series, "°C", false, 300));
+        : new Condition(
+            conditionChannels,
+            new Alarm.Watch("Too warm", series, "°C", false, watchSeconds),
+            repeat);
   }
 
   @Override
@@ -334,5 +340,152 @@ class NotifierTest implements ValueConditions {
                 .readTree(store.texts("notifications").firstEntry().getValue())
                 .propertyNames())
         .containsExactly("channel", "text", "millis");
+  }
+
+  @Test
+  void an_active_alarm_does_not_claim_a_duration_that_was_made_longer() {
+    runFor(2, WARM);
+
+    watchSeconds = 3_600;
+    conditionChannels = List.of("phone", "ops");
+    runFor(2, WARM);
+
+    assertThat(sent).containsExactly(ALARM_TEXT, "ops: Too warm: -4 °C for 5 minutes");
+    assertThat(incidents.watches()).extracting(Alarm.Watch::seconds).containsExactly(300L);
+  }
+
+  /// Returns an alarm that is raised at the next check, and sets a reminder every ten minutes.
+  private Alarm insisting(String name, double value) {
+    repeat = Duration.ofMinutes(10);
+    Instant at = Instant.ofEpochMilli(store.logTimeMillis() + 1_000);
+    return new Alarm(
+        "1", name, "freezer", null, AlarmSeverity.WARNING, "", value, -12, at, null, "n1");
+  }
+
+  private static String reminder(int degrees, int minutes) {
+    return "phone: Reminder: Too warm: %d °C for %d minutes".formatted(degrees, minutes);
+  }
+
+  @Test
+  void a_reminder_has_the_current_value_and_repeats_until_the_alarm_is_acknowledged() {
+    Alarm first = insisting("value-out-of-range", -4);
+    Alarm warmer = insisting("value-out-of-range", -2);
+    runFor(600, first);
+    assertThat(sent).containsExactly(ALARM_TEXT);
+
+    runFor(700, warmer);
+    incidents.acknowledge(warmer, "ann");
+    runFor(1_800, warmer);
+
+    assertThat(sent).containsExactly(ALARM_TEXT, reminder(-2, 15), reminder(-2, 25));
+  }
+
+  @Test
+  void a_restart_and_an_edit_neither_lose_nor_repeat_a_reminder() {
+    Alarm alarm = insisting("value-out-of-range", -4);
+    runFor(400, alarm);
+
+    notifier = start(store);
+    runFor(5);
+    runFor(200, alarm);
+    notifier = start(store);
+    repeat = Duration.ofMinutes(20);
+    runFor(1_200, alarm);
+
+    assertThat(sent).containsExactly(ALARM_TEXT, reminder(-4, 15), reminder(-4, 35));
+  }
+
+  @Test
+  void reminders_resume_when_a_mute_ends() {
+    Alarm alarm = insisting("value-out-of-range", -4);
+    runFor(2, alarm);
+
+    incidents.mute(alarm, Duration.ofHours(1));
+    runFor(3_590, alarm);
+    assertThat(sent).containsExactly(ALARM_TEXT);
+    runFor(20, alarm);
+
+    assertThat(sent).containsExactly(ALARM_TEXT, reminder(-4, 65));
+  }
+
+  @Test
+  void no_reminder_replaces_or_joins_a_first_notification_that_is_still_queued() {
+    Alarm alarm = insisting("value-out-of-range", -4);
+    down.add("phone");
+    runFor(1_900, alarm);
+
+    down.clear();
+    runFor(90, alarm);
+
+    assertThat(sent).singleElement().asString().startsWith(ALARM_TEXT).doesNotContain("Reminder");
+  }
+
+  @Test
+  void a_failing_channel_keeps_one_reminder_and_never_gets_it_after_back_to_normal() {
+    Alarm alarm = insisting("value-out-of-range", -4);
+    runFor(2, alarm);
+    down.add("phone");
+    runFor(3_600, alarm);
+    assertThat(store.texts("notifications")).hasSize(1);
+
+    isNormal = true;
+    runFor(2);
+    down.clear();
+    runFor(1_800);
+
+    assertThat(sent).containsExactly(ALARM_TEXT, NORMAL_TEXT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "en, Reminder: Too warm: offline for 15 minutes",
+    "es, Recordatorio: Too warm: sin conexión durante 15 minutos",
+    "fr, Rappel : Too warm: hors ligne depuis 15 minutes"
+  })
+  void a_reminder_of_an_offline_device_is_in_the_language_of_its_channel(
+      String language, String text) {
+    String channel =
+        "{\"name\": \"phone\", \"type\": \"mqtt\", \"language\": \"%s\"}".formatted(language);
+    channels.put("phone", Json.MAPPER.readValue(channel, Channel.class));
+
+    runFor(610, insisting("device-offline", 300));
+
+    assertThat(sent).hasSize(2).endsWith("phone: " + text);
+  }
+
+  @Test
+  void an_incident_keeps_the_format_of_version_1_until_the_cluster_is_finalized() {
+    store.format = ClusterFormats.EIGHTH;
+    runFor(2, WARM);
+    assertThat(
+            Json.MAPPER.readTree(store.texts("incidents").firstEntry().getValue()).propertyNames())
+        .containsExactly("title", "origin", "watch", "told");
+
+    store.format = ClusterFormats.NINTH;
+    runFor(610, insisting("value-out-of-range", -4));
+
+    assertThat(sent).containsExactly(ALARM_TEXT, reminder(-4, 15));
+  }
+
+  @Test
+  void an_alarm_is_never_sent_to_a_heartbeat() {
+    channels.put(
+        "phone",
+        new Channel(
+            "phone",
+            Channel.Kind.HEARTBEAT,
+            "http://127.0.0.1/t",
+            "",
+            null,
+            "",
+            "",
+            false,
+            false,
+            null));
+
+    runFor(5, WARM);
+
+    assertThat(attempts).isZero();
+    assertThat(notifier.problems().get("phone")).contains("carries no alarms");
   }
 }

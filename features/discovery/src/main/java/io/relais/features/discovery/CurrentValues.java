@@ -17,11 +17,13 @@ import io.relais.rules.rule.Values;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -34,10 +36,12 @@ import tools.jackson.databind.node.JsonNodeFactory;
 final class CurrentValues {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final int PARSED_MAX = 256;
+  private static final Pattern RADIO_CODE = Pattern.compile("\\p{XDigit}{3,}");
 
   /// One value of a device, as read from a message.
   ///
   /// @param value the value, or null if it is unknown
+  /// @param problem why the value is unknown, or why it is outdated
   /// @param heard the message that the value comes from, or null if no message has reported on this
   ///   value
   record Reading(
@@ -58,13 +62,15 @@ final class CurrentValues {
   record Verdict(Availability availability, long millis, @Nullable String problem) {}
 
   private final LastMessages messages;
+  private final Inventory inventory;
   private final Map<String, Template> templates = new HashMap<>();
   private final IdentityHashMap<byte[], TemplateInput> inputs = new IdentityHashMap<>();
   private final Map<Liveness.Signal, Verdict> verdicts = new HashMap<>();
   private final Set<byte[]> needed = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  CurrentValues(LastMessages messages) {
+  CurrentValues(LastMessages messages, Inventory inventory) {
     this.messages = messages;
+    this.inventory = inventory;
   }
 
   @Nullable LastMessage newest(Stream<String> topics) {
@@ -147,6 +153,7 @@ final class CurrentValues {
 
   private Reading of(Entity entity, ValueSource source) {
     String problem = null;
+    String unknownState = null; // why a newer message has made the state doubtful
     for (LastMessage message : messagesOf(source)) {
       try {
         String text = render(template(source), message);
@@ -154,7 +161,7 @@ final class CurrentValues {
         if (states.stream().anyMatch(text::equalsIgnoreCase)) {
           return new Reading(
               JSON.booleanNode(text.equalsIgnoreCase(states.getLast())),
-              null,
+              unknownState,
               source.topic(),
               message);
         }
@@ -175,14 +182,28 @@ final class CurrentValues {
                 problem,
                 text.isEmpty()
                     ? "The device has not reported this value: the messages on its topic do not contain it."
-                    : "'"
-                        + Entity.label(text)
-                        + "' matches neither the on payload nor the off payload.");
+                    : neitherOnNorOff(text));
+        if (!text.isEmpty() && unknownState == null && !isForOthers(text, entity, source)) {
+          unknownState = neitherOnNorOff(text);
+          needed.add(message.payload());
+        }
       } catch (Unreadable e) {
         return new Reading(null, e.getMessage(), source.topic(), message);
       }
     }
-    return new Reading(null, problem, source.topic(), null);
+    return new Reading(null, unknownState == null ? problem : unknownState, source.topic(), null);
+  }
+
+  private static String neitherOnNorOff(String text) {
+    return "'" + Entity.label(text) + "' matches neither the on payload nor the off payload.";
+  }
+
+  /// Whether a payload says nothing about the entity, as on the topic of a radio bridge.
+  private boolean isForOthers(String text, Entity entity, ValueSource source) {
+    return entity.liveness().offMillis() > 0
+        || inventory.sharedSources().contains(source)
+        || (RADIO_CODE.matcher(entity.offAndOn().getLast()).matches()
+            && text.chars().allMatch(HexFormat::isHexDigit));
   }
 
   private static @Nullable JsonNode converted(Entity entity, String text) throws Unreadable {

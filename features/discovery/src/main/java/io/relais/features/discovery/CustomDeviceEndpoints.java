@@ -16,6 +16,7 @@ import io.relais.runtime.problem.ApiException;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The REST endpoints that propose and define custom devices. [DiscoveryEndpoints] shows, controls
 /// and removes them like any other device.
@@ -37,6 +38,7 @@ record CustomDeviceEndpoints(
     operations
         .get(CUSTOM + "/{key}", Role.OPERATOR, "Show the definition of a custom device")
         .gives(CustomDevice.class)
+        .versioned(this::state)
         .handler(this::show);
     operations
         .put(
@@ -48,6 +50,7 @@ record CustomDeviceEndpoints(
         .editsEntry("devices", "key")
         .takes(CustomDevice.class)
         .gives(DiscoveredDevice.class)
+        .versioned(this::state)
         .handler(this::put);
     operations
         .get(
@@ -82,8 +85,12 @@ record CustomDeviceEndpoints(
         });
   }
 
+  private @Nullable CustomDevice state(Call call) {
+    return custom().get(call.path("key"));
+  }
+
   private CustomDevice show(Call call) {
-    CustomDevice device = custom().get(call.path("key"));
+    CustomDevice device = state(call);
     if (device == null) {
       throw ApiException.notFound("There is no custom device '" + call.path("key") + "'");
     }

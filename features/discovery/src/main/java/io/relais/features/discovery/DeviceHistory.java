@@ -1,9 +1,11 @@
 package io.relais.features.discovery;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.broker.control.DocumentStore;
 import io.relais.cluster.Store;
+import io.relais.features.telemetry.imports.EarlierMessages;
 import io.relais.node.feature.LimitCount;
 import io.relais.protocol.Topics;
 import io.relais.rest.Call;
@@ -47,7 +49,8 @@ final class DeviceHistory implements Worker.Task {
         List<String> sinks,
         Map<String, String> sinkTags);
 
-    void add(String rule, List<Message> messages);
+    /// Adds an entry from [EarlierMessages] to the rule's stream.
+    void add(String rule, Message entry);
 
     void drop(List<String> rules);
   }
@@ -137,7 +140,7 @@ final class DeviceHistory implements Worker.Task {
 
   private List<RulePlan.Wanted> plan(
       DeviceRules rules, DeviceAnnouncement device, Predicate<Entity> isWanted) {
-    var values = new CurrentValues(discovery.messages);
+    var values = discovery.currentValues();
     return new RulePlan(
             rules,
             device,
@@ -157,14 +160,29 @@ final class DeviceHistory implements Worker.Task {
       if (rule.before() == null) {
         choices.setOwner(rule.name(), device, isAutomatic);
       }
-      recorder.add(rule.name(), current(rule.added()));
+      fillNewFields(device, rule);
     }
   }
 
-  /// Returns the recent messages that contain the current values of the entities. A new data rule
-  /// records these messages first, because many sensors report only rarely.
-  private List<Message> current(List<Entity> entities) {
-    var values = new CurrentValues(discovery.messages);
+  /// A device that has announced new topics gets all its fields filled, because the rule has missed
+  /// its messages since.
+  private void fillNewFields(DeviceAnnouncement device, RulePlan.Wanted wanted) {
+    Set<String> fields = new HashSet<>();
+    wanted.fields().forEach(field -> fields.add(requireNonNull(field.name())));
+    Rule before = wanted.before();
+    if (before != null && (device.isCustom() || !DeviceRules.isDetached(before, device))) {
+      before.fields().forEach(field -> fields.remove(field.name()));
+    }
+    choices.rules().all.stream()
+        .filter(rule -> rule.name().equals(wanted.name()))
+        .flatMap(rule -> EarlierMessages.entry(rule, fields, current(wanted.added())).stream())
+        .forEach(entry -> recorder.add(wanted.name(), entry));
+  }
+
+  /// Returns the recent messages that contain the current values of the entities. A new field
+  /// starts with its value in these messages, because many sensors report only rarely.
+  private List<EarlierMessages.Received> current(List<Entity> entities) {
+    var values = discovery.currentValues();
     long since = store.logTimeMillis() - CURRENT_MILLIS;
     Set<String> topics = new HashSet<>();
     for (Entity entity : entities) {
@@ -186,7 +204,10 @@ final class DeviceHistory implements Worker.Task {
         .sorted(Comparator.comparingLong(entry -> entry.getValue().millis()))
         .map(
             entry ->
-                Message.of(entry.getKey().replace('+', '_'), entry.getValue().payload(), 1, false))
+                new EarlierMessages.Received(
+                    entry.getKey().replace('+', '_'),
+                    entry.getValue().payload(),
+                    store.toInstant(entry.getValue().millis())))
         .toList();
   }
 

@@ -44,13 +44,15 @@ final class DeviceStates {
 
   /// @param clientId the client that publishes the device's messages
   /// @param seenMillis the time of the device's last value, or 0 if there is none
+  /// @param isSendingAgain whether a custom device has sent a value since its will
   record OfDevice(
       Availability availability,
       @Nullable String problem,
       @Nullable String clientId,
       long seenMillis,
       boolean isSilentSinceStart,
-      boolean isGhost) {}
+      boolean isGhost,
+      boolean isSendingAgain) {}
 
   /// @param millis the time of the message that contained the value, or 0 if there is none
   record OfEntity(
@@ -129,7 +131,8 @@ final class DeviceStates {
         seen != 0 && seen < startMillis,
         !device.isCustom()
             && !(availability == ONLINE && isConnected && reportsItself)
-            && !isWithin(silentSince, ghostAfter.toMillis()));
+            && !isWithin(silentSince, ghostAfter.toMillis()),
+        isSendingAgain);
   }
 
   /// Whether the device reports its own availability. A shared availability topic does not count,
@@ -195,7 +198,7 @@ final class DeviceStates {
               : ValueStatus.UNKNOWN;
     } else {
       status =
-          isStale(entity, reading.millis(), availability, values)
+          reading.problem() != null || isStale(entity, reading.millis(), availability, values)
               ? ValueStatus.STALE
               : status(availability);
     }

@@ -58,7 +58,7 @@ record DeviceViews(
     private final boolean withValues;
     private final boolean withControls;
     private final DeviceRules rules = choices.rules();
-    private final CurrentValues values = new CurrentValues(discovery.messages);
+    private final CurrentValues values = discovery.currentValues();
     private final Map<String, Summary> summaries = new HashMap<>(); // keyed by device ID
     private final Map<String, List<Alarm.Watch>> alarms =
         watches.get().stream()
@@ -192,6 +192,17 @@ record DeviceViews(
               .filter(stored -> device.id().equals(rules.owner(stored.measurement())))
               .findFirst()
               .orElse(null);
+    }
+
+    @Override
+    public @Nullable String unitOf(Board.Tile tile) {
+      return Stream.ofNullable(
+              discovery.inventory().devices().get(requireNonNullElse(tile.device(), "")))
+          .flatMap(device -> device.entities().stream())
+          .filter(entity -> entity.id().equals(tile.entity()) && !entity.unit().isEmpty())
+          .map(Entity::unit)
+          .findFirst()
+          .orElse(null);
     }
 
     @Override

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class DiscoveredDevices {
   private static final int INVALID_MAX = 1_000;
   private static final int REMOVAL_BATCH_SIZE = 200;
+  private static final long RANKS_AGE_MAX_NANOS = Duration.ofSeconds(5).toNanos();
 
   enum Order {
     NAME,
@@ -76,7 +77,8 @@ final class DiscoveredDevices {
   }
 
   /// Returns the sort rank of each device, by ID. Ranking reads all current values, so the result
-  /// is cached. The cache lifetime grows with the time that the ranking took.
+  /// is cached. The cache lifetime grows with the time that the ranking took, up to a maximum, so
+  /// that one slow ranking does not keep a new alarm from the top of the list.
   private synchronized Map<String, Integer> ranks() {
     if (ranking.tryStart()) {
       long startNanos = clock.nanos();
@@ -88,7 +90,8 @@ final class DiscoveredDevices {
                   Collectors.toMap(
                       DeviceAnnouncement::id,
                       device -> rank(view.of(device), used.contains(device.id()))));
-      ranking.endAfter(Duration.ofNanos(10 * (clock.nanos() - startNanos)));
+      ranking.endAfter(
+          Duration.ofNanos(Math.min(10 * (clock.nanos() - startNanos), RANKS_AGE_MAX_NANOS)));
     }
     return ranks;
   }

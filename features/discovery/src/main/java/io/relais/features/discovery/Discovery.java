@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,6 +34,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,8 @@ final class Discovery implements Worker.Task {
   private static final int PRUNE_THRESHOLD = 4;
   private static final Duration PAUSE_MIN = Duration.ofMillis(200);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+  // After this time, all nodes have a message that this node has received.
+  private static final long SETTLED_MILLIS = 1_000;
   private static final long SWEEP_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
   final LastMessages messages;
@@ -62,12 +66,15 @@ final class Discovery implements Worker.Task {
   private final Function<List<String>, List<EarlyValues.Value>> earlyValues;
   private final Supplier<Selection> selections;
   private final KeptTopics keptTopics;
+  private final MissedMessages missed = new MissedMessages();
   private final Clock clock;
   private final Interval turns;
   private final String prefix;
   private final Supplier<Tenancy> tenancy;
   private final Tap tap = this::onMessage;
   private final Map<String, Tap> tapped = new HashMap<>(); // guarded by itself
+  // the value topics whose last message was published on this node
+  private final Set<String> publishedHere = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean hasChanged = new AtomicBoolean();
   private final AtomicBoolean hasReceived = new AtomicBoolean();
@@ -121,6 +128,25 @@ final class Discovery implements Worker.Task {
 
   private void onMessage(Message message) {
     remember(message.topic(), LastMessage.of(message, store.logTimeMillis()));
+  }
+
+  private final class ValueTap implements Tap {
+    private final String topic;
+
+    ValueTap(String topic) {
+      this.topic = topic;
+    }
+
+    @Override
+    public void offer(Message message) {
+      remember(topic, LastMessage.of(message, store.logTimeMillis()));
+    }
+
+    @Override
+    public void offer(Message message, boolean isLocal) {
+      offer(message);
+      var unused = isLocal ? publishedHere.add(topic) : publishedHere.remove(topic);
+    }
   }
 
   private void remember(String topic, LastMessage message) {
@@ -185,19 +211,25 @@ final class Discovery implements Worker.Task {
 
   @Override
   public Duration step() {
+    missed.onRunning(store.logTimeMillis());
     if (!turns.tryStart()) {
       return PAUSE_MIN;
     }
     hasReceived.set(false);
     long startNanos = clock.nanos();
     boolean isIdle = turn() && messages.topics().isEmpty();
+    missed.onRunning(store.logTimeMillis());
     // Pause in proportion to the time spent, so that frequent config changes cannot monopolize the
     // CPU.
     turns.endAfter(
         Duration.ofNanos(
             Math.clamp(
                 4 * (clock.nanos() - startNanos), PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos())));
-    return isIdle ? Worker.UNTIL_WOKEN : PAUSE_MAX;
+    if (isIdle) {
+      missed.onIdle();
+      return Worker.UNTIL_WOKEN;
+    }
+    return taps.linksOpened() == 0 ? PAUSE_MAX : MissedMessages.PAUSE;
   }
 
   /// Updates the list of discovered devices and the subscriptions to their topics, and saves the
@@ -207,6 +239,9 @@ final class Discovery implements Worker.Task {
   private boolean turn() {
     try {
       long now = store.logTimeMillis();
+      if (missed.isDue(now, taps.linksOpened()) && sweptMillis != 0) {
+        loadMissedMessages(now);
+      }
       followTenants();
       if (sweptMillis == 0) {
         keptTopics.load();
@@ -367,6 +402,7 @@ final class Discovery implements Worker.Task {
           }
         });
     tapped.keySet().retainAll(desired);
+    publishedHere.retainAll(desired);
     Set<String> added =
         desired.stream().filter(topic -> !tapped.containsKey(topic)).collect(Collectors.toSet());
     if (added.isEmpty()) {
@@ -375,22 +411,72 @@ final class Discovery implements Worker.Task {
     // Remember each message under the announced topic. If that topic contains +, the messages of
     // all matching topics share one entry.
     for (String topic : added) {
-      Tap topicTap = message -> remember(topic, LastMessage.of(message, store.logTimeMillis()));
+      Tap topicTap = new ValueTap(topic);
       tapped.put(topic, topicTap);
       taps.tap(topic, topicTap);
     }
-    added.forEach(topic -> eachRetained(topic, (unused, message) -> remember(topic, message)));
-    // A known message may be outdated, because this node was down or no device used the topic.
-    for (EarlyValues.Value value : earlyValues.apply(List.copyOf(added))) {
-      LastMessage known = messages.get(value.topic());
-      if (known == null
-          || (known.millis() < value.millis()
-              && !(known.retained() && Arrays.equals(known.payload(), value.payload())))) {
-        remember(
-            value.topic(),
-            new LastMessage(value.payload(), value.millis(), value.clientId(), false, List.of()));
+    loadLastMessages(added);
+  }
+
+  /// A known message may be outdated, because this node was away or no device used the topic.
+  private void loadLastMessages(Set<String> valueTopics) {
+    for (String topic : valueTopics) {
+      eachRetained(topic, (unused, message) -> rememberIfNewer(topic, message));
+    }
+    earlyValues.apply(List.copyOf(valueTopics)).stream()
+        .sorted(Comparator.comparingLong(EarlyValues.Value::millis))
+        .forEach(
+            value ->
+                rememberIfNewer(
+                    value.topic(),
+                    new LastMessage(
+                        value.payload(), value.millis(), value.clientId(), false, List.of())));
+  }
+
+  private void loadMissedMessages(long now) {
+    Set<String> valueTopics = inventory.topics().keySet();
+    for (String topic : valueTopics) {
+      LastMessage known = messages.get(topic);
+      if (known != null && known.millis() <= now - SETTLED_MILLIS) {
+        messages.backdate(topic, known, earliestMillis(topic, known));
       }
     }
+    loadLastMessages(valueTopics);
+    isSweepDue.set(true);
+  }
+
+  private long earliestMillis(String topic, LastMessage message) {
+    return publishedHere.contains(topic)
+        ? message.millis()
+        : missed.earliestMillis(message.millis());
+  }
+
+  private void rememberIfNewer(String topic, LastMessage message) {
+    LastMessage known = messages.get(topic);
+    if (known == null
+        || (known.millis() < message.millis()
+            && (message.retained()
+                || !(known.retained() && Arrays.equals(known.payload(), message.payload()))))) {
+      if (known == null || !Arrays.equals(known.payload(), message.payload())) {
+        publishedHere.remove(topic);
+      }
+      remember(topic, message);
+    }
+  }
+
+  /// Returns the last messages of a topic, newest first.
+  List<EarlyValues.Value> lastMessages(String topic) {
+    return Stream.ofNullable(messages.get(topic))
+        .flatMap(last -> last.all().stream())
+        .map(
+            message ->
+                new EarlyValues.Value(
+                    topic, message.payload(), earliestMillis(topic, message), message.clientId()))
+        .toList();
+  }
+
+  CurrentValues currentValues() {
+    return new CurrentValues(messages, inventory);
   }
 
   /// Each topic keeps earlier messages, because a message may contain only some of a device's
@@ -409,7 +495,7 @@ final class Discovery implements Worker.Task {
     if (crowded.isEmpty()) {
       return;
     }
-    var values = new CurrentValues(messages);
+    CurrentValues values = currentValues();
     for (DeviceAnnouncement device : inventory.devices().values()) {
       if (device.followedTopics().anyMatch(crowded::contains)) {
         device.entities().forEach(values::of);

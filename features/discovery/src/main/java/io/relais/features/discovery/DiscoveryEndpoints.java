@@ -76,6 +76,7 @@ final class DiscoveryEndpoints {
     operations
         .get(DEVICES + "/{device}", Role.VIEWER, "Show a discovered device")
         .gives(DiscoveredDevice.class)
+        .versioned(call -> shown(device(call)))
         .handler(this::show);
     operations
         .delete(
@@ -134,6 +135,7 @@ final class DiscoveryEndpoints {
             "Rename or hide a discovered device, or assign it to a room; its tiles are updated too")
         .takes(DeviceChange.class)
         .gives(DiscoveredDevice.class)
+        .versioned(call -> shown(device(call)))
         .handler(this::change);
     operations
         .post(
@@ -156,10 +158,12 @@ final class DiscoveryEndpoints {
             Role.VIEWER,
             "Show which devices are ignored, and which are recorded automatically")
         .gives(DiscoverySettings.class)
+        .versioned(this::settingsState)
         .handler(unused -> settings());
     operations
         .put("/api/v1/discovery/ignored", Role.OPERATOR, "Set the patterns for devices to ignore")
         .takes(DiscoverySettings.Ignored.class)
+        .versioned(this::settingsState)
         .does(this::ignore);
     operations
         .put(
@@ -168,7 +172,12 @@ final class DiscoveryEndpoints {
             "Record all devices under the given topic filters, including future devices")
         .requiresUnscopedKey()
         .takes(DiscoverySettings.Recorded.class)
+        .versioned(this::settingsState)
         .does(this::keepAll);
+  }
+
+  private List<Object> settingsState(Call unused) {
+    return List.of(choices.ignored(), choices.recorded(), history.sinks());
   }
 
   private DiscoverySettings settings() {
@@ -208,7 +217,7 @@ final class DiscoveryEndpoints {
     String pattern = call.query("strangers");
     Predicate<DeviceAnnouncement> fits =
         pattern == null ? unused -> true : devices.strangers(pattern);
-    var values = new CurrentValues(views.discovery().messages);
+    var values = views.discovery().currentValues();
     return call.flag("ghosts")
         ? fits.and(device -> views.states().of(device, values).isGhost())
         : fits;

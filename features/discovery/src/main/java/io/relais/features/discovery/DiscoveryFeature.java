@@ -44,7 +44,7 @@ public final class DiscoveryFeature implements Feature {
         new Discovery(
             context.documents(),
             context.taps(),
-            new EarlyValues(broker.devices(), this::lastMessage, context.api().questions())::of,
+            new EarlyValues(broker.devices(), this::lastMessages, context.api().questions())::of,
             choices::selection,
             broker.access()::tenancy,
             context.clock(),
@@ -96,6 +96,7 @@ public final class DiscoveryFeature implements Feature {
     owning = Worker.virtual("discovery-ownership", ownership);
     if (settings.discovery() && context.hasAdmin()) {
       telemetry.showOnTiles(views::forCaller);
+      telemetry.watchDevices(new RecordedDevices(discovery, states, choices));
       broker.documentChanges().follow(DeviceChoices.DEVICES, () -> discovery.onChosen(false));
       broker.documentChanges().follow(CustomDevices.COLLECTION, () -> discovery.onChosen(false));
       broker.documentChanges().follow(DeviceChoices.LISTS, () -> discovery.onChosen(true));
@@ -111,8 +112,8 @@ public final class DiscoveryFeature implements Feature {
     }
   }
 
-  private @Nullable LastMessage lastMessage(String topic) {
-    return discovery.messages.get(topic);
+  private List<EarlyValues.Value> lastMessages(String topic) {
+    return discovery.lastMessages(topic);
   }
 
   /// Wakes the worker, because the tenants may have changed. The feature that manages tenants
@@ -143,13 +144,11 @@ public final class DiscoveryFeature implements Feature {
     }
 
     @Override
-    public void add(String rule, List<Message> messages) {
+    public void add(String rule, Message entry) {
       StreamState stream = broker.store().streams().get(rule);
       if (stream != null) {
-        messages.stream()
-            .map(message -> broker.submit(new Command.AddToStream(stream.id(), message)))
-            .toList()
-            .forEach(BrokerAnswers::await);
+        var unused =
+            BrokerAnswers.await(broker.submit(new Command.AddToStream(stream.id(), entry)));
       }
     }
 

@@ -5,24 +5,27 @@ import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.protocol.TopicTree;
 import io.relais.rest.NodeRpc;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the values that a device sent before Relais listened to its topics, among the messages
-/// that the nodes have sampled, and those that they keep for their devices.
+/// Finds the values that a device sent while this node was not listening to its topics, among the
+/// messages that the nodes have sampled, and those that they keep for their devices.
 ///
-/// Owner: any thread that may block. Limits: other nodes are queried for [#REMOTE_TOPICS_MAX]
-/// topics at most, and respond with payloads of up to [#KEPT_BYTES_MAX].
+/// Owner: any thread that may block. Limits: other nodes search their samples for [#PAGE_TOPICS]
+/// topics at most, and respond with up to [#KEPT_BYTES_MAX] of payloads for each topic.
 final class EarlyValues {
-  private static final int REMOTE_TOPICS_MAX = 1_000;
+  private static final int PAGE_TOPICS = 1_000;
   private static final int REMOTE_TOPIC_CHARS_MAX = 256;
   private static final int KEPT_BYTES_MAX = 2_048;
 
   /// @param topics the topics of devices, which may contain `+`
-  record Search(List<String> topics) {}
+  /// @param skipsSamples whether to omit the samples, which takes longer the more clients there are
+  record Search(List<String> topics, boolean skipsSamples) {}
 
   /// @param topic the entry of the [Search] that the message matches
   @SuppressWarnings("ArrayRecordComponent") // values are never compared
@@ -31,43 +34,51 @@ final class EarlyValues {
   record Found(List<Value> values) {}
 
   private final Devices devices;
-  private final Function<String, @Nullable LastMessage> kept;
-  private final NodeRpc rpc;
+  private final Function<String, List<Value>> kept;
   private final NodeRpc.Question<Search, Found> search;
 
-  EarlyValues(Devices devices, Function<String, @Nullable LastMessage> kept, NodeRpc rpc) {
+  EarlyValues(Devices devices, Function<String, List<Value>> kept, NodeRpc rpc) {
     this.kept = kept;
     this.devices = devices;
-    this.rpc = rpc;
     search = rpc.define("early-values", Search.class, Found.class, this::findLocally);
   }
 
-  /// Returns the newest message of each topic from each node that responds.
+  /// Returns the newest messages of each topic from each node that responds.
   List<Value> of(List<String> topics) {
     List<String> remote =
-        topics.stream()
-            .filter(topic -> topic.length() <= REMOTE_TOPIC_CHARS_MAX)
-            .limit(REMOTE_TOPICS_MAX)
-            .toList();
-    return search
-        .askOthers(new Search(remote), NodeRpc.SHORT_TIMEOUT)
-        .with(rpc.self(), findLocally(new Search(topics)))
-        .answers()
-        .stream()
-        .flatMap(found -> found.values.stream())
-        .toList();
+        topics.stream().filter(topic -> topic.length() <= REMOTE_TOPIC_CHARS_MAX).toList();
+    List<Value> values = new ArrayList<>(findLocally(new Search(topics, false)).values);
+    for (int from = 0; from < remote.size(); from += PAGE_TOPICS) {
+      List<String> page = remote.subList(from, Math.min(remote.size(), from + PAGE_TOPICS));
+      search
+          .askOthers(new Search(page, from > 0), NodeRpc.SHORT_TIMEOUT)
+          .answers()
+          .forEach(found -> values.addAll(found.values));
+    }
+    return values;
   }
 
   private Found findLocally(Search request) {
-    var wanted = new TopicTree<String>();
-    Map<String, Value> newest = new HashMap<>();
+    List<Value> values = new ArrayList<>();
     for (String topic : request.topics) {
-      wanted.put(topic, topic);
-      LastMessage last = kept.apply(topic);
-      if (last != null && !last.retained() && last.payload().length <= KEPT_BYTES_MAX) {
-        newest.put(topic, new Value(topic, last.payload(), last.millis(), last.clientId()));
+      int bytes = 0;
+      for (Value value : kept.apply(topic)) {
+        bytes += value.payload.length;
+        if (bytes <= KEPT_BYTES_MAX) {
+          values.add(value);
+        }
       }
     }
+    if (!request.skipsSamples) {
+      values.addAll(newestSamples(request.topics));
+    }
+    return new Found(values);
+  }
+
+  private Collection<Value> newestSamples(List<String> topics) {
+    var wanted = new TopicTree<String>();
+    topics.forEach(topic -> wanted.put(topic, topic));
+    Map<String, Value> newest = new HashMap<>();
     for (DeviceFacts client : BrokerAnswers.await(devices.samples())) {
       for (DeviceFacts.Value sample : client.values()) {
         if (sample.payloadBytes() == sample.payload().length) {
@@ -81,6 +92,6 @@ final class EarlyValues {
         }
       }
     }
-    return new Found(List.copyOf(newest.values()));
+    return newest.values();
   }
 }

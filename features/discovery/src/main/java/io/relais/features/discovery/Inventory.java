@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 /// @param invalid the reason why each invalid message was rejected, by topic
 /// @param topics the topics that carry values or availability, each with the number of devices that
 ///   use it
+/// @param sharedSources the sources in which several entities look for different payloads
 /// @param ignored the topics of the discovery messages of ignored devices
 /// @param isCut whether anything was left out because of [#ENTITIES_MAX], [#DEVICES_MAX] or the
 ///   entity limit per device
@@ -27,10 +29,11 @@ record Inventory(
     Map<String, String> invalid,
     Map<String, Long> topics,
     Map<String, List<DeviceAnnouncement>> byCommandTopic,
+    Set<ValueSource> sharedSources,
     Set<String> ignored,
     boolean isCut) {
   static final Inventory EMPTY =
-      new Inventory(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), false);
+      new Inventory(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of(), false);
   static final int DEVICES_MAX = 5_000;
   static final int ENTITIES_MAX = 60_000;
 
@@ -123,7 +126,24 @@ record Inventory(
               topic ->
                   byCommandTopic.computeIfAbsent(topic, unused -> new ArrayList<>(1)).add(device));
     }
-    return new Inventory(devices, invalid, topics, byCommandTopic, ignored, isCut);
+    return new Inventory(
+        devices, invalid, topics, byCommandTopic, sharedSources(devices.values()), ignored, isCut);
+  }
+
+  private static Set<ValueSource> sharedSources(Collection<DeviceAnnouncement> devices) {
+    Map<ValueSource, Set<String>> firstPayloads = new HashMap<>();
+    Set<ValueSource> found = new HashSet<>();
+    for (DeviceAnnouncement device : devices) {
+      for (Entity entity : device.entities()) {
+        Set<String> payloads = Set.copyOf(entity.offAndOn());
+        for (ValueSource source : payloads.isEmpty() ? List.<ValueSource>of() : entity.sources()) {
+          if (!firstPayloads.computeIfAbsent(source, unused -> payloads).equals(payloads)) {
+            found.add(source);
+          }
+        }
+      }
+    }
+    return found;
   }
 
   private static List<DeviceAnnouncement> read(

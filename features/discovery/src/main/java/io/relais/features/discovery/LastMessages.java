@@ -78,6 +78,14 @@ final class LastMessages {
     return fits;
   }
 
+  /// Gives a message an earlier time, unless it is no longer the last of its topic.
+  void backdate(String topic, LastMessage last, long millis) {
+    byTopic.replace(
+        topic,
+        last,
+        new LastMessage(last.payload(), millis, last.clientId(), last.retained(), last.earlier()));
+  }
+
   void removeEarlier(String topic, Predicate<LastMessage> isObsolete) {
     byTopic.computeIfPresent(
         topic,

@@ -1,7 +1,6 @@
 package io.relais.features.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Alarm;
@@ -9,6 +8,7 @@ import io.relais.api.DiscoveredDevice;
 import io.relais.api.Json;
 import io.relais.api.Role;
 import io.relais.broker.tenant.Tenancy;
+import io.relais.features.telemetry.imports.ImportedPoints;
 import io.relais.node.feature.MemoryDocuments;
 import io.relais.node.feature.MemoryTaps;
 import io.relais.node.loader.ConfigurationLoader;
@@ -48,6 +48,8 @@ final class Home implements DeviceHistory.Recorder {
   /// The latest values that the data rules have recorded, with keys like `rule.field`.
   final Map<String, Object> stored = new TreeMap<>();
 
+  final List<EarlyValues.Value> onOtherNodes = new ArrayList<>();
+
   Discovery discovery;
   DeviceViews views;
   DeviceHistory history;
@@ -68,7 +70,7 @@ final class Home implements DeviceHistory.Recorder {
         new Discovery(
             store,
             taps,
-            _ -> List.of(),
+            _ -> List.copyOf(onOtherNodes),
             choices::selection,
             () -> tenancy,
             store.clock,
@@ -108,7 +110,7 @@ final class Home implements DeviceHistory.Recorder {
             rule ->
                 NamedFilter.of(rule).topicFilters().stream()
                     .anyMatch(filter -> Topics.matches(filter, topic)))
-        .forEach(rule -> add(rule.name(), List.of(message)));
+        .forEach(rule -> record(rule, message));
   }
 
   /// Publishes retained messages, one second apart.
@@ -178,25 +180,25 @@ final class Home implements DeviceHistory.Recorder {
   }
 
   @Override
-  public void add(String rule, List<Message> messages) {
-    for (Message message : messages) {
-      try {
-        for (Point point :
-            new PointReader(requireNonNull(rules.get(rule)))
-                .read(message.topic(), message.payload(), 0)) {
-          assertThat(point.tags()).as("a device is one series").isEmpty();
-          point
-              .fields()
-              .forEach(
-                  pointField ->
-                      stored.put(
-                          rule + "." + pointField.name(),
-                          pointField.text() == null
-                              ? (Object) pointField.number()
-                              : pointField.text()));
-        }
-      } catch (Unreadable e) {
-        stored.put(rule, e.reason());
+  public void add(String rule, Message entry) {
+    store(rule, ImportedPoints.read(entry));
+  }
+
+  private void record(Rule rule, Message message) {
+    try {
+      store(rule.name(), new PointReader(rule).read(message.topic(), message.payload(), 0));
+    } catch (Unreadable e) {
+      stored.put(rule.name(), e.reason());
+    }
+  }
+
+  private void store(String rule, List<Point> points) {
+    for (Point point : points) {
+      assertThat(point.tags()).as("a device is one series").isEmpty();
+      for (Point.Field field : point.fields()) {
+        stored.put(
+            rule + "." + field.name(),
+            field.text() == null ? (Object) field.number() : field.text());
       }
     }
   }

@@ -397,6 +397,13 @@ final class InputReader {
       return;
     }
     ValueType type = snapshot.typeOf(table.measurement(), field).after(aggregate);
+    // There is no value between true and false.
+    boolean staysEmpty =
+        statement.fill().mode() == Fill.Mode.LINEAR
+            && (aggregate.kind().isSelector() || aggregate.kind() == Aggregate.Kind.MODE)
+            && snapshot.isBoolean(table.measurement(), field);
+    Fill fill =
+        staysEmpty ? new Fill(Fill.Mode.NULL, null) : statement.fill().forAggregate(aggregate);
     input.replace(
         rows -> {
           // If the query has no start time, fill each group's buckets only from its first value
@@ -407,7 +414,7 @@ final class InputReader {
           long[] times = new long[starts.length - first];
           Arrays.setAll(times, i -> starts[isDescending ? starts.length - 1 - i : first + i]);
           scan.budget().charge(2L * (times.length - rows.size()));
-          return statement.fill().forAggregate(aggregate).apply(rows, times, type);
+          return fill.apply(rows, times, type);
         });
   }
 }

@@ -7,6 +7,7 @@ import io.relais.features.influxql.Expression.Reference;
 import io.relais.rules.history.QueryException;
 import io.relais.rules.history.ValueType;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +28,17 @@ final class Projection {
   private final Statement.Select statement;
   private final Schema schema;
   private final List<Formula> formulas = new ArrayList<>();
+  // for each column, the field whose stored values it returns unchanged, or null
+  private final List<@Nullable Reference> storedFields = new ArrayList<>();
 
   Projection(Statement.Select statement, SelectList list, Schema schema) {
     this.statement = statement;
     this.schema = schema;
-    list.columns.forEach(column -> formulas.add(compileColumn(column.expression())));
+    list.columns.forEach(
+        column -> {
+          formulas.add(compile(column.expression(), false));
+          storedFields.add(storedField(column.expression()));
+        });
     if (formulas.isEmpty()) {
       return;
     }
@@ -58,23 +65,30 @@ final class Projection {
     return functions.size() == 1 && functions.getFirst().isSelector();
   }
 
-  private Formula compileColumn(Expression expression) {
-    Formula formula = compile(expression, false);
-    return isBoolean(expression)
-        ? inputs ->
-            formula.evaluate(inputs) instanceof Number number
-                ? (Object) (number.doubleValue() != 0)
-                : null
-        : formula;
+  /// A number other than 0 and 1 comes from `fill()`, and stays a number, so that it marks the gap.
+  private static @Nullable Object asBoolean(@Nullable Object value) {
+    return value instanceof Number number
+            && (number.doubleValue() == 0 || number.doubleValue() == 1)
+        ? (Object) (number.doubleValue() == 1)
+        : value;
   }
 
-  /// Whether an expression returns the values of a boolean field unchanged.
-  private boolean isBoolean(Expression expression) {
+  private @Nullable Reference storedField(Expression expression) {
     if (expression instanceof Call call && MathFunction.named(call.name()) == null) {
       FieldFunction function = FieldFunction.of(call, statement.groupBy().intervalNanos());
-      return function.returnsStoredValues() && schema.isBoolean(function.field());
+      return function.returnsStoredValues() ? function.field() : null;
     }
-    return expression instanceof Reference reference && schema.isBoolean(reference);
+    return expression instanceof Reference reference ? reference : null;
+  }
+
+  /// Returns the indexes of the columns that have booleans in a measurement.
+  BitSet booleanColumns(Schema.Table table) {
+    var found = new BitSet();
+    for (int i = 0; i < storedFields.size(); i++) {
+      Reference field = storedFields.get(i);
+      found.set(i, field != null && schema.isBoolean(table, field));
+    }
+    return found;
   }
 
   private Formula compile(Expression expression, boolean needsNumber) {
@@ -153,7 +167,7 @@ final class Projection {
 
   /// Returns the default for each function result, field and tag, which is used in a row where that
   /// value is missing. The default is the number given to `fill()`, or null.
-  @Nullable Object[] defaults() {
+  @Nullable Object[] defaults(Schema.Table table) {
     Number number = statement.fill().number();
     @Nullable Object[] defaults = new Object[functions.size() + references.size()];
     for (int i = 0; i < defaults.length; i++) {
@@ -161,15 +175,21 @@ final class Projection {
           i < functions.size()
               ? typeOf(functions.get(i))
               : schema.typeOf(references.get(i - functions.size()));
-      defaults[i] = type == null ? null : type.convert(number);
+      boolean isBoolean =
+          i < functions.size()
+              ? functions.get(i).returnsStoredValues()
+                  && schema.isBoolean(table, functions.get(i).field())
+              : schema.isBoolean(table, references.get(i - functions.size()));
+      defaults[i] = type == null ? null : isBoolean ? number : type.convert(number);
     }
     return defaults;
   }
 
-  @Nullable Object[] evaluate(@Nullable Object[] inputs) {
+  @Nullable Object[] evaluate(@Nullable Object[] inputs, BitSet booleanColumns) {
     @Nullable Object[] values = new Object[formulas.size()];
     for (int i = 0; i < values.length; i++) {
-      values[i] = formulas.get(i).evaluate(inputs);
+      Object value = formulas.get(i).evaluate(inputs);
+      values[i] = booleanColumns.get(i) ? asBoolean(value) : value;
     }
     return values;
   }

@@ -186,7 +186,7 @@ final class QueryEndpoint implements InfluxEndpoint {
         yield List.of();
       }
       case Statement.Delete delete -> {
-        delete(delete, nowNanos, changes);
+        delete(delete, nowNanos, changes, warnings);
         yield List.of();
       }
       case Statement.ShowDatabases() -> ShowQuery.databases(databases.names());
@@ -203,22 +203,28 @@ final class QueryEndpoint implements InfluxEndpoint {
               show.sources(),
               warnings,
               snapshot -> new ShowQuery(show, snapshot, nowNanos, valuesMax).run());
-      case Statement.Select select ->
-          read(
-              select.allSources(),
-              warnings,
-              snapshot ->
-                  new SelectQuery(
-                          select,
-                          snapshot,
-                          nowNanos,
-                          new ValueBudget(valuesMax),
-                          new ValueBudget(valuesMax))
-                      .run());
+      case Statement.Select select -> {
+        List<ResultSeries> result =
+            read(
+                select.allSources(),
+                warnings,
+                snapshot ->
+                    new SelectQuery(
+                            select,
+                            snapshot,
+                            nowNanos,
+                            new ValueBudget(valuesMax),
+                            new ValueBudget(valuesMax))
+                        .run());
+        new GapWarnings(history.coverage(), history::hasOwnTimes, databases, nowNanos)
+            .add(select, warnings);
+        yield result;
+      }
     };
   }
 
-  private void delete(Statement.Delete statement, long nowNanos, Changes changes)
+  private void delete(
+      Statement.Delete statement, long nowNanos, Changes changes, Set<String> warnings)
       throws IOException, InterruptedException {
     Namespace namespace = statement.sources().getFirst().namespace();
     if (!namespace.isDatabase()) {
@@ -229,11 +235,7 @@ final class QueryEndpoint implements InfluxEndpoint {
                   .formatted(namespace.database()));
     }
     namespace.requireExists(databases);
-    // The series are selected on this node, so it must know all of them.
-    String warning = databases.catchUp(namespace.database());
-    if (warning != null) {
-      throw new QueryException("nothing was deleted; try again later. " + warning);
-    }
+    Optional.ofNullable(databases.prepareDeletion(namespace.database())).ifPresent(warnings::add);
     List<Deletion> deletions =
         history
             .read(snapshot -> new DeleteQuery(statement, snapshot, nowNanos, valuesMax).deletions())

@@ -230,6 +230,12 @@ final class Schema {
         && hasOnlyBooleans.getOrDefault(reference.name(), false);
   }
 
+  /// Like [#isBoolean(Reference)], for one measurement.
+  boolean isBoolean(Table table, Reference reference) {
+    Column column = column(table, reference);
+    return column == null ? isBoolean(reference) : snapshot.isBoolean(table.measurement, column);
+  }
+
   /// @return null if no measurement has this field or tag
   @Nullable ValueType typeOf(Reference reference) {
     if (isField(reference)) {

@@ -8,6 +8,7 @@ import io.relais.rules.history.Snapshot;
 import io.relais.rules.history.ValueBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -122,7 +123,7 @@ final class SelectQuery {
     List<GroupedRows> inputs =
         new InputReader(statement, snapshot, scan, buckets, schema, table).read(projection);
     for (int group = 0; group < groups.size(); group++) {
-      List<Row> rows = join(inputs, group);
+      List<Row> rows = join(table, inputs, group);
       if (!rows.isEmpty()) {
         Map<String, String> tags = groupTags(groups.get(group).getFirst());
         resultBudget.chargeRow(tags.values().toArray());
@@ -177,10 +178,11 @@ final class SelectQuery {
   ///
   /// @param inputs either one element per function, with one value in each row, or a single element
   ///   with all values in each row
-  private List<Row> join(List<GroupedRows> inputs, int group) {
+  private List<Row> join(Schema.Table table, List<GroupedRows> inputs, int group) {
     List<Deque<Row>> pending = new ArrayList<>();
     inputs.forEach(input -> pending.add(new ArrayDeque<>(input.of(group))));
-    @Nullable Object[] defaults = projection.defaults();
+    @Nullable Object[] defaults = projection.defaults(table);
+    BitSet booleanColumns = projection.booleanColumns(table);
     @Nullable Object[] values = defaults.clone();
     List<Row> rows = new ArrayList<>();
     for (Row next = nextRow(pending); next != null; next = nextRow(pending)) {
@@ -194,7 +196,7 @@ final class SelectQuery {
           copyPresent(pending.get(input).remove().values, values, input);
         }
       }
-      var row = new Row(next.timeNanos, projection.evaluate(values));
+      var row = new Row(next.timeNanos, projection.evaluate(values, booleanColumns));
       resultBudget.chargeRow(row.values);
       rows.add(row);
     }

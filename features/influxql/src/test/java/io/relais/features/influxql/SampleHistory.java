@@ -82,6 +82,11 @@ final class SampleHistory implements AutoCloseable {
         }
 
         @Override
+        public @Nullable String prepareDeletion(String name) {
+          return null;
+        }
+
+        @Override
         public void delete(Call call, String name, List<Deletion> deletions, String query) {
           throw new UnsupportedOperationException();
         }
@@ -199,6 +204,16 @@ final class SampleHistory implements AutoCloseable {
         (_, reason) -> {
           throw new AssertionError(reason);
         });
+  }
+
+  /// Makes a rule miss the messages of the second minute.
+  void missSecondMinute(String rule) throws IOException {
+    for (int minute = 1; minute <= 2; minute++) {
+      long arrival = START.plusSeconds(60L * minute).toEpochMilli();
+      long offset = minute == 1 ? 1 : 5;
+      history.reportLoss(
+          new StreamBatch(rule, 1, offset, offset, arrival, arrival, List.of(), List.of()));
+    }
   }
 
   String request(long heapBytes, Map<String, String> parameters) {

@@ -14,6 +14,7 @@ import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.Feature;
 import io.relais.node.feature.SessionProvider;
 import io.relais.node.feature.Stage;
+import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Caller;
 import io.relais.rest.Operation;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +69,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
 
   private final @Nullable Configured configured;
   private final FairBudget waiting = new FairBudget(WAITING_MAX);
+  private final Supplier<AuditLog> audit;
   private final Interval warnings;
   private final Set<String> logged = new HashSet<>(); // failures logged in the current minute
 
@@ -76,6 +79,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
     OidcConfiguration settings =
         context.isIsolated() ? null : context.configuration().admin().oidc();
     Clock clock = context.clock();
+    audit = () -> context.api().audit();
     if (settings == null) {
       configured = null;
     } else {
@@ -128,7 +132,14 @@ public final class SignOnFeature implements Feature, SessionProvider {
     String code = check.present("code", given.code(), "");
     String verifier = check.present("verifier", given.verifier(), "");
     check.throwIfAny();
-    return callProvider(call, oidc -> oidc.sessions.open(oidc.provider.signIn(code, verifier)));
+    return callProvider(
+        call,
+        oidc -> {
+          OidcProvider.Person person = oidc.provider.signIn(code, verifier);
+          Session session = oidc.sessions.open(person);
+          audit.get().noteSignIn(call, oidc.sessions.nameOf(person));
+          return session;
+        });
   }
 
   private <T> T callProvider(Call call, Request<T> request) throws InterruptedException {

@@ -229,4 +229,8 @@ final class SignOnSessions {
     sessions.drop(tokenId);
     grants.drop(tokenId);
   }
+
+  String nameOf(OidcProvider.Person person) {
+    return nameOf(settings, person.claims());
+  }
 }

@@ -7,6 +7,7 @@ import io.relais.broker.settings.BrokerSettings;
 import io.relais.cluster.Store;
 import io.relais.connectors.Destination;
 import io.relais.features.alarms.AlarmsFeature;
+import io.relais.features.telemetry.alarm.DeviceAvailability;
 import io.relais.features.telemetry.alarm.EndedAlarms;
 import io.relais.features.telemetry.alarm.RuleConditions;
 import io.relais.features.telemetry.alarm.TelemetryHealth;
@@ -82,6 +83,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
   private final DeviceRuleStore deviceRules;
   private final EndedAlarms endedAlarms;
   private volatile Function<@Nullable Caller, TileDevices> tileDevices = unused -> unused2 -> null;
+  private volatile DeviceAvailability availability = DeviceAvailability.NONE;
   // null while the node waits for a configuration that it can apply
   private @Nullable TelemetrySettings configured;
 
@@ -173,6 +175,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
 
   private List<Trouble> troubles() {
     telemetry.setEnded(endedAlarms.index());
+    telemetry.checkDevices(availability);
     return Stream.concat(
             telemetry.troubles().stream(), DeviceSinks.missing(telemetry.settings()).stream())
         .toList();
@@ -208,6 +211,11 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
   ///   viewed through a read-only link
   public void showOnTiles(Function<@Nullable Caller, TileDevices> devices) {
     tileDevices = devices;
+  }
+
+  /// Sets where `offline` conditions get the availability of devices.
+  public void watchDevices(DeviceAvailability devices) {
+    availability = devices;
   }
 
   public RuleChangeEndpoints ruleChanges() {
@@ -291,6 +299,11 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
     }
     HistoryRepair repair = telemetry.repair();
     return repair == null ? null : repair.checkBackup();
+  }
+
+  @Override
+  public @Nullable String describeGaps() throws IOException {
+    return telemetry.history().describeGaps(unused -> true, 0, Long.MAX_VALUE);
   }
 
   @Override

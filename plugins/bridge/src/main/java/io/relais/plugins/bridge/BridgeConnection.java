@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
@@ -40,6 +41,9 @@ final class BridgeConnection {
   private static final long TICK_MILLIS = 100;
   private static final int LOCAL_TIMEOUT_MILLIS = 30_000;
   private static final long FOREVER_SECONDS = 0xFFFF_FFFFL;
+
+  /// Subscription identifiers below this number add only two bytes to a message.
+  private static final int SHORT_IDENTIFIERS = 1 << 14;
 
   private static final long QUIET_MILLIS = 250;
   private static final long REFUSED_FILTERS_MILLIS = 30_000;
@@ -223,6 +227,7 @@ final class BridgeConnection {
     private final Filters filters;
     private final Routes incoming = new Routes(bridge.in(), stored.in(), clock);
     private final Crossed arrived = new Crossed(clock);
+    private final FetchedCopies copies;
     private final long openedNanos = clock.nanos();
     // the request that the remote broker has not responded to yet
     private @Nullable Suspect request;
@@ -233,7 +238,15 @@ final class BridgeConnection {
       this.local = local;
       this.out = out;
       this.in = in;
-      this.filters = new Filters(remote, this::requestRemote);
+      boolean hasIdentifiers =
+          remote.version.isV5() && remote.limit(Property.SUBSCRIPTION_IDENTIFIER_AVAILABLE, 1) == 1;
+      this.copies =
+          new FetchedCopies(
+              hasIdentifiers
+                  ? ThreadLocalRandom.current().nextInt(1, SHORT_IDENTIFIERS)
+                  : FetchedCopies.NO_IDENTIFIER,
+              clock);
+      this.filters = new Filters(remote, this::requestRemote, copies);
     }
 
     void run() throws IOException, InterruptedException {
@@ -242,7 +255,7 @@ final class BridgeConnection {
               local,
               new Routes(bridge.out(), stored.out(), clock),
               message -> remoteProblem(remote, message),
-              unused -> true,
+              (topic, message) -> true,
               out,
               thread);
       var inward =
@@ -250,12 +263,14 @@ final class BridgeConnection {
               remote,
               incoming,
               BridgeConnection.this::localProblem,
-              message -> {
+              (topic, message) -> {
                 out.onIncoming(message);
-                return arrived.add(message.topic(), message);
+                arrived.add(message.topic(), message);
+                return !copies.isCopy(topic, message);
               },
               in,
               thread);
+      loadRetained();
       local.listen(outward.receiver(in));
       remote.listen(inward.receiver(out));
       try {
@@ -285,6 +300,15 @@ final class BridgeConnection {
               ? e
               : new IOException(e.getMessage() + " after a message. " + cause, e);
         }
+      }
+    }
+
+    private void loadRetained() throws IOException, InterruptedException {
+      if (!remote.version.isV5() && !line.connect().bridge()) {
+        return; // live messages lose their retain flag, so the stored one need not be the last
+      }
+      for (TopicMap map : bridge.in()) {
+        BridgeRecord.eachRetained(map.reversed().filter(), administration, copies::addStored);
       }
     }
 
@@ -338,6 +362,11 @@ final class BridgeConnection {
         subscribeLocally(local, map -> fetched.contains(map) ? Filters.ALWAYS : Filters.NEVER);
         quirks.hasSentRetained = true;
       }
+      if (!bridge.in().isEmpty() && !line.lacksSession() && !line.connect().cleanStart()) {
+        // Let the queued messages arrive first, so that they are not mistaken for fetched ones.
+        arrived.restart();
+        watchUntil(() -> arrived.hasCaughtUp(0, in.isIdle(), QUIET_MILLIS), 5_000);
+      }
       out.crossed.restart();
       filters.subscribeUncovered(
           bridge.in(),
@@ -385,7 +414,6 @@ final class BridgeConnection {
         }
       }
       if (arrived.retainedTopics().size() >= MANY_RETAINED) {
-        arrived.dropRepeats();
         for (TopicMap map : filters.granted()) {
           if (map.qos() > 0 && !unfetched.contains(map)) {
             filters.fetchAtQos0(map);
@@ -394,6 +422,7 @@ final class BridgeConnection {
         awaitRetained();
       }
       arrived.end();
+      copies.onLastFetch();
     }
 
     private void awaitRetained() throws IOException, InterruptedException {
@@ -477,6 +506,7 @@ final class BridgeConnection {
 
     void tick() throws OrderlyCloseException {
       long timeout = bridge.keepAliveSeconds() * 1_000L + bridge.remote().timeoutMillis();
+      copies.tick();
       String outDelay = out.tick(timeout);
       String inDelay = in.tick(timeout);
       if (inDelay != null) {
@@ -617,7 +647,7 @@ final class BridgeConnection {
 
   private Filters subscribeLocally(MqttLink local, ToIntFunction<TopicMap> retained)
       throws IOException, InterruptedException {
-    var filters = new Filters(local, (unused, request) -> ask(local, request));
+    var filters = new Filters(local, (unused, request) -> ask(local, request), null);
     for (TopicMap map : bridge.out()) {
       filters.subscribe(map, retained.applyAsInt(map));
     }

@@ -5,8 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.protocol.Packet;
 import io.relais.runtime.Clock;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
@@ -16,12 +15,11 @@ import java.util.zip.CRC32C;
 ///
 /// Owner: its lock. Limits: remembers at most [#TOPICS_MAX] retained topics, as checksums.
 final class Crossed {
-  private static final int TOPICS_MAX = 200_000;
+  static final int TOPICS_MAX = 200_000;
 
-  private final Map<Long, Long> retained = new HashMap<>();
+  private final Set<Long> retained = new HashSet<>();
   private final Clock clock;
   private boolean isOver;
-  private boolean dropsRepeats;
   private long stored; // number of forwarded QoS 1 and 2 messages
   private long lastNanos;
   private long freshNanos; // when a retained message last arrived on a new topic
@@ -32,26 +30,22 @@ final class Crossed {
   }
 
   /// @param topic the topic name on the remote broker
-  /// @return false for a retained message that was fetched again and has already been forwarded
-  synchronized boolean add(String topic, Packet.Publish message) {
+  synchronized void add(String topic, Packet.Publish message) {
     if (isOver) {
-      return true;
+      return;
     }
     lastNanos = clock.nanos();
     stored += Math.min(1, message.qos());
-    if (!message.retain() || retained.size() == TOPICS_MAX) {
-      return true;
-    }
-    long payload = checksum(message.payload());
-    Long before = retained.put(checksum(topic.getBytes(UTF_8)), payload);
-    boolean isRepeat = dropsRepeats && message.qos() == 0 && before != null && before == payload;
-    if (before == null) {
+    if (message.retain() && retained.size() < TOPICS_MAX && retained.add(checksum(topic))) {
       freshNanos = lastNanos;
     }
-    return !isRepeat;
   }
 
-  private static long checksum(byte[] bytes) {
+  static long checksum(String topic) {
+    return checksum(topic.getBytes(UTF_8));
+  }
+
+  static long checksum(byte[] bytes) {
     var crc = new CRC32C();
     crc.update(bytes);
     return crc.getValue() << 32 | Integer.toUnsignedLong(Arrays.hashCode(bytes));
@@ -81,11 +75,7 @@ final class Crossed {
   }
 
   synchronized Set<Long> retainedTopics() {
-    return Set.copyOf(retained.keySet());
-  }
-
-  synchronized void dropRepeats() {
-    dropsRepeats = true;
+    return Set.copyOf(retained);
   }
 
   synchronized void end() {

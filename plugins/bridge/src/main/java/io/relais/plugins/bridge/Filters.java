@@ -39,10 +39,13 @@ final class Filters {
 
   private final MqttLink link;
   private final Requester requester;
+  private final @Nullable FetchedCopies copies;
   private final Set<TopicMap> granted = new LinkedHashSet<>();
   private final Map<TopicMap, String> refused = new LinkedHashMap<>();
 
-  Filters(MqttLink link, Requester requester) {
+  /// @param copies null for the local broker
+  Filters(MqttLink link, Requester requester, @Nullable FetchedCopies copies) {
+    this.copies = copies;
     this.link = link;
     this.requester = requester;
   }
@@ -106,7 +109,12 @@ final class Filters {
   private void ask(TopicMap map, List<Packet.Subscription> options)
       throws IOException, InterruptedException {
     var suspect = new Suspect(Suspect.Kind.SUBSCRIBE, map.filter(), 0);
-    if (!(requester.ask(suspect, new Packet.Subscribe(REQUEST_ID, Properties.NONE, options))
+    long fetches = options.stream().filter(option -> option.retainHandling() == ALWAYS).count();
+    Properties properties = Properties.NONE;
+    for (int i = 0; i < fetches && copies != null; i++) {
+      properties = copies.onFetch(map.filter());
+    }
+    if (!(requester.ask(suspect, new Packet.Subscribe(REQUEST_ID, properties, options))
         instanceof Packet.Suback suback)) {
       refused.put(map, link.name + " closes the connection in response to " + suspect);
     } else if (suback.reasons().getLast().isError()) {
@@ -120,6 +128,9 @@ final class Filters {
     } else {
       granted.add(map);
       refused.remove(map);
+    }
+    if (copies != null && refused.containsKey(map)) {
+      copies.onRefused(map.filter());
     }
   }
 

@@ -4,7 +4,7 @@ import io.relais.connectors.ConnectorThread;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// One direction of a bridge. A message keeps its packet ID, and is acknowledged to its sender only
@@ -23,18 +23,18 @@ final class Relay {
   private final MqttLink from;
   private final Routes routes;
   private final Check check;
-  private final Predicate<Packet.Publish> isNew;
+  private final BiPredicate<String, Packet.Publish> isNew;
   private final Flow flow;
   private final ConnectorThread thread;
   private volatile boolean stopped;
 
-  /// @param isNew returns false for a duplicate message, which is then not forwarded. It may return
-  ///   false only for QoS 0 messages
+  /// @param isNew takes the receiver's topic and the sender's message, and returns false for a
+  ///   duplicate, which is then acknowledged but not forwarded
   Relay(
       MqttLink from,
       Routes routes,
       Check check,
-      Predicate<Packet.Publish> isNew,
+      BiPredicate<String, Packet.Publish> isNew,
       Flow flow,
       ConnectorThread thread) {
     this.from = from;
@@ -88,8 +88,10 @@ final class Relay {
         message == null ? "No entry in the bridge's topics matches" : check.problem(message);
     if (problem != null) {
       flow.giveUp(original, problem);
-    } else if (message != null && isNew.test(original)) {
+    } else if (message != null && isNew.test(message.topic(), original)) {
       flow.offer(message, original);
+    } else if (original.qos() > 0) {
+      flow.dismiss(original.qos(), original.packetId());
     }
   }
 

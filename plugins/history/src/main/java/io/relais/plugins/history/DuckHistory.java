@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -59,7 +60,8 @@ public final class DuckHistory implements History, Corrections {
   private static final long BACKLOG_BYTES_MAX = SPARE_BYTES_MIN / 5 * 4;
 
   /// @param retentions the retention policies, by rule name
-  private record Current(HistorySettings limits, Map<String, RetentionPolicy> retentions) {}
+  private record Current(
+      HistorySettings limits, Map<String, RetentionPolicy> retentions, Set<String> withOwnTimes) {}
 
   private final HistoryFile file;
   private final DuckQueries queries;
@@ -102,16 +104,25 @@ public final class DuckHistory implements History, Corrections {
     this.spareBytes = spareBytes;
     this.clock = clock;
     this.maintenance = new Maintenance(clock, () -> folder == null ? 0 : sortBytesMax());
-    this.settings = new Current(limits, Map.of());
+    this.settings = new Current(limits, Map.of(), Set.of());
     this.queries =
-        new DuckQueries(file, () -> settings.limits.queryTimeout(), spareBytes, clock::wallMillis);
+        new DuckQueries(
+            file,
+            () -> settings.limits.queryTimeout(),
+            spareBytes,
+            clock::wallMillis,
+            this::hasOwnTimes);
   }
 
   @Override
   public void change(History.Settings next, List<Rule> rules) {
     var limits = (HistorySettings) next;
     Map<String, RetentionPolicy> retentions = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    Set<String> withOwnTimes = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     for (Rule rule : rules) {
+      if (rule.isDatabase() || rule.timeField() != null) {
+        withOwnTimes.add(rule.name());
+      }
       long points = Objects.requireNonNullElse(rule.retention(), limits.retention()).toMillis();
       long summaries = rule.summaryRetention() == null ? 0 : rule.summaryRetention().toMillis();
       retentions.put(
@@ -119,7 +130,15 @@ public final class DuckHistory implements History, Corrections {
           new RetentionPolicy(
               points, Math.max(points, summaries), rule.layout().hasReadings(), rule.isDatabase()));
     }
-    settings = new Current(limits, retentions);
+    settings = new Current(limits, retentions, withOwnTimes);
+  }
+
+  @Override
+  public boolean hasOwnTimes(String measurement) {
+    Catalog catalog = file.current();
+    MeasurementWriter writer = catalog == null ? null : catalog.find(measurement);
+    return settings.withOwnTimes.contains(measurement)
+        || (writer != null && writer.measurement.hasOwnTimes);
   }
 
   @Override
@@ -245,11 +264,7 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public long offset(String measurement, long stream) throws IOException {
-    return file.write(
-        catalog -> {
-          MeasurementWriter writer = catalog.find(measurement);
-          return writer == null ? 0 : writer.offset(stream);
-        });
+    return file.write(catalog -> catalog.offset(measurement, stream));
   }
 
   @Override
@@ -271,7 +286,10 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public void write(List<History.Write> all) throws IOException {
-    requireSpace();
+    // A batch without points only records an offset, such as that of a deletion.
+    if (all.stream().anyMatch(write -> !write.batch().points().isEmpty())) {
+      requireSpace();
+    }
     Current now = settings;
     file.write(
         catalog -> {

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that no operator mistake, wrong clock or power cut can destroy three years of recorded
 /// meter values.
@@ -209,6 +211,19 @@ class AccidentsTest {
     assertThat(meter.history.damaged()).isEmpty();
     assertThat(meter.curves("none", 1).gaps())
         .containsExactly(new Curves.Gap(START, START + MINUTE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3, 8, 16, 24, 40, 64})
+  void damage_at_the_start_of_the_log_keeps_the_database(int position) throws IOException {
+    var _ = cutPowerAfterTwoPoints();
+    byte[] log = Files.readAllBytes(meter.log());
+    Arrays.fill(log, position, position + 4, (byte) 0x55);
+    Files.write(meter.log(), log);
+
+    meter.start();
+
+    assertThat(meter.points()).isBetween((long) DAYS, DAYS + 2L);
   }
 
   @Test

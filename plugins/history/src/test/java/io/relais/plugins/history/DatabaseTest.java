@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -137,6 +138,117 @@ class DatabaseTest {
       assertThat(storedPoints()).as("round %d", round).isEqualTo(expected);
     }
     assertThat(rejected).isEmpty();
+  }
+
+  @Test
+  void measurements_that_share_field_names_keep_their_types_and_exact_values() throws IOException {
+    var random = new Random(2);
+    Map<String, String> expected = new TreeMap<>(); // by measurement, time and field
+    for (int round = 0; round < 16; round++) {
+      List<Point> points = new ArrayList<>();
+      for (int i = 0; i < 30; i++) {
+        // Each field begins with one type, and later ones are stored in the map columns.
+        int measurement = random.nextInt(Math.min(4, 1 + round / 2));
+        int number = random.nextInt(3 + round);
+        long millis = random.nextInt(6);
+        String name = "f" + number;
+        Point.Field field =
+            switch ((measurement + number) % 4) {
+              case 0 -> Point.Field.ofInteger(name, random.nextLong());
+              case 1 -> Point.Field.ofBoolean(name, random.nextBoolean());
+              case 2 -> Point.Field.of(name, random.nextDouble());
+              default -> Point.Field.ofInteger(name, random.nextInt(9));
+            };
+        points.add(point(millis, "m" + measurement, field));
+        expected.put(
+            "m%s %s %s".formatted(measurement, nanos(millis), name),
+            field.isBoolean()
+                ? String.valueOf(field.number() == 1)
+                : valueOf(field) + (field.integer() == null ? "" : "i"));
+      }
+      write(points);
+      if (round % 3 == 2) {
+        String field = "f" + random.nextInt(3 + round);
+        history.delete("home", new Deletion(TagFilter.ALL, field, START, START + 3 + round / 2));
+        long below = nanos(3 + round / 2);
+        expected
+            .keySet()
+            .removeIf(
+                key -> key.endsWith(" " + field) && Long.parseLong(key.split(" ", -1)[1]) < below);
+        reopen();
+      }
+
+      assertThat(exportedValues()).as("round " + round).isEqualTo(expected);
+    }
+    assertThat(rejected).isEmpty();
+  }
+
+  @Test
+  void a_number_that_its_field_would_round_is_stored_as_a_string() throws IOException {
+    long large = (1L << 53) + 1;
+    write(
+        List.of(
+            point(0, "a", Point.Field.ofInteger("v", large)),
+            point(0, "b", Point.Field.of("v", 0.5))));
+    reopen();
+
+    write(
+        List.of(
+            point(1, "a", Point.Field.of("v", 0.5)),
+            point(1, "b", Point.Field.ofInteger("v", large))));
+
+    assertThat(exportedValues().values())
+        .containsExactly(large + "i", "\"0.5\"", "0.5", "\"" + large + "\"");
+  }
+
+  @Test
+  void large_integers_survive_a_crash_after_their_column_has_become_floating_point(
+      @TempDir Path crashed) throws IOException {
+    long large = (1L << 53) + 1;
+    write(List.of(point(0, "a", Point.Field.ofInteger("v", large))));
+    write(List.of(point(0, "b", Point.Field.of("v", 0.5))));
+    write(List.of(point(1, "a", Point.Field.ofInteger("v", large + 2))));
+
+    for (String file : List.of("history.duckdb", "history.duckdb.wal")) {
+      Files.copy(folder.resolve(file), crashed.resolve(file));
+    }
+    folder = crashed;
+    reopen();
+
+    assertThat(exportedValues().values()).containsExactly(large + "i", (large + 2) + "i", "0.5");
+  }
+
+  @Test
+  void a_column_of_version_1_accepts_the_booleans_that_it_has_stored_as_numbers() throws Exception {
+    write(List.of(point(0, "door", Point.Field.of("v", 1))));
+    Point open = point(1, "door", Point.Field.ofBoolean("v", true));
+    assertThat(history.checkWrite("home", false).check(open)).contains("type conflict");
+    close();
+    try (var connection =
+            DriverManager.getConnection("jdbc:duckdb:" + folder.resolve("history.duckdb"));
+        var statement = connection.createStatement()) {
+      statement.execute(
+          "UPDATE relais.measurements SET layout = replace(layout, ',\"large\":false,\"narrower\":{},\"inherited\":false', '')");
+    }
+    open();
+
+    write(List.of(point(0, "other", Point.Field.ofInteger("v", 1))));
+    reopen();
+
+    assertThat(history.checkWrite("home", false).check(open)).isNull();
+  }
+
+  /// Returns the values as they are written in an export, by measurement, time and field.
+  private Map<String, String> exportedValues() throws IOException {
+    Map<String, String> values = new TreeMap<>();
+    for (String line : exportLines(TagFilter.ALL, 0)) {
+      String[] parts = line.split(" ", -1);
+      for (String field : parts[1].split(",", -1)) {
+        String[] pair = field.split("=", -1);
+        assertThat(values.put(parts[0] + " " + parts[2] + " " + pair[0], pair[1])).isNull();
+      }
+    }
+    return values;
   }
 
   private static Point.Field randomField(int number, Random random) {
@@ -390,7 +502,9 @@ class DatabaseTest {
     try (Queries.Export export =
         history.queries().exportLines("home", tags, fromMillis, Deletion.END_MILLIS, false)) {
       assertThat(export.warning()).isNull();
-      return Files.readAllLines(export.file());
+      List<String> lines = Files.readAllLines(export.file());
+      assertThat(lines).startsWith("# DDL", "# DML", "# CONTEXT-DATABASE:home");
+      return lines.subList(3, lines.size());
     }
   }
 

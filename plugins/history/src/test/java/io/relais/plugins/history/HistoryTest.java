@@ -7,22 +7,29 @@ import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.retention.RetentionClock;
 import io.relais.plugins.history.table.Tables;
 import io.relais.plugins.history.write.MeasurementWriter;
+import io.relais.rules.history.Coverage;
 import io.relais.rules.history.Curves;
 import io.relais.rules.history.ExportFormat;
 import io.relais.rules.history.History;
+import io.relais.rules.history.Measurement;
 import io.relais.rules.history.Query;
 import io.relais.rules.history.QueryException;
 import io.relais.rules.history.Rows;
 import io.relais.rules.history.Series;
 import io.relais.rules.history.TagFilter;
+import io.relais.rules.rule.Arrival;
 import io.relais.rules.rule.Format;
 import io.relais.rules.rule.Layout;
+import io.relais.rules.rule.NamedFilter;
 import io.relais.rules.rule.Rule;
 import io.relais.rules.sink.StreamBatch;
 import io.relais.spi.Point;
+import io.relais.storage.Message;
+import io.relais.storage.StreamBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -154,7 +161,7 @@ class HistoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("modules")
+  @Tag("release")
   void summaries_give_the_same_results_as_points_written_in_any_order(boolean isSmall)
       throws IOException {
     history.expectSmall(isSmall ? Set.of("plant") : Set.of());
@@ -443,6 +450,84 @@ class HistoryTest {
         .containsExactly(new Curves.Gap(START, wall));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_later_gap_is_reported_only_if_points_were_older_than_their_messages(boolean isOlder)
+      throws IOException {
+    write(point(isOlder ? 1 : DAY, "a", "t", 1));
+    wall += DAY;
+    write(point(2 * DAY, "a", "t", 2));
+    offset += 5;
+    wall += DAY;
+    write(point(3 * DAY, "a", "t", 3));
+    reopen();
+
+    long below = START + DAY + 1;
+    assertThat(history.describeGaps(_ -> true, 0, below) != null).isEqualTo(isOlder);
+    var early = new Query("plant", "t", TagFilter.ALL, START, below, "none", DAY);
+    assertThat(history.queries().curves(early).gaps()).hasSize(isOlder ? 1 : 0);
+  }
+
+  @Test
+  void a_history_without_marks_inherits_its_offset_once() throws IOException, SQLException {
+    write(point(1, "a", "t", 1));
+    close();
+    try (var connection =
+            DriverManager.getConnection("jdbc:duckdb:" + folder.resolve("history.duckdb"));
+        var statement = connection.createStatement()) {
+      statement.execute("DROP TABLE relais.marks");
+    }
+    open();
+    write(point(2, "a", "t", 2));
+    reopen();
+
+    assertThat(history.coverage().marks())
+        .containsExactly(new Coverage.Mark("plant", 7, 1, Coverage.Mark.Kind.INHERITED, 0));
+  }
+
+  @Test
+  void the_latest_strings_are_read_whole_up_to_a_number_of_characters() throws IOException {
+    String a = "a".repeat(3_000);
+    String b = "b".repeat(3_000);
+    write(point(1, "a", "s", "c".repeat(3_000)), point(2, "a", "s", a), point(1, "b", "s", b));
+    Measurement plant = history.queries().measurements().getFirst();
+    List<Series> series = List.copyOf(plant.series().values());
+
+    assertThat(history.queries().exactLatest(plant, series, 6_000))
+        .map(values -> values.getFirst().value())
+        .containsExactly(a, b);
+    assertThat(history.queries().exactLatest(plant, series, 5_999)).isNull();
+  }
+
+  @Test
+  void a_dropped_measurement_leaves_marks_and_its_stream_resumes_without_a_gap()
+      throws IOException {
+    write(point(1, "a", "t", 1), point(2, "a", "t", 2));
+    history.change(limits, List.of());
+    history.queries().delete("plant", TagFilter.ALL);
+    history.maintain();
+    reopen();
+
+    assertThat(history.coverage().parts()).isEmpty();
+    assertThat(history.coverage().marks())
+        .map(mark -> mark.kind() + " " + mark.stream() + " " + mark.offset())
+        .containsExactlyInAnyOrder("DELETED 7 2", "EMPTIED 7 2");
+    assertThat(history.offset("plant", 7)).isEqualTo(2);
+    write(point(3, "a", "t", 3));
+    assertThat(history.describeGaps(_ -> true, 0, Long.MAX_VALUE)).isNull();
+  }
+
+  @Test
+  void a_rule_that_is_created_again_leaves_a_mark_of_its_earlier_stream() throws IOException {
+    write(point(1, "a", "t", 1));
+
+    history.write(
+        new StreamBatch("plant", 8, 0, 1, wall, wall, List.of(), List.of()), (_, _) -> {});
+
+    assertThat(history.coverage().marks())
+        .containsExactly(new Coverage.Mark("plant", 7, 1, Coverage.Mark.Kind.ENDED, 0));
+  }
+
   @Test
   void a_write_that_fails_halfway_leaves_nothing() throws IOException {
     write(point(1, "a", "t", 1));
@@ -475,6 +560,51 @@ class HistoryTest {
     assertThat(values("t", "mean")).isEmpty();
     assertThat(history.queries().measurements()).isEmpty();
     assertThat(folder).isEmptyDirectory();
+  }
+
+  /// Writes a reading that has no time of its own.
+  private void writeArrival(String site, Object value) throws IOException {
+    Point point = point(0, site, "t", value);
+    List<Point> points =
+        List.of(new Point(Arrival.nanosOf(wall, offset), point.tags(), point.fields()));
+    var stored = new StreamBlock.Entry(offset, wall, Message.of("plant/a", new byte[0], 0, false));
+    var entry =
+        new StreamBatch.Recorded(stored, new NamedFilter("plant/{site}"), points, 0, List.of());
+    history.write(
+        new StreamBatch("plant", 7, offset, ++offset, wall, wall, points, List.of(entry)),
+        (_, reason) -> rejected.add(reason));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {30_000, 3_600_000})
+  void the_last_arrival_is_the_latest_value_after_the_clock_is_set_back(long stepMillis)
+      throws IOException {
+    writeArrival("a", 1);
+    writeArrival("b", 2);
+    wall -= stepMillis;
+
+    writeArrival("a", 3);
+    assertThat(latest()).extracting(Series.Value::number).containsExactly(3.0, 2.0);
+    reopen();
+    writeArrival("b", 4);
+    wall += 1_000;
+    writeArrival("a", 5);
+    reopen();
+
+    assertThat(latest()).extracting(Series.Value::number).containsExactly(5.0, 4.0);
+    assertThat(sql("SELECT count(*) FROM plant")).isEqualTo("[[5]]");
+  }
+
+  @Test
+  void a_string_replaces_a_number_as_the_latest_value_after_the_clock_is_set_back()
+      throws IOException {
+    writeArrival("a", -18);
+    wall -= 3_600_000;
+
+    writeArrival("a", "Out of range");
+    reopen();
+
+    assertThat(latest()).extracting(Series.Value::text).containsExactly("Out of range");
   }
 
   @Test

@@ -62,6 +62,7 @@ class LargePointsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("release")
   void long_strings_survive_a_merge_the_deletion_of_another_field_and_a_restart(boolean isMapped)
       throws IOException {
     if (isMapped) {

@@ -169,7 +169,7 @@ class SummariesTest {
   }
 
   @Test
-  @Tag("modules")
+  @Tag("release")
   void downsampling_resumes_after_a_restart_allows_writes_and_frees_disk_space()
       throws IOException {
     var random = new Random(1);

@@ -96,25 +96,37 @@ public record Kafka(ConnectionKeys access, KafkaKeys keys) {
 
     if (access.ca() != null) {
       all.put("ssl.truststore.type", "PEM");
-      all.put("ssl.truststore.location", access.ca().toString());
+      all.put("ssl.truststore.certificates", text(access.ca()));
     }
     if (access.certificate() != null && access.certificateKey() != null) {
       all.put("ssl.keystore.type", "PEM");
-      all.put("ssl.keystore.certificate.chain", Files.readString(access.certificate()));
-      all.put("ssl.keystore.key", Files.readString(access.certificateKey()));
+      all.put("ssl.keystore.certificate.chain", text(access.certificate()));
+      all.put("ssl.keystore.key", text(access.certificateKey()));
     }
     Path file = keys.propertiesFile();
     if (file != null) {
-      all.putAll(read(file));
+      Map<String, String> given = read(file);
+      if (given.containsKey("ssl.truststore.location")) {
+        all.remove("ssl.truststore.certificates"); // Kafka refuses to have both
+      }
+      all.putAll(given);
     }
     all.putAll(more); // applied last, because Relais's guarantees depend on these properties
     return all;
   }
 
+  private static String text(Path file) throws IOException {
+    try {
+      return Toolkit.get().text(Files.readAllBytes(file));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(file + " " + e.getMessage(), e);
+    }
+  }
+
   private Map<String, String> read(Path file) throws IOException {
     var given = new Properties();
     try {
-      given.load(new StringReader(Toolkit.get().text(Files.readAllBytes(file))));
+      given.load(new StringReader(text(file)));
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException("Cannot read the properties in %s: %s".formatted(file, e), e);
     }

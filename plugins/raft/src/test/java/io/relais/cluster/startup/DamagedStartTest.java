@@ -78,6 +78,7 @@ class DamagedStartTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("release")
   void a_damaged_node_starts_with_a_lagging_peer_while_the_other_peer_is_offline(Kind verdict)
       throws IOException {
     damage("n2", verdict);

@@ -180,6 +180,7 @@ class DataInspectionTest {
   }
 
   @Test
+  @Tag("release")
   void faults_of_a_member_have_the_expected_outcomes() throws IOException {
     check(MEMBER, samples.current().resolve("n2"));
   }

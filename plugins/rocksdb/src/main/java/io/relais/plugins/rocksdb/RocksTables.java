@@ -74,8 +74,8 @@ public final class RocksTables implements Tables {
   // flush would add another level-0 file, and RocksDB stops writes if there are too many.
   private static final int LEVEL0_FILES_MAX = 16;
 
-  private static final Pattern READ_ERROR =
-      Pattern.compile("While (pread|reading) .*Input/output error");
+  // RocksDB's words for a failed read call. The system's reason follows, in any language.
+  private static final Pattern READ_ERROR = Pattern.compile("While (pread|reading) ");
 
   private final Path folder;
   private final long writeBufferBytes;
@@ -279,10 +279,20 @@ public final class RocksTables implements Tables {
     }
     boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     boolean isDamage =
-        message.contains("No such file or directory")
+        isMissingFile(e)
             ? isCorrupt || operation.equals("open") || message.contains(BlobFiles.SUFFIX)
             : isCorrupt && !message.contains("IO error");
     return isDamage ? StoreException.damage(message, e) : new StoreException(message, e);
+  }
+
+  /// The Java API has no name for RocksDB's `PathNotFound` subcode. If another error wraps that
+  /// status, the message has RocksDB's own words for it, which are never translated.
+  private static boolean isMissingFile(RocksDBException e) {
+    Status status = e.getStatus();
+    return (status != null
+            && status.getCode() == Status.Code.IOError
+            && status.getSubCode() == Status.SubCode.Undefined)
+        || String.valueOf(e.getMessage()).contains("No such file or directory");
   }
 
   @Override

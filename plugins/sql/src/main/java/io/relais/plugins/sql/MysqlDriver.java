@@ -21,7 +21,7 @@ final class MysqlDriver {
       String address, Properties properties, boolean isVerified, @Nullable Path ca)
       throws SQLException {
     if (ca != null) {
-      properties.setProperty("serverSslCert", ca.toAbsolutePath().toString());
+      properties.setProperty("serverSslCert", CaSocketFactory.certificates(ca));
     }
     // The server must not be able to read local files, redirect the connection, or request the
     // password in plain text.

@@ -26,7 +26,8 @@ final class PostgresDriver {
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("sslmode", isVerified ? "verify-full" : "prefer");
     if (ca != null) {
-      properties.setProperty("sslrootcert", ca.toString());
+      properties.setProperty("sslfactory", CaSocketFactory.class.getName());
+      properties.setProperty("sslfactoryarg", CaSocketFactory.certificates(ca));
     } else if (isVerified) {
       properties.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
     }

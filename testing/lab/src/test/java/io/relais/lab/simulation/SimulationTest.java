@@ -22,12 +22,21 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("modules")
 class SimulationTest {
   private static final int SEEDS = 500;
+  private static final int QUICK_SEEDS = 100;
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   @Test
   void the_cluster_keeps_its_promises() throws IOException {
-    long first = Long.getLong("relais.seed", 0);
-    long count = Long.getLong("relais.seeds", SEEDS);
+    play(Long.getLong("relais.seed", 0), Long.getLong("relais.seeds", QUICK_SEEDS));
+  }
+
+  @Test
+  @Tag("release")
+  void the_cluster_keeps_its_promises_with_further_seeds() throws IOException {
+    play(QUICK_SEEDS, SEEDS - QUICK_SEEDS);
+  }
+
+  private static void play(long first, long count) throws IOException {
     for (long seed = first; seed < first + count; seed++) {
       Recorder history = Simulation.play(seed);
       Path file = Path.of("target", "simulation-" + seed + ".txt").toAbsolutePath();
@@ -43,6 +52,7 @@ class SimulationTest {
   /// The result must not depend on identity hash codes or on the iteration order of `Set.of`, both
   /// of which differ between JVMs.
   @Test
+  @Tag("release")
   void a_seed_gives_the_same_history_in_another_jvm() {
     List<String> here =
         LongStream.range(0, 20)
@@ -55,6 +65,7 @@ class SimulationTest {
   /// Checks that the simulation detects each deliberate bug. The bug that skips disk syncs
   /// (`NO_SYNC`) is excluded, because syncing happens inside the real Raft log, which the
   /// simulation replaces. `FaultLabTest` covers that bug.
+  @Tag("release")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NO_SYNC")
   void a_planted_bug_is_noticed_and_its_seed_fails_again(Weakening bug, @TempDir Path home)

@@ -256,14 +256,14 @@ class AccessApiTest {
   }
 
   @Test
-  void the_audit_log_records_only_the_size_of_large_values() {
+  void the_audit_log_records_only_the_beginning_of_large_values() {
     String rule = "{\"effect\": \"allow\", \"filter\": \"" + "x".repeat(1_000) + "\"}";
     api.put(RULES, "[" + String.join(",", Collections.nCopies(100, rule)) + "]").is(204);
 
     Api.Answer log = api.get("/api/v1/audit").is(200);
 
     assertThat(log.get("items").get(0).get("after").get("leftOutCharacters").asInt())
-        .isGreaterThan(100_000);
+        .isGreaterThan(90_000);
     assertThat(log.body()).hasSizeLessThan(10_000);
   }
 

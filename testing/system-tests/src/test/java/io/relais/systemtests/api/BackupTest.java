@@ -24,6 +24,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -146,11 +147,11 @@ class BackupTest {
   void an_import_refuses_an_endless_line_before_its_memory_is_full() {
     Path data = folder.resolve("imported");
     List<String> command =
-        RelaisProcess.command(
-            List.of("-Xmx128m"), "store", "import", data.toString(), "-i", "/dev/zero");
+        new ArrayList<>(List.of("sh", "-c", "tr '\\0' x < /dev/zero | \"$@\"", "sh"));
+    command.addAll(RelaisProcess.command(List.of("-Xmx128m"), "store", "import", data.toString()));
 
     assertThatThrownBy(() -> Commands.run(command.toArray(String[]::new)))
-        .hasMessageContainingAll("exit code 1", "/dev/zero line 1: it has more than", "-Xmx");
+        .hasMessageContainingAll("exit code 1", "standard input line 1: it has more than", "-Xmx");
     assertThat(data).doesNotExist();
   }
 

@@ -28,6 +28,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Tests a node that starts with a wrong system clock, which NTP corrects later. Only the node's
 /// process sees the wrong clock.
@@ -129,6 +130,44 @@ class ClockStepTest {
     }
   }
 
+  @Test
+  void the_last_reading_is_the_latest_value_after_the_clock_is_set_back() throws IOException {
+    try (RelaisProcess relais = startWithClock("+1h");
+        Clients clients = new Clients(relais);
+        Api api = Api.ready(admin)) {
+      api.put("/api/v1/rules/cellar", json("{'filter': 'cellar'}")).is(204);
+      String tile = "{'kind': 'value', 'title': 'C', 'measurement': 'cellar', 'field': 'value'}";
+      api.put("/api/v1/boards/home", json("{'tiles': [" + tile + "]}")).is(204);
+      MqttSocket sensor = clients.connected(MQTT_5).publish("cellar", "1", 1);
+      awaitValue(api, "history/latest", 1);
+      sensor.publish("cellar", "2", 0);
+      awaitValue(api, "boards/home?curves=false", 2);
+
+      stepClock(relais, "+0", "back");
+      sensor.publish("cellar", "3", 0);
+
+      awaitValue(api, "boards/home?curves=false", 3);
+      awaitValue(api, "history/latest", 3);
+    }
+
+    try (RelaisProcess _ = startWithClock("+0");
+        Api api = Api.ready(admin)) {
+      awaitValue(api, "history/latest", 3);
+    }
+  }
+
+  /// Waits for less than the minute after which the history would get a QoS 0 message.
+  private static void awaitValue(Api api, String path, double value) {
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .untilAsserted(
+            () ->
+                assertThat(api.get("/api/v1/" + path).is(200).content().findValues("value"))
+                    .filteredOn(JsonNode::isNumber)
+                    .map(JsonNode::asDouble)
+                    .containsExactly(value));
+  }
+
   private RelaisProcess startWithClock(String offset) throws IOException {
     setClock(offset);
     return RelaisProcess.start(
@@ -177,7 +216,7 @@ class ClockStepTest {
     times.put("dueAt minus delay", time(api, "delayed", "/items/0/dueAt").minusSeconds(3600));
     times.put("raisedAt", time(api, "alarms/history", "/items/0/raisedAt"));
     times.put("ban createdAt", time(api, "bans", "/items/0/createdAt"));
-    times.put("audit entry", time(api, "audit", "/items/0/at"));
+    times.put("audit entry", time(api, "audit?filter=topic-metrics", "/items/0/at"));
     times.put("topic metric createdAt", time(api, "topic-metrics", "/items/0/createdAt"));
     return times;
   }

@@ -3,6 +3,7 @@ package io.relais.systemtests.api;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
@@ -16,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -90,6 +92,74 @@ class ExplainApiTest {
         .isEqualTo("delivered");
     assertThat(curious.receive().topic()).isEqualTo("a/open");
     alone.expectSilence();
+  }
+
+  /// @param subscribed the QoS of the subscription
+  @ParameterizedTest
+  @CsvSource({"t,0", "t,1", "$share/g/t,1", "$queue/q/t,1"})
+  void the_prediction_and_the_record_equal_what_a_subscriber_gets(String filter, int subscribed) {
+    MqttSocket publisher = clients.connected(MQTT_5);
+    for (int qos = 0; qos < 2; qos++) {
+      MqttSocket subscriber = clients.open(MQTT_5);
+      subscriber.connect("s", Connecting::persistent);
+      subscriber.subscribe(filter, subscribed);
+      String request = "{'topic': 't', 'qos': " + qos + "}";
+      assertThat(explain("publish", request).text("outcome")).isEqualTo("delivered");
+      subscriber.disconnect();
+      await().until(() -> !api.get("/api/v1/clients/s").get("connected").asBoolean());
+      String expected = Math.min(qos, subscribed) > 0 ? "queued" : "dropped";
+
+      assertThat(explain("publish", request).text("outcome")).isEqualTo(expected);
+      publisher.publish("t", "x", qos).expectSilence();
+      assertThat(
+              api.get("/api/v1/explain/messages?topic=t")
+                  .content()
+                  .at("/items/0/outcome")
+                  .asString())
+          .isEqualTo(expected);
+      assertThat(api.post("/api/v1/publish", json(request)).text("outcome")).isEqualTo(expected);
+
+      MqttSocket back = clients.open(MQTT_5);
+      back.connect("s", options -> options.persistent().resuming());
+      if (expected.equals("queued")) {
+        assertThat(MqttSocket.text(back.receive())).isEqualTo("x");
+      } else {
+        back.expectSilence();
+      }
+    }
+  }
+
+  @Test
+  void recipients_are_shown_whoever_may_publish() {
+    api.put(
+            "/api/v1/authorization/rules",
+            json(
+                "[{'effect': 'deny', 'action': 'publish', 'filter': '#'}, {'effect': 'allow', 'filter': '#'}]"))
+        .is(204);
+    clients.connected(MQTT_5).subscribe("a", 0);
+
+    assertThat(explain("publish", "{'topic': 'a'}").text("outcome")).isEqualTo("denied");
+    assertThat(explain("publish", "{'topic': 'a', 'recipientsOnly': true}").text("outcome"))
+        .isEqualTo("delivered");
+  }
+
+  @Test
+  void a_queue_lists_its_consumers_and_messages() {
+    MqttSocket worker = clients.open(MQTT_5);
+    worker.connect("worker");
+    worker.subscribe("$queue/q/jobs", 1);
+    assertThat(api.get("/api/v1/queues/q/consumers").content().at("/items/0/clientId").asString())
+        .isEqualTo("worker");
+    worker.disconnect();
+    await().until(() -> api.get("/api/v1/queues/q/consumers").get("items").isEmpty());
+    clients.connected(MQTT_5).publish("jobs", "a", 1).publish("jobs", "b", 1);
+
+    Api.Answer first = api.get("/api/v1/queues/q/messages?limit=1");
+    Api.Answer second = api.get("/api/v1/queues/q/messages?cursor=" + first.text("next"));
+
+    assertThat(List.of(first, second))
+        .map(page -> page.content().at("/items/0/payload").asString())
+        .containsExactly("a", "b");
   }
 
   /// Under random access rules, a client publishes and subscribes. Each result must match the

@@ -17,6 +17,7 @@ class GeneratedClientTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("release")
   void a_generated_openapi_client_downloads_files_and_knows_the_required_fields()
       throws IOException {
     Path python = CondaTool.require("python-with-pydantic").toRealPath();

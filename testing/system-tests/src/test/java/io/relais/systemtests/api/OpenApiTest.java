@@ -123,11 +123,13 @@ class OpenApiTest {
                   """
     {'changes': {
       'bridges.t': {'url': 'mqtt://127.0.0.1:1', 'topics': [{'filter': 'unused'}]},
+      'queues.t': {'filter': 'jobs'},
       'telemetry.sinks.t': {'type': 'http', 'url': 'http://127.0.0.1:1'},
       'telemetry.sources.t': {'type': 'redis', 'url': 'redis://127.0.0.1:1', 'stream': 's', 'to': 'b'},
       'webhooks': [{'name': 't', 'url': 'http://127.0.0.1:1', 'events': ['alarm.cleared']}]}}
     """))
           .is(200);
+      api.put("/api/v1/channels/t", json("{'type': 'mqtt', 'to': 'alarms'}")).is(204);
       api.put("/api/v1/rules/t", Api.json("{'filter': 'rule/+'}")).is(204);
       for (String payload : List.of("{", "1")) {
         api.post("/api/v1/publish", Api.json("{'topic': 'rule/a', 'payload': '" + payload + "'}"))
@@ -171,6 +173,8 @@ class OpenApiTest {
         }
         String requestPath =
             path.replace("{clientId}", "c")
+                .replace("accounts/{username}", "accounts/admin")
+                .replace("{username}", "ann")
                 .replace("{name}", "t")
                 .replace("{kind}", "bridge")
                 .replace("{key}", "t")

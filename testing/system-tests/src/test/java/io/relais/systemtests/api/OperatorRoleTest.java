@@ -82,6 +82,8 @@ class OperatorRoleTest {
       POST traces/{name}/stop
       GET users
       GET users/login-time
+      GET users/{username}
+      GET queues/{name}/messages
       GET webhooks/{name}/failures
       POST webhooks/{name}/skip
       POST webhooks/{name}/test

@@ -60,6 +60,7 @@ class RightsTest {
       DELETE boards/{name}/link | administrator | no scopes
       PUT alarms/{id}/acknowledge | operator | alarms:write
       PUT alarms/{id}/mute | operator | alarms:write
+      GET channels/{name} | administrator | no scopes
       GET channels | administrator | no scopes
       PUT channels/{name} | administrator | no scopes
       DELETE channels/{name} | administrator | no scopes
@@ -90,6 +91,7 @@ class RightsTest {
       DELETE retained | operator | retained:write
       GET mqtt | operator | no scopes
       GET accounts | administrator | accounts:read
+      GET accounts/{username} | administrator | accounts:read
       POST accounts | administrator | no scopes
       PUT accounts/{username} | administrator | no scopes
       DELETE accounts/{username} | administrator | no scopes
@@ -102,6 +104,7 @@ class RightsTest {
       GET audit | administrator | audit:read
       GET authentication | operator | authentication:read
       GET users | operator | users:read
+      GET users/{username} | operator | users:read
       POST users | administrator | users:write
       GET users/login-time | operator | users:read
       POST users/generate | administrator | users:write
@@ -120,6 +123,8 @@ class RightsTest {
       POST bans | operator | bans:write
       DELETE bans/{id} | operator | bans:write
       GET queues | viewer | queues:read
+      GET queues/{name}/messages | operator | queues:read
+      GET queues/{name}/consumers | viewer | queues:read
       GET queues/longest | viewer | queues:read
       GET tenants | viewer | tenants:read
       GET tenants/former-members | operator | tenants:read
@@ -141,6 +146,7 @@ class RightsTest {
       PUT rules/{name} | administrator | no scopes
       DELETE rules/{name} | administrator | no scopes
       GET rules | viewer | rules:read
+      GET rules/{name} | viewer | rules:read
       GET rules/{name}/failures | operator | rules:read
       GET configuration/sections/{section} | administrator | no scopes
       POST configuration/sections/{section}/test | administrator | no scopes
@@ -193,6 +199,7 @@ class RightsTest {
       POST configuration/reload | administrator | configuration:write
       GET configuration/revisions | operator | configuration:read
       GET configuration/revisions/{number} | operator | configuration:read
+      POST configuration/revisions/{number}/undo | administrator | configuration:write
       POST configuration/revisions/{number}/revert | administrator | configuration:write
       POST explain/publish | operator | explain:read
       POST explain/subscribe | operator | explain:read

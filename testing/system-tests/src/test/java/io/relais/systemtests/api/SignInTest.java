@@ -354,7 +354,7 @@ class SignInTest {
       api.as(null).get("/api/v1/nothing").is(401);
       api.get("/api/v1/nothing").is(404);
       assertThat(api.send("PATCH", "/api/v1/users/ann", "{}").is(405).headers().firstValue("Allow"))
-          .contains("DELETE, PUT");
+          .contains("DELETE, GET, PUT");
     }
   }
 

@@ -175,8 +175,12 @@ class ConventionsTest {
         .filteredOn(
             method -> method.getRawParameterTypes().contains(Product.CLASSES.get(Call.class)))
         .extracting(method -> method.getOwner().getSimpleName() + "." + method.getName())
-        .as("methods that take a Call and return Object; CallForwarder relays any handler's result")
-        .containsOnly("CallForwarder.handle", "CallForwarder.route", "CallForwarder.handleOn");
+        .as("methods that take a Call and return Object; these relay any handler's result")
+        .containsOnly(
+            "CallForwarder.handle",
+            "CallForwarder.route",
+            "CallForwarder.handleOn",
+            "Versions.handle");
   }
 
   @Test

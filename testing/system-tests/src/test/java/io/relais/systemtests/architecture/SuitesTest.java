@@ -139,7 +139,9 @@ class SuitesTest {
       problems.add("a test is in two suites");
     }
     for (String tag : tags) {
-      if (!suites.containsKey(tag) || tag.equals(MODULES) == file.startsWith(SYSTEM_TESTS)) {
+      boolean isRunHere =
+          tag.equals(RELEASE) || tag.equals(MODULES) != file.startsWith(SYSTEM_TESTS);
+      if (!suites.containsKey(tag) || !isRunHere) {
         problems.add("no suite runs the tag " + tag + " in this module; see testing/suites.txt");
       }
     }
@@ -157,12 +159,12 @@ class SuitesTest {
     String profile =
         "(?s)<profile>(?:(?!<profile>).)*?<id>(\\w+)</id>\\s*<build>\\s*<plugins>\\s*<plugin>\\s*"
             + "<artifactId>maven-failsafe-plugin.*?<id>\\1</id>.*?<goal>verify</goal>.*?"
-            + "<groups>\\1</groups>\\s*(?:<excludedGroups[^>]*>\\s*)?"
+            + "<groups>\\1</groups>\\s*(?:<excludedGroups[^\n]*\\s*)?"
             + "<forkedProcessTimeoutInSeconds>.*?failsafe-reports/\\1<";
     List<String> systemSuites =
         suites.keySet().stream().filter(name -> !name.equals(MODULES)).toList();
 
-    assertThat(matches(profile, read("pom.xml"))).containsExactly(MODULES);
+    assertThat(matches(profile, read("pom.xml"))).containsExactly(MODULES, RELEASE);
     assertThat(matches(profile, read(SYSTEM_TESTS + "pom.xml")))
         .containsExactlyInAnyOrderElementsOf(systemSuites);
   }

@@ -76,6 +76,7 @@ class BadNetworkTest {
   }
 
   @Test
+  @Tag("release")
   void a_large_message_crosses_a_slow_network_once() {
     cables.values().forEach(cable -> cable.bytesPerSecond = 20_000_000 / 8);
 

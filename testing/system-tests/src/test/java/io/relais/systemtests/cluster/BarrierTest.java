@@ -61,7 +61,7 @@ class BarrierTest {
   }
 
   @Test
-  @Tag("cluster")
+  @Tag("release")
   void a_subscriber_misses_nothing_while_links_break_and_nodes_lag() throws Exception {
     System.out.println("seed " + seed);
     List<CompletableFuture<Void>> pairs = new ArrayList<>();

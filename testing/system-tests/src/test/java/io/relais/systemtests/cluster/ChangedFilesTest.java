@@ -21,6 +21,7 @@ class ChangedFilesTest {
   @TempDir private Path home;
 
   @Test
+  @Tag("release")
   void a_cluster_moves_to_other_addresses_and_then_a_single_node_does() {
     try (var cluster = new LoopbackCluster(home)) {
       cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();

@@ -138,6 +138,7 @@ class ChangingMembersTest {
   }
 
   @Test
+  @Tag("release")
   void a_node_that_may_have_a_vote_neither_deletes_its_log_nor_opens_an_empty_one()
       throws IOException {
     cluster.create("n1", "n2");
@@ -227,6 +228,7 @@ class ChangingMembersTest {
   }
 
   @Test
+  @Tag("release")
   void concurrent_drains_leave_one_node_to_serve_clients() {
     cluster.embed();
     cluster.create("n1", "n2");

@@ -26,6 +26,7 @@ class CopiedDataTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
+  @Tag("release")
   void a_node_with_newer_data_that_starts_last_exits_and_the_others_stay_ready()
       throws IOException {
     cluster.create(ALL);

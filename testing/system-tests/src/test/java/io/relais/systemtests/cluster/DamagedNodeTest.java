@@ -62,6 +62,7 @@ class DamagedNodeTest {
   }
 
   @Test
+  @Tag("release")
   void read_errors_on_all_nodes_do_not_mark_any_data_as_damaged(@TempDir Path disks)
       throws IOException {
     queueMessagesAlone();

@@ -71,6 +71,7 @@ class DiscoveryTest {
   }
 
   @Test
+  @Tag("release")
   void a_cluster_elects_a_leader_and_restarts_a_node_while_dns_fails() throws IOException {
     cluster.run("certs", "--cluster", "all", "--dir", certs.toString());
     publish(Map.of("r-0", 10, "r-1", 11, "r-2", 12));

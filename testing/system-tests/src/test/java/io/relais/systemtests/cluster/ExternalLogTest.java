@@ -27,6 +27,7 @@ class ExternalLogTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
+  @Tag("release")
   void after_a_failover_that_loses_entries_the_nodes_report_it_exit_and_rejoin()
       throws IOException {
     try (RealServer primary = redis("primary", "repl-diskless-sync-delay 0");

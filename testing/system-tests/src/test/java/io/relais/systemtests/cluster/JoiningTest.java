@@ -134,6 +134,7 @@ class JoiningTest {
   }
 
   @Test
+  @Tag("release")
   void a_node_that_lost_its_data_does_not_vote_for_an_outdated_node() throws Exception {
     start("n1", "n2", "n3");
     keeper("n1").subscribe(TOPIC, 1).disconnect();

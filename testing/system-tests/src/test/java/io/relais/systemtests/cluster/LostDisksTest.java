@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -44,11 +45,7 @@ class LostDisksTest {
         awaitAllRows(cluster.api(name));
       }
       Stream.of(ALL).map(cluster::api).forEach(this::awaitAllRows);
-      try (var client =
-          new ApiClient(URI.create("http://127.0.0.1:" + cluster.node("n2").api().getPort()))
-              .withToken(Objects.requireNonNull(cluster.api("n2").token()))) {
-        client.download("/api/v1/store/backup", backup);
-      }
+      backUp(cluster, "n2", backup);
     }
     Path disk = home.resolve("disk");
     Files.createDirectories(disk.resolve("lost+found"));
@@ -59,6 +56,43 @@ class LostDisksTest {
         Api api = Api.ready(single, Api.PASSWORD)) {
       publish(single.clients().connected(MQTT_5));
       awaitAllRows(api);
+    }
+  }
+
+  @Test
+  @Tag("release")
+  void a_backup_of_a_history_that_lags_is_restored_on_another_node() throws IOException {
+    Path backup = home.resolve("backup.zip");
+    try (var cluster = new LoopbackCluster(home, RULE)) {
+      publish(cluster.connect("n1", "publisher", options -> options));
+      awaitAllRows(cluster.api("n3"));
+      cluster.stop("n3");
+      cluster.configure(_ -> List.of()); // without the rule, the messages wait for n3
+      cluster.start("n3");
+      publish(cluster.connect("n3", "publisher", options -> options));
+      awaitAllRows(cluster.api("n1"));
+      await("n3 knows how far n1 has written")
+          .until(
+              () ->
+                  cluster.api("n1").get("/api/v1/sinks").get("items").findPath("backlog").asInt(-1)
+                      == 0);
+      cluster.connect("n3", "barrier", options -> options).disconnect();
+      backUp(cluster, "n3", backup);
+    }
+    Path restored = Files.createDirectory(home.resolve("restored"));
+
+    assertThat(StoreFiles.restore(backup, restored.resolve("n1")).damages()).isEmpty();
+
+    try (var cluster = new LoopbackCluster(restored, RULE)) {
+      Stream.of(ALL).map(cluster::api).forEach(this::awaitAllRows);
+    }
+  }
+
+  private static void backUp(LoopbackCluster cluster, String name, Path to) throws IOException {
+    try (var client =
+        new ApiClient(URI.create("http://127.0.0.1:" + cluster.node(name).api().getPort()))
+            .withToken(Objects.requireNonNull(cluster.api(name).token()))) {
+      client.download("/api/v1/store/backup", to);
     }
   }
 

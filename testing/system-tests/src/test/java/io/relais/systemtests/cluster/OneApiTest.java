@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
@@ -87,6 +88,32 @@ class OneApiTest {
         () ->
             assertThat(get("metrics/history?name=clientsConnected").at("/series/0/points"))
                 .anyMatch(point -> point.get(1).asInt() == 2));
+  }
+
+  @Test
+  void of_simultaneous_saves_of_one_version_on_all_nodes_one_succeeds() {
+    String path = "/api/v1/boards/raced";
+    String board =
+        Api.json("{'tiles': [{'kind': 'value', 'title': '?', 'measurement': 'm', 'field': 'f'}]}");
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int round = 0; round < 5; round++) {
+        String version = api.put(path, board).headers().firstValue("ETag").orElseThrow();
+        List<CompletableFuture<Integer>> saves =
+            Stream.of("n1", "n2", "n3")
+                .map(
+                    node ->
+                        CompletableFuture.supplyAsync(
+                            () ->
+                                api.on(cluster.node(node))
+                                    .send(
+                                        "PUT", path, board.replace("?", node), "If-Match", version)
+                                    .status(),
+                            threads))
+                .toList();
+
+        assertThat(saves).map(CompletableFuture::join).containsExactlyInAnyOrder(204, 412, 412);
+      }
+    }
   }
 
   @Test

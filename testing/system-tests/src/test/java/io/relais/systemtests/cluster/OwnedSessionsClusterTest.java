@@ -106,7 +106,7 @@ class OwnedSessionsClusterTest {
 
   @Test
   void a_release_applies_to_the_next_login_on_any_node() {
-    for (int round = 0; round < 20; round++) {
+    for (int round = 0; round < 200; round++) {
       String id = "device" + round;
       MqttSocket device = open(round);
       device.connect(id, as("ann", true));

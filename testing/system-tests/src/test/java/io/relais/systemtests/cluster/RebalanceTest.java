@@ -107,6 +107,7 @@ class RebalanceTest {
   }
 
   @Test
+  @Tag("release")
   void the_command_fails_if_the_first_three_moved_clients_do_not_reconnect(@TempDir Path folder)
       throws IOException {
     try (var cluster = new LoopbackCluster(folder);

@@ -69,6 +69,7 @@ class RecoverTest {
   }
 
   @Test
+  @Tag("release")
   void a_node_that_was_recovered_by_mistake_does_not_stop_the_others() {
     cluster.create(ALL);
     cluster.connect("n1", "publisher", options -> options).publishRetained("t", "kept", 1);
@@ -87,6 +88,7 @@ class RecoverTest {
   }
 
   @Test
+  @Tag("release")
   void recovery_works_from_the_log_alone_and_can_skip_an_entry() throws IOException {
     cluster.create("n1");
     MqttSocket publisher = cluster.connect("n1", "publisher", options -> options);

@@ -109,6 +109,7 @@ class SickNodeTest {
   }
 
   @Test
+  @Tag("release")
   void a_full_follower_steps_aside_while_the_others_are_a_majority_and_catches_up_later()
       throws IOException {
     FaultyDisk disk = startWithFaultyDiskOnN3();
@@ -155,6 +156,7 @@ class SickNodeTest {
   }
 
   @Test
+  @Tag("release")
   void a_queue_is_full_by_the_room_on_the_node_with_the_least_space() throws IOException {
     startWithFaultyDiskOnN3((512 + 24) << 20); // the reserve is 512 MiB
     cluster.connect("n2", "abandoned", options -> options.persistent()).subscribe("a", 1).cut();
@@ -181,6 +183,7 @@ class SickNodeTest {
   }
 
   @Test
+  @Tag("release")
   void an_alarm_names_the_follower_that_delays_subscriptions() throws IOException {
     FaultyDisk disk = startWithFaultyDiskOnN3();
     MqttSocket publisher = cluster.connect("n3", "publisher", options -> options);

@@ -33,6 +33,7 @@ class TwoClustersTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), ServerProcess.freePort());
 
   @Test
+  @Tag("release")
   void one_balancer_routes_devices_to_their_cluster_and_commands_cross_the_bridge()
       throws IOException {
     try (var first = new LoopbackCluster(folder.resolve("1"));

@@ -365,6 +365,7 @@ class BridgeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"5", "3.1.1"})
+  @Tag("release")
   void a_backlog_of_qos_2_does_not_overrun_mosquitto(String protocol) throws IOException {
     startMosquitto("persistence true");
     remoteClients
@@ -631,6 +632,7 @@ class BridgeTest {
 
   /// Without a limit for its queues, Mosquitto disconnects after each denial.
   @Test
+  @Tag("release")
   void a_message_arrives_behind_denied_ones_that_each_end_the_connection() throws IOException {
     startMosquitto(acl("topic read #\ntopic write there/good"), "max_queued_messages 0");
     startRelais(
@@ -681,6 +683,7 @@ class BridgeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"5", "3.1.1"})
+  @Tag("release")
   void an_old_retained_value_does_not_return_while_a_slow_backlog_crosses(String protocol)
       throws IOException {
     startMosquitto();
@@ -705,6 +708,62 @@ class BridgeTest {
         .doesNotContain("old");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"5", "3.1.1", "3.1"})
+  void a_fetched_retained_message_crosses_only_if_it_differs_from_the_stored_one(String protocol)
+      throws IOException {
+    startMosquitto();
+    MqttSocket remote = connectRemote();
+    List<String> topics = List.of("dead", "changed", "repeated", "queued");
+    topics.forEach(topic -> remote.publishRetained(topic, "1", 1));
+    startRelais("");
+    MqttSocket local = connectLocal().subscribe("in/#", 0);
+    String bridge =
+        "{'url': '%s', 'protocol': '%s', 'topics': [{'filter': '+', 'direction': 'in', 'local-prefix': 'in/'}]}";
+    change(api, "bridges.b", bridge.formatted(mosquitto.url(), protocol));
+    assertThat(topics.stream().map(_ -> next(local))).hasSize(4).allMatch(m -> m.endsWith("1 0"));
+    awaitConnected(api, "bridges", "b", true);
+    change(api, "bridges.b", bridge.formatted("mqtt://127.0.0.1:1", protocol));
+    awaitConnected(api, "bridges", "b", false);
+    remote.publishRetained("changed", "2", 0).publishRetained("repeated", "1", 1);
+    remote.publishRetained("queued", "1", 1).publishRetained("queued", "2", 1);
+
+    change(api, "bridges.b", bridge.formatted(mosquitto.url(), protocol));
+    awaitConnected(api, "bridges", "b", true);
+    remote.publishRetained("changed", "2", 1).publish("end", "1", 1);
+
+    assertThat(Stream.generate(() -> next(local)).takeWhile(m -> !m.startsWith("in/end")))
+        .containsExactly(
+            "in/repeated 1 0",
+            "in/queued 1 0",
+            "in/queued 2 0",
+            "in/changed 2 0",
+            "in/changed 2 0");
+    remote.publishRetained("dead", "1", 1);
+    assertThat(next(local)).isEqualTo("in/dead 1 0");
+  }
+
+  @Test
+  void without_the_bridge_bit_a_value_that_returns_to_the_stored_one_crosses() throws IOException {
+    startMosquitto();
+    MqttSocket remote = connectRemote().publishRetained("cellar", "wet", 1);
+    startRelais("");
+    MqttSocket local = connectLocal().subscribe("cellar", 0);
+    String bridge =
+        "{'url': '%s', 'protocol': '3.1.1', 'try-private': false, 'topics': [{'filter': 'cellar', 'direction': 'in'}]}";
+    change(api, "bridges.b", bridge.formatted(mosquitto.url()));
+    assertThat(next(local)).isEqualTo("cellar wet 0");
+    remote.publishRetained("cellar", "dry", 0);
+    assertThat(next(local)).isEqualTo("cellar dry 0");
+    change(api, "bridges.b", bridge.formatted("mqtt://127.0.0.1:1"));
+    awaitConnected(api, "bridges", "b", false);
+    remote.publishRetained("cellar", "wet", 0);
+
+    change(api, "bridges.b", bridge.formatted(mosquitto.url()));
+
+    assertThat(next(local)).isEqualTo("cellar wet 0");
+  }
+
   @Test
   void a_retained_value_that_changed_on_both_brokers_converges() throws IOException {
     startMosquitto();
@@ -725,6 +784,7 @@ class BridgeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"5", "3.1.1"})
+  @Tag("release")
   void more_retained_messages_arrive_than_the_queue_of_mosquitto_holds(String protocol)
       throws IOException {
     startMosquitto("max_queued_messages 1000");

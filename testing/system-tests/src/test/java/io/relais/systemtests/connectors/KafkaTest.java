@@ -181,6 +181,7 @@ class KafkaTest {
   /// in other tests: the archive contains only part of the JDK, and keeps native libraries outside
   /// their jars.
   @Test
+  @Tag("release")
   void the_archive_reads_every_compression_over_tls_with_a_password(@TempDir Path home)
       throws Exception {
     create("packed", 1);
@@ -233,6 +234,7 @@ class KafkaTest {
   }
 
   @Test
+  @Tag("release")
   void a_message_from_mosquitto_reaches_kafka_and_the_history_after_all_three_were_killed(
       @TempDir Path edge) throws Exception {
     create("home", 1);
@@ -307,6 +309,7 @@ class KafkaTest {
   }
 
   @Test
+  @Tag("release")
   void compressed_records_that_are_larger_than_the_heap_are_rejected() throws Exception {
     create("large", 1);
     produce("large", Collections.nCopies(40, "x".repeat(4 << 20)));
@@ -358,6 +361,7 @@ class KafkaTest {
   }
 
   @Test
+  @Tag("release")
   void records_that_are_too_old_for_the_topic_arrive_in_order() throws Exception {
     create("fresh", 1, Map.of("message.timestamp.before.max.ms", "3000"));
     try (var relais =
@@ -459,6 +463,7 @@ class KafkaTest {
   }
 
   @Test
+  @Tag("release")
   void a_source_misses_nothing_of_a_topic_that_was_created_again_while_relais_was_down(
       @TempDir Path data) throws Exception {
     String source = "type=kafka topic=reborn group=reborn url=" + server.url();
@@ -483,6 +488,7 @@ class KafkaTest {
   }
 
   @Test
+  @Tag("release")
   void a_running_source_starts_again_when_its_offsets_are_deleted() throws Exception {
     create("forgotten", 1);
     try (Admin admin = Admin.create(client());

@@ -93,6 +93,7 @@ class RabbitMqTest {
   }
 
   @Test
+  @Tag("release")
   void a_server_that_stops_reading_makes_the_sink_fail() throws IOException {
     Flows.assertThatAStalledWriteFails("type=rabbitmq", server);
   }
@@ -202,6 +203,7 @@ class RabbitMqTest {
   }
 
   @Test
+  @Tag("release")
   void a_source_continues_in_a_stream_after_each_restart(@TempDir Path data) throws Exception {
     String source = "type=rabbitmq queue=log url=" + server.url();
     try (Connection connection = connect()) {
@@ -271,6 +273,7 @@ class RabbitMqTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"stream", "classic", "quorum"})
+  @Tag("release")
   void a_source_misses_nothing_of_a_queue_that_was_created_again(String type) throws Exception {
     String queue = "anew-" + type;
     try (Connection connection = connect();

@@ -226,8 +226,14 @@ class EveryPageTest {
     return ((List<?>) requireNonNull(found)).stream().map(text -> page.url() + " " + text).toList();
   }
 
+  @Test
+  @Tag("release")
+  void every_page_loads_in_spanish() {
+    every_page_loads_in_the_other_languages_and_fits_a_phone("es-ES");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"fr-FR", "es-ES"})
+  @ValueSource(strings = "fr-FR")
   void every_page_loads_in_the_other_languages_and_fits_a_phone(String locale) {
     try (Visitor visitor =
         Visitor.of(relais.api(), locale, ColorScheme.LIGHT, 360, 740).signedIn()) {

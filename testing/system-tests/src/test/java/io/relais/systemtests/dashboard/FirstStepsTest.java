@@ -139,6 +139,7 @@ class FirstStepsTest {
   }
 
   @Test
+  @Tag("release")
   void a_cluster_shows_the_will_and_keeps_no_session_of_the_unplugged_sensor(@TempDir Path data) {
     try (var cluster = new LoopbackCluster(data);
         Api api = Api.ready(cluster.node("n2"));
@@ -158,6 +159,7 @@ class FirstStepsTest {
   }
 
   @Test
+  @Tag("release")
   void two_students_are_isolated_and_leaving_removes_only_that_students_data() {
     try (var relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);

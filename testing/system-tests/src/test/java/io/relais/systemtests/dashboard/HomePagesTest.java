@@ -21,6 +21,7 @@ import io.relais.testkit.MqttSocket;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -118,6 +119,14 @@ class HomePagesTest {
       visitor.button("Revoke link").click();
       assertThat(wall).containsText("has been revoked");
       assertThat(wall).not().containsText("Open");
+
+      Locator bins = visitor.button("Remove tile");
+      assertThat(bins).hasCount(2);
+      // the second click of a double click, which lands on the next tile
+      bins.first().dispatchEvent("click", Map.of("detail", 2));
+      bins.last().click();
+      assertThat(bins).hasCount(1);
+      assertThat(page.locator("main")).containsText("Front door");
     }
   }
 

@@ -200,6 +200,14 @@ class JourneysTest {
       visitor.switchTo("/websocket"); // visiting another page must not lose any state
       assertThat(page.locator(".ws-title")).containsText("Connected");
       assertThat(page.locator(".ws-topic").first()).containsText("plant/boiler");
+
+      page.locator("#ws-every").fill("50");
+      visitor.button("Repeat").click();
+      page.getByLabel("Topic", new Page.GetByLabelOptions().setExact(true)).fill("plant/half");
+      for (int i = 0; i < 20; i++) {
+        org.assertj.core.api.Assertions.assertThat(other.expect(Packet.Publish.class).topic())
+            .hasToString("plant/boiler");
+      }
     }
   }
 

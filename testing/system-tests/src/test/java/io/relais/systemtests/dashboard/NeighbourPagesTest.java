@@ -145,8 +145,8 @@ class NeighbourPagesTest {
       visitor.dialog().getByLabel("Maximum length").fill("500");
 
       visitor.button("Add").click();
-      assertThat(visitor.dialog()).containsText("telemetry.sinks.recent.url must look like");
-      assertThat(visitor.dialog()).not().containsText("telemetry.sinks.recent:");
+      assertThat(visitor.dialog()).containsText("URL must look like");
+      assertThat(visitor.dialog()).not().containsText("telemetry.sinks");
       visitor.dialog().getByLabel("URL").fill("redis://127.0.0.1:1");
       visitor.button("Add").click();
 

@@ -104,7 +104,8 @@ class OwnSensorTest {
       visitor.dialog().locator("button[type=submit]").click();
       assertThat(MqttSocket.text(fan.receive())).isEqualTo("2.5");
 
-      visitor.button("Remove").click();
+      // The page can poll the device once more between its removal and the change of the page.
+      visitor.expecting(fault -> fault.contains("status of 404")).button("Remove").click();
       assertThat(visitor.dialog()).containsText("deletes its definition");
       visitor.dialog().locator("button[type=submit]").click();
       assertThat(page.getByText("No devices discovered yet")).isVisible();

@@ -58,6 +58,7 @@ class ScreenshotsTest {
   private final Api api = Api.ready(relais);
 
   @Test
+  @Tag("release")
   void screenshots_of_the_pages_can_be_taken() throws IOException {
     Plant.recordDay(api);
     relais.closing(new Plant(relais.tcp()));

@@ -70,6 +70,7 @@ class DestinationFaultsTest {
   }
 
   @Test
+  @Tag("release")
   void each_message_arrives_or_is_set_aside_and_the_reported_state_is_true() throws Exception {
     run(new Random(SEED), BACKLOG_MESSAGES);
   }

@@ -28,6 +28,7 @@ class ChaosTest {
   @TempDir private Path home;
 
   @Test
+  @Tag("release")
   void connections_that_break_lose_nothing() {
     rounds(Math.max(2, ROUNDS / 4), Crash.NETWORK);
   }
@@ -75,6 +76,7 @@ class ChaosTest {
 
   /// Proves that the tests above would detect data loss.
   @Test
+  @Tag("release")
   void data_loss_from_a_disk_that_ignores_fsync_is_detected() {
     try (Chaos chaos = new Chaos(home, SEED, Duration.ofSeconds(3))) {
       chaos.begin();

@@ -35,6 +35,7 @@ class ClusterChaosTest {
   }
 
   @Test
+  @Tag("release")
   void nodes_that_share_a_log_in_memory_lose_nothing() throws Exception {
     rounds(
         EmbeddedNodes::new,

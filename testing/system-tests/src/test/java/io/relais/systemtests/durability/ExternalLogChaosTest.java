@@ -170,6 +170,7 @@ class ExternalLogChaosTest {
   }
 
   @Test
+  @Tag("release")
   void redis_that_syncs_each_write_loses_nothing_when_it_is_killed_or_nodes_fail()
       throws Exception {
     try (var server = RealServer.redis(folder("server"))) {

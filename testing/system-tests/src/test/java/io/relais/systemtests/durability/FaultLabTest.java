@@ -50,6 +50,7 @@ class FaultLabTest {
   /// Injects a deliberate bug, a missing sync, to prove that the lab detects it. The other bugs
   /// that can be injected are in layers above the log, and `SimulationTest` covers them.
   @Test
+  @Tag("release")
   void the_lab_notices_a_missing_sync() {
     Weakening bug = Weakening.NO_SYNC;
     String output =

@@ -3,12 +3,15 @@ package io.relais.systemtests.home;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
 import static io.relais.systemtests.telemetry.Asking.soon;
+import static io.relais.systemtests.telemetry.Asking.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Tests custom devices through the API, for a client in a tenant.
 class CustomDeviceApiTest {
@@ -76,6 +79,30 @@ class CustomDeviceApiTest {
     sensor.publish("t", "2", 1);
 
     assertThat(api.put(DEFINITION, definition).body()).contains("\"value\":2");
+  }
+
+  @Test
+  void an_edit_records_only_new_values_and_with_their_original_time() {
+    String value =
+        "{'id': '%1$s', 'kind': 'value', 'name': '%1$s', 'topic': 'acme/k', 'template': '{{ value_json.%1$s }}'}";
+    String device = "{'name': 'K', 'entities': [%s]}";
+    api.put(DEFINITION, json(device.formatted(value.formatted("t")))).is(200);
+    api.post(DEVICE + "/history", "").is(200);
+    var rule = (ObjectNode) api.get("/api/v1/rules?name=k").content().at("/items/0/definition");
+    rule.putArray("alarms").addObject().put("name", "dead").put("silenceSeconds", 2);
+    api.put("/api/v1/rules/k", rule.toString()).is(204);
+    relais.clients().connected(MQTT_5).publish("k", json("{'t': 21, 'h': 40}"), 1);
+    soon(() -> assertThat(api.get("/api/v1/alarms").body()).contains("value-missing"));
+    JsonNode alarm = api.get("/api/v1/alarms").content().findParent("subject");
+
+    String both = value.formatted("t") + "," + value.formatted("h");
+    api.put(DEFINITION, json(device.formatted(both))).is(200);
+    api.post(DEVICE + "/history", "").is(200);
+
+    soon(() -> assertThat(sql(api, "SELECT count(t), count(h) FROM k")).isEqualTo("[[1,1]]"));
+    assertThat(sql(api, "SELECT max(time) - min(time) < INTERVAL 1 SECOND FROM k"))
+        .isEqualTo("[[true]]");
+    assertThat(api.get("/api/v1/alarms").content().findValues("id")).contains(alarm.get("id"));
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,7 +110,25 @@ class CountedMemoryTest {
     }
   }
 
-  static List<Case> mainCases() {
+  @Tag("release")
+  @ParameterizedTest
+  @MethodSource("otherCases")
+  void the_budgets_count_the_other_cases(Case tested, @TempDir Path folder) {
+    check(tested, folder);
+  }
+
+  /// Every sixth case. The `release` suite runs the others.
+  static Stream<Case> mainCases() {
+    List<Case> all = allCases();
+    return all.stream().filter(tested -> all.indexOf(tested) % 6 == 0);
+  }
+
+  static Stream<Case> otherCases() {
+    List<Case> all = allCases();
+    return all.stream().filter(tested -> all.indexOf(tested) % 6 != 0);
+  }
+
+  private static List<Case> allCases() {
     return List.of(
         subscriptions("", Names.SHORT, Holder.CLEAN),
         subscriptions("$exclusive/", Names.DEEP, Holder.CLEAN),

@@ -76,6 +76,7 @@ class FullMemoryTest {
   }
 
   @Test
+  @Tag("release")
   void clients_with_long_names_and_their_aliases_are_refused() {
     try (var node = new MeasuredNode(folder)) {
       MqttSocket early = node.connect("early", identity());
@@ -94,6 +95,7 @@ class FullMemoryTest {
   }
 
   @Test
+  @Tag("release")
   void refused_clients_that_stay_do_not_fill_the_heap() {
     try (var node = new MeasuredNode(folder)) {
       IntStream.range(0, 500).forEach(n -> node.keep(node.refusedLogin(Names.LONG.of(n))));
@@ -111,6 +113,7 @@ class FullMemoryTest {
   }
 
   @Test
+  @Tag("release")
   void a_store_in_memory_refuses_messages_for_many_offline_sessions_and_keeps_the_others() {
     try (var node = new MeasuredNode(folder)) {
       IntStream.range(0, 2_000)
@@ -130,6 +133,7 @@ class FullMemoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("release")
   void clients_and_a_store_in_memory_share_their_part_of_the_heap(boolean isStoreFirst) {
     try (var node = new MeasuredNode(folder)) {
       MqttSocket publisher = node.connect("publisher", identity());

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -114,7 +115,25 @@ class ReleasedMemoryTest {
             });
   }
 
-  static List<Case> mainCases() {
+  @Tag("release")
+  @ParameterizedTest
+  @MethodSource("otherCases")
+  void the_live_heap_does_not_grow_in_the_other_cases(Case tested) {
+    check(tested);
+  }
+
+  /// Every sixth case. The `release` suite runs the others.
+  static Stream<Case> mainCases() {
+    List<Case> all = allCases();
+    return all.stream().filter(tested -> all.indexOf(tested) % 6 == 0);
+  }
+
+  static Stream<Case> otherCases() {
+    List<Case> all = allCases();
+    return all.stream().filter(tested -> all.indexOf(tested) % 6 != 0);
+  }
+
+  private static List<Case> allCases() {
     List<Case> all = cases(Names.LONG, 30);
     addRequests(all);
     return all;

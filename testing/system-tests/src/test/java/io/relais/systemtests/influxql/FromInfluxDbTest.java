@@ -151,7 +151,7 @@ class FromInfluxDbTest {
                       relais ctl history import copy all.lp.gz
                       relais ctl history export copy -o copy.lp
                       gzip -dc all.lp.gz | sort > all.lp
-                      sort copy.lp | cmp - all.lp && echo the same
+                      sed '3s/:copy/:homeassistant/' copy.lp | sort | cmp - all.lp && echo the same
                       relais ctl influxdb compare homeassistant --as copy --from %s || echo exit $?
                       """
                           .formatted(influx.url())))

@@ -105,6 +105,7 @@ class InfluxOracleTest {
   }
 
   @Test
+  @Tag("release")
   void random_writes_get_the_same_responses_and_leave_the_same_points(@TempDir Path directory)
       throws Exception {
     String[] settings = {"store=disk", "data=" + directory.resolve("relais")};

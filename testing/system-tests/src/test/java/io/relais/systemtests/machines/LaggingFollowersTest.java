@@ -60,6 +60,7 @@ class LaggingFollowersTest {
   }
 
   @Test
+  @Tag("release")
   void a_busy_leader_with_512_mib_sends_the_largest_entries_to_a_lagging_follower() {
     List<Node> followers = new ArrayList<>(nodes.all());
     Node leader =

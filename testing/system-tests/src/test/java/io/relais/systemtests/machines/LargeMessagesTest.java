@@ -77,6 +77,7 @@ class LargeMessagesTest {
   }
 
   @Test
+  @Tag("release")
   void a_message_for_a_queue_and_a_stream_needs_more_room() throws IOException {
     MqttSocket subscriber = connect("subscriber", Connecting::persistent).subscribe("load/t", 1);
 
@@ -93,6 +94,7 @@ class LargeMessagesTest {
   }
 
   @Test
+  @Tag("release")
   void replays_of_huge_messages_share_their_memory_and_release_it() throws IOException {
     MqttSocket publisher = connect("publisher", options -> options);
     for (int mebibytes = 8; mebibytes <= 10; mebibytes++) {
@@ -113,6 +115,7 @@ class LargeMessagesTest {
   }
 
   @Test
+  @Tag("release")
   void the_next_messages_of_many_busy_groups_wait_in_the_store() throws IOException {
     MqttSocket publisher = connect("publisher", options -> options);
     List<MqttSocket> members = new ArrayList<>();
@@ -133,6 +136,7 @@ class LargeMessagesTest {
   }
 
   @Test
+  @Tag("release")
   void a_member_whose_socket_has_room_does_not_wait_for_slow_downloads() throws IOException {
     MqttSocket publisher = connect("publisher", options -> options);
     for (int i = 0; i < 3; i++) {

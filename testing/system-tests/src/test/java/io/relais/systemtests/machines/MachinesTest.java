@@ -29,6 +29,7 @@ class MachinesTest {
   private static final int MEGABYTE = 1_000_000;
 
   @Test
+  @Tag("release")
   void a_node_with_512_mib_sends_an_image_to_a_thousand_slow_tls_devices() throws IOException {
     check(
         new Machine(4, 512, false, 1),
@@ -40,6 +41,7 @@ class MachinesTest {
   /// Uses a 10 MB payload, because a payload of 1 MB fits entirely into the buffers of a loopback
   /// socket.
   @Test
+  @Tag("release")
   void a_payload_larger_than_the_socket_buffers_is_not_copied_for_each_tls_device()
       throws IOException {
     check(
@@ -50,6 +52,7 @@ class MachinesTest {
   }
 
   @Test
+  @Tag("release")
   void a_thousand_devices_subscribe_to_a_large_retained_message_at_once() throws IOException {
     check(
         new Machine(2, 512, false, 1),
@@ -59,6 +62,7 @@ class MachinesTest {
   }
 
   @Test
+  @Tag("release")
   void different_large_messages_are_sent_in_turn_although_some_devices_stall() throws IOException {
     check(
         new Machine(4, 512, false, 1),
@@ -68,6 +72,7 @@ class MachinesTest {
   }
 
   @Test
+  @Tag("release")
   void one_subscriber_can_use_the_whole_budget_on_64_cores() throws IOException {
     check(
         new Machine(64, 1024, false, 1),
@@ -77,6 +82,7 @@ class MachinesTest {
   }
 
   @Test
+  @Tag("release")
   void traffic_between_all_loops_of_64_cores_leaves_no_memory_in_use() throws IOException {
     check(
         new Machine(64, 1024, false, 1),
@@ -95,6 +101,7 @@ class MachinesTest {
   }
 
   @Test
+  @Tag("release")
   void a_node_with_512_mib_survives_if_several_budgets_are_full_at_once() throws IOException {
     var workload =
         new Workload(
@@ -105,6 +112,7 @@ class MachinesTest {
   }
 
   @Test
+  @Tag("release")
   void a_number_is_added_to_thousands_of_long_points_with_the_heap_of_the_helm_chart()
       throws IOException {
     var workload =
@@ -138,6 +146,7 @@ class MachinesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("release")
   void a_generated_workload_runs_on_a_generated_machine(long seed) throws IOException {
     try {
       check(Scenario.ofSeed(seed));

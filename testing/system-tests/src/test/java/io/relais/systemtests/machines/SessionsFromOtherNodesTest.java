@@ -35,6 +35,7 @@ class SessionsFromOtherNodesTest {
   }
 
   @Test
+  @Tag("release")
   void a_full_node_disconnects_its_large_clients_and_keeps_the_others() throws IOException {
     var machine = new Machine(4, 512, false, 3);
     var workload =

@@ -184,6 +184,7 @@ class ScreensTest {
   }
 
   @Test
+  @Tag("release")
   void a_forgotten_variable_is_added_after_the_failure_and_the_plan_can_be_declined()
       throws IOException {
     Shell.terraform(Path.of("."), "version");
@@ -223,6 +224,7 @@ class ScreensTest {
   }
 
   @Test
+  @Tag("release")
   void the_packaged_program_copes_with_a_small_terminal_no_color_and_a_damaged_group(
       @TempDir Path program) throws IOException {
     Commands.run(

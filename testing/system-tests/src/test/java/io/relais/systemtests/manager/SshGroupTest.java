@@ -81,6 +81,7 @@ class SshGroupTest {
   }
 
   @Test
+  @Tag("release")
   void a_cluster_with_an_open_dashboard_is_backed_up_adopted_recovered_and_restored()
       throws IOException {
     try (Hosts hosts = Hosts.start(3)) {
@@ -136,6 +137,7 @@ class SshGroupTest {
   }
 
   @Test
+  @Tag("release")
   void a_tls_device_gets_its_message_after_the_loss_of_the_folder_and_of_all_hosts()
       throws IOException {
     try (Hosts hosts = Hosts.start(2)) {

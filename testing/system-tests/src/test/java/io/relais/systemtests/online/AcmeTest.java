@@ -123,6 +123,7 @@ class AcmeTest {
   }
 
   @Test
+  @Tag("release")
   void an_order_is_resumed_and_the_certificate_is_renewed_when_the_ca_or_an_operator_requests_it()
       throws IOException {
     // The certificate lasts 6 days, which is less than the 14 days before expiry at which
@@ -206,6 +207,7 @@ class AcmeTest {
   }
 
   @Test
+  @Tag("release")
   void the_stored_account_renews_without_the_external_account_key_and_survives_a_lost_connection()
       throws IOException {
     try (var pebble = new Pebble(folder, DEFAULT_LIFETIME, true);

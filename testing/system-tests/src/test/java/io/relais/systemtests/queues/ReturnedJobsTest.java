@@ -27,7 +27,7 @@ class ReturnedJobsTest {
   }
 
   @Test
-  @Tag("cluster")
+  @Tag("release")
   void more_jobs_than_a_log_entry_holds_reach_a_member_on_another_node_in_order() {
     try (var cluster = new MemoryCluster(1)) {
       MqttSocket hung = hungWorker(cluster.node(0).clients());

@@ -155,7 +155,7 @@ class SharedQueueUnderChangeTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("release")
   void a_large_backlog_is_drained_by_two_members() throws Exception {
     int count = 100_000;
     try (EmbeddedRelais relais = EmbeddedRelais.start();

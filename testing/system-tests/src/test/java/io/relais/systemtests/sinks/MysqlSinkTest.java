@@ -11,6 +11,7 @@ import io.relais.systemtests.clients.Certificates;
 import io.relais.systemtests.packages.CondaTool;
 import io.relais.testkit.RealServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -394,6 +395,14 @@ class MysqlSinkTest extends SqlSinkTest {
     server.startAgain();
     sink.write("orders", Writing.numbered("a", 4));
     assertThat(query("SELECT count(*) FROM orders")).containsExactly("4");
+  }
+
+  @Test
+  void the_ca_may_be_saved_as_utf_16(@TempDir Path directory) throws Exception {
+    String pem = Files.readString(folder.resolve(product + ".crt"));
+    Path saved = Files.writeString(directory.resolve("ca"), pem, StandardCharsets.UTF_16);
+
+    assertThat(destination("ca=" + saved).test()).contains("lets 'relais' create tables");
   }
 
   @Test

@@ -10,6 +10,8 @@ import io.relais.spi.Sink;
 import io.relais.systemtests.clients.Certificates;
 import io.relais.testkit.PostgresProcess;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -226,6 +228,16 @@ class PostgresSinkTest extends SqlSinkTest {
     }
 
     assertThat(postgres.query("SELECT * FROM calls")).containsExactly("hyper|time");
+  }
+
+  @Test
+  void the_ca_may_be_saved_as_utf_16(@TempDir Path directory) throws Exception {
+    Path saved =
+        Files.writeString(
+            directory.resolve("ca"), Files.readString(caFile), StandardCharsets.UTF_16);
+
+    assertThat(destination("public", PostgresProcess.PASSWORD, "ca=" + saved).test())
+        .contains("lets 'relais' create tables");
   }
 
   @Test

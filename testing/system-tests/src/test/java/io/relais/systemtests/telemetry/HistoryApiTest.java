@@ -134,7 +134,7 @@ class HistoryApiTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("release")
   void ten_thousand_series_arrive_at_qos_0() {
     MqttSocket client = client();
 

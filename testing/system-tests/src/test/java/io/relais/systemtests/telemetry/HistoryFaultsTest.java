@@ -177,6 +177,7 @@ class HistoryFaultsTest {
   }
 
   @Test
+  @Tag("release")
   void each_node_gets_the_same_history_and_a_new_leader_continues_the_sink() throws IOException {
     String[] names = {"n1", "n2", "n3"};
     nodes.create(names);
@@ -235,6 +236,7 @@ class HistoryFaultsTest {
   }
 
   @Test
+  @Tag("release")
   void a_node_that_cannot_apply_the_rules_of_the_api_keeps_their_messages() {
     String cluster = "cluster.members=n=127.0.0.1:" + ServerProcess.freePort();
     String[] whole = {

@@ -163,7 +163,7 @@ class HomeHistoryTest {
           """
       yesterday,1     | is not a time
       2026-01-02,1,5  | the header has 2 columns
-      2026-01-02,"1   | not closed
+      2026-01-02,"1   | unclosed quotation mark
       """)
   void an_invalid_line_is_reported_and_nothing_is_imported(String line, String cause) {
     rule(API, "wrong", "{'filter': 'wrong'}");

@@ -15,9 +15,12 @@ import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -110,7 +113,7 @@ class LastingHistoryTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("release")
   void a_history_that_will_fill_the_disk_shows_its_growth_and_raises_an_alarm() throws IOException {
     try (EmbeddedRelais relais = start("telemetry.rules.meter.filter=meter");
         Api api = Api.ready(relais, Api.PASSWORD)) {
@@ -188,6 +191,54 @@ class LastingHistoryTest {
 
       assertThat(syncs(api)).isLessThan(syncs + 3);
       soon(() -> assertThat(sql(api, COUNT)).isEqualTo("[[21]]"));
+    }
+  }
+
+  @Test
+  @Tag("tools")
+  void both_imports_read_the_encoding_that_the_option_names() throws IOException {
+    Charset czech = Charset.forName("windows-1250");
+    Path points =
+        Files.writeString(nodes.home().resolve("old.csv"), "time,room\n2026-02-03,Kuchyň\n", czech);
+    Path users =
+        Files.writeString(
+            nodes.home().resolve("users.csv"), "username,password\nKuchyň,long-enough\n", czech);
+    try (EmbeddedRelais relais = start();
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      rule(api, "meter", "{'filter': 'meter'}");
+
+      ctl(relais, "history import meter --encoding windows-1250 " + points);
+      ctl(relais, "users import --encoding windows-1250 " + users);
+
+      assertThat(sql(api, "SELECT room FROM meter")).contains("Kuchyň");
+      assertThat(api.get("/api/v1/users").body()).contains("Kuchyň");
+      assertThat(upload(api, "&encoding=ANSI", READINGS).is(400).body())
+          .contains("is not a known encoding");
+    }
+  }
+
+  @Test
+  @Tag("tools")
+  void an_import_skips_and_counts_the_points_that_have_expired() throws IOException {
+    long recent = Instant.now().minus(Duration.ofHours(1)).getEpochSecond();
+    long old = recent - Duration.ofDays(30).toSeconds();
+    String lines = "air t=1 " + old + "000000000\nair t=2 " + recent + "000000000\n";
+    Path export = Files.writeString(nodes.home().resolve("home.lp"), lines);
+    try (EmbeddedRelais relais = start();
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      String retention = "'retentionSeconds': 86400, 'summaryRetentionSeconds': 86400}";
+      rule(api, "home", "{'database': true, " + retention);
+      rule(api, "meter", "{'filter': 'meter', " + retention);
+
+      String printed = ctl(relais, "history import home " + export);
+      var response = upload(api, "", "time,kwh\n" + old + ",1\n" + recent + ",2\n").is(200);
+
+      assertThat(printed).contains("Imported 1 of 2 points; older than the retention: 1");
+      assertThat(sql(api, "SELECT t FROM home")).isEqualTo("[[2.0]]");
+      assertThat(response.content().path("expired").asLong()).isEqualTo(1);
+      assertThat(sql(api, COUNT)).isEqualTo("[[1]]");
+      assertThat(upload(api, "", "time,kwh\n" + old + ",1\n").is(400).body())
+          .contains("All points are older than the rule's retention");
     }
   }
 

@@ -45,6 +45,7 @@ class RuleFaultsTest {
   @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
 
   @Test
+  @Tag("release")
   void killed_leaders_neither_lose_nor_duplicate_a_message_nor_forget_a_sparkplug_birth() {
     nodes.create(ALL);
     // The data rule's condition is slow to evaluate, so that the leader is killed while messages

@@ -48,6 +48,7 @@ class SinkOutageTest {
   }
 
   @Test
+  @Tag("release")
   void postgresql_has_every_point_once_after_it_was_killed_under_load() throws Exception {
     try (var postgres = new PostgresProcess(database)) {
       List<String> sink =

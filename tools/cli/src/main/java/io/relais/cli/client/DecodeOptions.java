@@ -7,7 +7,6 @@ import io.relais.formats.protobuf.Sparkplug;
 import io.relais.protocol.Mount;
 import io.relais.server.PayloadPrinter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,9 +55,7 @@ final class DecodeOptions {
           format == null && proto == null
               ? null
               : new PayloadPrinter(
-                  formatName,
-                  proto == null ? null : SavedText.lenient(Files.readAllBytes(proto)),
-                  protoMessage);
+                  formatName, proto == null ? null : SavedText.read(proto), protoMessage);
     } catch (IOException e) {
       throw options.usageError("--proto " + proto + " does not exist, or cannot be read.");
     } catch (IllegalArgumentException e) {

@@ -15,6 +15,7 @@ import com.hivemq.client.mqtt.mqtt5.message.Mqtt5ReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.relais.cli.text.Printable;
+import io.relais.cli.text.SystemError;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -213,7 +214,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
 
   private MqttClientException connectFailed(ConnectException refused) {
     var message = Objects.requireNonNullElse(refused.getMessage(), "");
-    if (message.contains("refused")) {
+    if (message.contains(SystemError.CONNECTION_REFUSED.message())) {
       return MqttClientException.general(
           "Connection refused: nothing is listening on "
               + address()

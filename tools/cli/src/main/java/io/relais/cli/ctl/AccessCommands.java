@@ -119,6 +119,12 @@ final class AccessCommands {
                 description =
                     "csv, json or mosquitto. Default: detected from the file extension, otherwise mosquitto.")
             @Nullable String format,
+        @Option(
+                names = "--encoding",
+                paramLabel = "NAME",
+                description =
+                    "Encoding of a file without a byte order mark, like windows-1252. Default: UTF-8.")
+            @Nullable String encoding,
         @Option(names = "--replace", description = "Change existing users.") boolean replace,
         @Option(names = "--dry-run", description = "Only show what would happen.") boolean dryRun,
         @Option(
@@ -133,6 +139,9 @@ final class AccessCommands {
               api -> {
                 var query = new LinkedHashMap<String, Object>();
                 query.put("format", format == null ? formatOf(file) : format);
+                if (encoding != null) {
+                  query.put("encoding", encoding);
+                }
                 query.put("replace", replace);
                 query.put("dryRun", dryRun);
                 query.put("scram", scram);

@@ -420,6 +420,12 @@ final class HistoryCommands implements Callable<Integer> {
               paramLabel = "point|comma",
               description = "Decimal separator. Default: detected from the file.")
           @Nullable String decimal,
+      @Option(
+              names = "--encoding",
+              paramLabel = "NAME",
+              description =
+                  "Encoding of a file without a byte order mark, like windows-1252. Default: UTF-8.")
+          @Nullable String encoding,
       @Option(names = "--raw", description = "The file was exported with --raw.") boolean raw,
       @Option(
               names = "--replace",
@@ -450,6 +456,7 @@ final class HistoryCommands implements Callable<Integer> {
     query.put("timeZone", zone);
     query.put("timeFormat", format);
     query.put("decimal", decimal);
+    query.put("encoding", encoding);
     query.put("raw", raw ? true : null);
     query.put("replace", replace ? true : null);
     query.put("skipRefused", skipped == null ? null : true);
@@ -490,7 +497,7 @@ final class HistoryCommands implements Callable<Integer> {
           apiOptions.printResult(preview, "Would import " + ImportPreview.counts(preview));
           return;
         }
-        progress.expect(preview.path("points").asLong());
+        progress.expect(preview.path("points").asLong() - preview.path("expired").asLong(0));
       } catch (ApiFailure e) {
         if (dryRun || !String.valueOf(e.getMessage()).contains("dryRun")) {
           throw e;

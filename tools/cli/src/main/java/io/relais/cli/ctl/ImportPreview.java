@@ -41,10 +41,14 @@ final class ImportPreview {
     long points = result.path("points").asLong();
     long skipped = result.path("skipped").asLong(0);
     long summarized = result.path("summarized").asLong(0);
-    return (skipped == 0
-            ? points + " points"
-            : "%d of %d points; summaries already cover the other %d"
-                .formatted(points - skipped, points, skipped))
+    long expired = result.path("expired").asLong(0);
+    return (skipped + expired == 0 ? "" : (points - skipped - expired) + " of ")
+        + points
+        + " points"
+        + (expired == 0 ? "" : "; older than the retention: " + expired)
+        + (skipped == 0
+            ? ""
+            : "; summaries already cover " + (expired == 0 ? "the other " : "another ") + skipped)
         + (summarized == 0 ? "" : "; only summaries will remain of " + summarized);
   }
 }

@@ -1,8 +1,8 @@
 package io.relais.cli.ctl;
 
 import io.relais.api.Json;
+import io.relais.formats.SavedText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -31,7 +31,7 @@ final class JsonFile {
 
   private static JsonNode read(Path file) throws IOException {
     try {
-      return Json.MAPPER.readTree(Files.readAllBytes(file));
+      return Json.MAPPER.readTree(SavedText.read(file));
     } catch (JacksonException e) {
       if (e.getLocation() == null) {
         throw new IOException(

@@ -3,7 +3,6 @@ package io.relais.cli.ctl;
 import io.relais.api.Json;
 import io.relais.formats.SavedText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,7 +178,7 @@ final class RuleOptions {
     override(rule, "format", format);
     override(rule, "protoMessage", protoMessage);
     override(rule, "condition", condition);
-    override(rule, "proto", proto == null ? null : SavedText.lenient(Files.readAllBytes(proto)));
+    override(rule, "proto", proto == null ? null : SavedText.read(proto));
     override(rule, "schema", schema == null ? null : JsonFile.object(schema));
     override(rule, "retentionSeconds", seconds(apiOptions, "--retention", retention));
     override(

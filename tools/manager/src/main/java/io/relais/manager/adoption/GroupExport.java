@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.api.Json;
+import io.relais.formats.SavedText;
 import io.relais.manager.group.GroupFiles;
 import io.relais.manager.group.Home;
 import io.relais.manager.group.PrivateFile;
@@ -56,7 +57,7 @@ public record GroupExport(String group, String definition, Map<String, byte[]> f
     }
     Map<String, byte[]> all = new TreeMap<>();
     collect(from.folder(), from.folder(), all);
-    return new GroupExport(from.name(), Files.readString(from.file()), all);
+    return new GroupExport(from.name(), SavedText.read(from.file()), all);
   }
 
   private static void collect(Path root, Path folder, Map<String, byte[]> into) throws IOException {
@@ -162,7 +163,7 @@ public record GroupExport(String group, String definition, Map<String, byte[]> f
             "import the passphrase of the backups", () -> secrets.useBackupPassphrase(passphrase));
       }
     }
-    if (!Files.readString(to.file()).equals(definition)) {
+    if (!SavedText.read(to.file()).equals(definition)) {
       Path copy = to.folder().resolve("imported.yaml");
       steps.step(
           "write the group's file of the export to " + copy,

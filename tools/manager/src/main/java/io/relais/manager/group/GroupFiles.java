@@ -1,6 +1,7 @@
 package io.relais.manager.group;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.relais.formats.SavedText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -171,7 +172,7 @@ public record GroupFiles(Home home, String name) {
   private static Group parse(Path file) throws IOException {
     try {
       requirePlainValues(file);
-      Group read = YAML.readValue(Files.readAllBytes(file), Group.class);
+      Group read = YAML.readValue(SavedText.read(file), Group.class);
       if (read == null) {
         throw new IOException(file + " is empty");
       }
@@ -195,7 +196,7 @@ public record GroupFiles(Home home, String name) {
   /// Rejects YAML aliases, and numbers such as `1.50` or `010`, because their meaning would change
   /// when the manager rewrites the file.
   private static void requirePlainValues(Path file) throws IOException {
-    try (var parser = (YAMLParser) YAML.createParser(Files.readAllBytes(file))) {
+    try (var parser = (YAMLParser) YAML.createParser(SavedText.read(file))) {
       while (parser.nextToken() != null) {
         if (parser.isCurrentAlias()
             || parser.currentToken().isNumeric()
@@ -270,7 +271,7 @@ public record GroupFiles(Home home, String name) {
     Path file = folder().resolve(LOST);
     try {
       return Files.exists(file)
-          ? List.of(YAML.readValue(Files.readAllBytes(file), Instance[].class))
+          ? List.of(YAML.readValue(SavedText.read(file), Instance[].class))
           : List.of();
     } catch (JacksonException e) {
       throw new IOException(file + " is damaged; restore it, or delete it", e);

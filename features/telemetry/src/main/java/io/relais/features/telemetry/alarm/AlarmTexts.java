@@ -3,6 +3,7 @@ package io.relais.features.telemetry.alarm;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.features.alarms.ValueConditions;
+import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Trouble;
 import io.relais.rules.rule.Rule;
 import java.math.BigDecimal;
@@ -22,7 +23,30 @@ final class AlarmTexts {
         .collect(Collectors.joining("", name, ""));
   }
 
-  static Trouble beyond(String subject, Rule.Condition condition, SeriesState.Breach breach) {
+  static AlarmKind kindOf(Rule.Condition condition) {
+    if (condition.offline()) {
+      return ValueConditions.OFFLINE;
+    }
+    return condition.silence() == null ? ValueConditions.OUT_OF_RANGE : ValueConditions.MISSING;
+  }
+
+  static Trouble of(String subject, Rule.Condition condition, SeriesState state, long nowMillis) {
+    if (condition.offline()) {
+      long millis = state.metMillis() + Math.max(0, nowMillis - state.sinceMillis());
+      return new Trouble(
+          ValueConditions.OFFLINE,
+          subject,
+          millis / 1e3,
+          state.metMillis() / 1e3,
+          "the device is offline" + lasting(millis));
+    }
+    return condition.silence() == null
+        ? beyond(subject, condition, state.breach(), state.metMillis())
+        : silent(subject, condition, nowMillis - state.seenMillis());
+  }
+
+  private static Trouble beyond(
+      String subject, Rule.Condition condition, SeriesState.Breach breach, long millis) {
     return new Trouble(
         ValueConditions.OUT_OF_RANGE,
         subject,
@@ -34,9 +58,19 @@ final class AlarmTexts {
                 number(breach.value()),
                 breach.isAbove() ? "above" : "below",
                 number(breach.limit()),
-                condition.duration().isZero()
-                    ? ""
-                    : " for " + time(condition.duration().toMillis())));
+                lasting(millis)));
+  }
+
+  private static String lasting(long millis) {
+    return millis < 1_000 ? "" : " for " + time(millis);
+  }
+
+  static Trouble noDevice(String subject) {
+    return new Trouble(
+        ValueConditions.OFFLINE,
+        subject,
+        "this condition watches nothing, because discovery is off or the rule records no device with"
+            + " an availability topic or an expiry; use silence instead");
   }
 
   static Trouble silent(String subject, Rule.Condition condition, long millis) {
@@ -54,7 +88,7 @@ final class AlarmTexts {
   /// @param listed how many of the `count` series have their own alarm
   static Trouble summary(String subject, Rule.Condition condition, int count, int listed) {
     return new Trouble(
-        condition.silence() == null ? ValueConditions.OUT_OF_RANGE : ValueConditions.MISSING,
+        kindOf(condition),
         subject,
         count,
         listed,

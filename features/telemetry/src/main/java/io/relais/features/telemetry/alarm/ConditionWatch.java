@@ -1,12 +1,10 @@
 package io.relais.features.telemetry.alarm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Alarm;
 import io.relais.api.Json;
-import io.relais.features.alarms.ValueConditions;
 import io.relais.node.feature.Trouble;
 import io.relais.rules.history.Series;
 import io.relais.rules.rule.NamedFilter;
@@ -14,15 +12,18 @@ import io.relais.rules.rule.Rule;
 import io.relais.spi.Point;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ final class ConditionWatch {
   /// How long the proof of a recovery is kept, for a notification that is not queued yet.
   private static final long RECOVERED_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  /// The time that devices have to reconnect after startup before their silence raises an alarm.
+  /// The time that devices have to reconnect after startup before they count as silent or offline.
   private static final long GRACE_MILLIS = 60_000;
 
   private static final long REPAIR_MILLIS = 60_000;
@@ -55,7 +56,9 @@ final class ConditionWatch {
   private Rule.Condition condition;
   private long createdMillis;
   private long repairedMillis;
-  private boolean lacksSeries; // whether the alarm of a silence without any series is raised
+  private boolean lacksSeries; // whether the alarm of a condition without any series is raised
+  private boolean isNew; // whether no earlier leader or run has watched the condition
+  private boolean knowsDevices;
   private String evaluatedLimits = "";
 
   ConditionWatch(Rule rule, Rule.Condition condition, StateDocuments documents, long nowMillis) {
@@ -76,7 +79,7 @@ final class ConditionWatch {
             rule.name(),
             condition.name(),
             requireNonNullElse(condition.field(), ""),
-            condition.silence() == null ? "value" : "silence");
+            condition.offline() ? "offline" : condition.silence() == null ? "value" : "silence");
     return UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)).toString();
   }
 
@@ -120,6 +123,7 @@ final class ConditionWatch {
   /// @param incidents the alarms of this condition whose incidents are open
   void load(Map<Trouble.Origin, Alarm> incidents, long nowMillis, long wallMillis) {
     String own = documents.all().get(id);
+    isNew = own == null;
     if (own != null) {
       Evaluated evaluated = Json.MAPPER.readValue(own, Evaluated.class);
       evaluatedLimits = evaluated.limits;
@@ -131,7 +135,7 @@ final class ConditionWatch {
         .forEach(
             (documentId, text) -> {
               var saved = Json.MAPPER.readValue(text, SeriesState.Saved.class);
-              var state = new SeriesState(saved, nowMillis, wallMillis);
+              var state = new SeriesState(condition, saved, nowMillis, wallMillis);
               state.text = text;
               series.put(documentId.substring(id.length() + 1), state);
             });
@@ -142,7 +146,7 @@ final class ConditionWatch {
   private void adopt(@Nullable SortedMap<String, String> tags, Alarm alarm, long nowMillis) {
     Duration silence = condition.silence();
     Alarm.Watch watch = alarm.watch();
-    if (alarm.name().equals(ValueConditions.MISSING.name()) != (silence != null)
+    if (!alarm.name().equals(AlarmTexts.kindOf(condition).name())
         || watch != null
             && !watch.series().field().equals(requireNonNullElse(condition.field(), ""))) {
       return;
@@ -150,6 +154,8 @@ final class ConditionWatch {
     if (tags != null) {
       series.computeIfAbsent(
           Series.key(tags), unused -> SeriesState.ofIncident(condition, alarm, nowMillis));
+    } else if (condition.offline()) {
+      lacksSeries = true;
     } else if (silence != null) {
       lacksSeries = true;
       createdMillis = Math.min(createdMillis, nowMillis - silence.toMillis());
@@ -193,12 +199,51 @@ final class ConditionWatch {
 
   /// Returns the field of a point that the condition watches, or null if there is none.
   Point.@Nullable Field fieldOf(Point point) {
+    if (condition.offline()) {
+      return null;
+    }
     for (Point.Field field : point.fields()) {
       if (condition.field() == null || field.name().equals(condition.field())) {
         return hasTags(point.tags()) ? field : null;
       }
     }
     return null;
+  }
+
+  /// Applies the availability of all devices that an `offline` condition selects.
+  ///
+  /// @param stateOf returns the state of a series, or null if there is no room for it
+  void onDevices(
+      List<DeviceAvailability.Report> reports,
+      Function<String, @Nullable SeriesState> stateOf,
+      EndedSeries ended,
+      long nowMillis) {
+    Set<String> present = new HashSet<>();
+    for (DeviceAvailability.Report report : reports) {
+      String key = Series.key(report.tags());
+      SeriesState state = stateOf.apply(key);
+      if (state != null) {
+        present.add(key);
+        state.onAvailability(report, nowMillis);
+        // A new condition need not wait for a device that has sent a message since.
+        if (isGraceOver(nowMillis) || isNew && report.millis() >= sinceMillis) {
+          state.onTime(condition, nowMillis);
+        }
+      }
+    }
+    // A device also vanishes for a moment when it is renamed.
+    removeIf(
+        (key, state) ->
+            !present.contains(key)
+                && (isGraceOver(nowMillis) && nowMillis - state.seenMillis() >= GRACE_MILLIS
+                    || ended.endedMillis(rule.name(), condition, Series.tags(key))
+                        != EndedSeries.NOT_ENDED));
+    knowsDevices = true;
+  }
+
+  /// Whether an `offline` condition has not learned the state of its devices yet.
+  boolean awaitsDevices() {
+    return condition.offline() && !knowsDevices;
   }
 
   void saveIfDue(String key, SeriesState state) {
@@ -251,7 +296,10 @@ final class ConditionWatch {
       repairedMillis = nowMillis;
       repairDocuments();
     }
-    boolean countsTime = isCurrent && (condition.silence() == null || isGraceOver(nowMillis));
+    boolean countsTime =
+        isCurrent
+            && !condition.offline()
+            && (condition.silence() == null || isGraceOver(nowMillis));
     Map<String, SeriesState> met = new LinkedHashMap<>();
     series.forEach(
         (key, state) -> {
@@ -269,8 +317,9 @@ final class ConditionWatch {
   }
 
   private boolean isGraceOver(long nowMillis) {
-    long silenceMillis = requireNonNull(condition.silence()).toMillis();
-    return nowMillis - sinceMillis >= Math.min(silenceMillis, GRACE_MILLIS);
+    Duration silence = condition.silence();
+    long limitMillis = silence == null ? GRACE_MILLIS : Math.min(silence.toMillis(), GRACE_MILLIS);
+    return nowMillis - sinceMillis >= limitMillis;
   }
 
   private void maintainDocument(String key, SeriesState state, long nowMillis) {
@@ -301,7 +350,8 @@ final class ConditionWatch {
 
   /// Whether the device of a series was removed, and has not reported since.
   boolean hasEnded(EndedSeries ended, String key, SeriesState state) {
-    return ended.hasAny(rule.name())
+    return !condition.offline() // see onDevices
+        && ended.hasAny(rule.name())
         && ended.endedMillis(rule.name(), condition, Series.tags(key)) >= state.arrivalMillis();
   }
 
@@ -323,24 +373,25 @@ final class ConditionWatch {
           saveIfDue(key, state);
           if (state.isListed()) {
             String subject = AlarmTexts.subject(name, Series.tags(key));
-            Trouble trouble =
-                silence == null
-                    ? AlarmTexts.beyond(subject, condition, state.breach())
-                    : AlarmTexts.silent(subject, condition, nowMillis - state.seenMillis());
+            Trouble trouble = AlarmTexts.of(subject, condition, state, nowMillis);
             found.add(trouble.from(origin(Series.tags(key))));
           }
         });
     int listed = found.size();
     lacksSeries =
-        silence != null
+        (condition.offline() || silence != null && nowMillis - createdMillis >= silence.toMillis())
             && series.isEmpty()
-            && (lacksSeries || knowsHistory && isGraceOver(nowMillis))
-            && nowMillis - createdMillis >= silence.toMillis()
+            && (lacksSeries
+                || (condition.offline() ? knowsDevices : knowsHistory) && isGraceOver(nowMillis))
             && !hasEnded(ended);
     if (met.size() > listed) {
       found.add(AlarmTexts.summary(name, condition, met.size(), listed).from(origin(null)));
     } else if (lacksSeries) {
-      found.add(AlarmTexts.silent(name, condition, nowMillis - createdMillis).from(origin(null)));
+      Trouble trouble =
+          condition.offline()
+              ? AlarmTexts.noDevice(name)
+              : AlarmTexts.silent(name, condition, nowMillis - createdMillis);
+      found.add(trouble.from(origin(null)));
     }
     return found;
   }

@@ -37,7 +37,8 @@ public record RuleConditions(
         if (rule.name().equals(origin.rule()) && condition.name().equals(origin.condition())) {
           return new Condition(
               condition.channels(),
-              origin.tags() == null ? null : watch(rule, condition, origin.tags()));
+              origin.tags() == null ? null : watch(rule, condition, origin.tags()),
+              condition.repeat());
         }
       }
     }

@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.alarm;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.api.Alarm;
 import io.relais.rules.rule.Rule;
 import java.math.BigDecimal;
@@ -28,11 +30,15 @@ final class SeriesState {
   /// for this long. Otherwise, the recovery of many series would raise alarms for most of them.
   private static final long COUNTED_MILLIS = 60_000;
 
+  /// How long a check of the devices' availability can take.
+  private static final long CHECK_MILLIS = 2_000;
+
   private static final long NONE = Long.MAX_VALUE;
 
   enum Phase {
     NORMAL,
-    /// The value is beyond a threshold, but not for the whole duration yet.
+    /// The value is beyond a threshold or the device is offline, but not for the whole duration
+    /// yet.
     PENDING,
     RAISED
   }
@@ -45,6 +51,7 @@ final class SeriesState {
 
   /// @param position readings below this [position][#positionOf] in `stream` are already applied
   /// @param seenMillis the last reading has not arrived later than this
+  /// @param metMillis see [SeriesState#metMillis()]. Null if it was not saved
   record Saved(
       Phase phase,
       Breach breach,
@@ -57,7 +64,8 @@ final class SeriesState {
       long arrivalMillis,
       boolean hasFutureValue,
       boolean isUnreported,
-      boolean isListed) {}
+      boolean isListed,
+      @Nullable Long metMillis) {}
 
   private Phase phase = Phase.NORMAL;
   private Breach breach = Breach.NONE;
@@ -65,7 +73,8 @@ final class SeriesState {
   private long position;
   private long sinceMillis; // when the phase began, by the store's clock
   private long sinceNanos = NONE; // the own time of the first reading beyond a threshold
-  private long pointNanos; // the time of the newest number, or 0
+  private long metMillis;
+  private long pointNanos; // the time of the newest number or sign of being offline, or 0
   private long seenMillis;
   private long seenUpToMillis; // what was saved as the latest possible `seenMillis`
   private long arrivalMillis;
@@ -87,7 +96,7 @@ final class SeriesState {
   }
 
   /// @param wallMillis the system time
-  SeriesState(Saved saved, long nowMillis, long wallMillis) {
+  SeriesState(Rule.Condition condition, Saved saved, long nowMillis, long wallMillis) {
     phase = saved.phase;
     breach = saved.breach;
     stream = saved.stream;
@@ -102,6 +111,7 @@ final class SeriesState {
     currentPointMillis = hasFutureValue ? 0 : wallMillis;
     isUnreported = saved.isUnreported;
     isListed = saved.isListed;
+    metMillis = requireNonNullElse(saved.metMillis, condition.duration().toMillis());
   }
 
   /// Creates the state of an incident that has none, such as one that version 1 has opened.
@@ -113,6 +123,7 @@ final class SeriesState {
         silence == null
             ? new Breach(alarm.value(), alarm.threshold(), alarm.value() > alarm.threshold())
             : new Breach(0, alarm.threshold() * 1_000, true);
+    state.metMillis = condition.duration().toMillis();
     state.arrivalMillis = 1;
     state.isListed = true;
     state.enter(Phase.RAISED, nowMillis);
@@ -155,6 +166,31 @@ final class SeriesState {
     }
   }
 
+  /// Applies the availability of the series' device. A node that has missed messages can show a
+  /// device online by a message that is older than the one that showed it offline. And only a node
+  /// that has restarted doubts an old "online", so the end of an alarm needs a new message.
+  void onAvailability(DeviceAvailability.Report report, long nowMillis) {
+    seenMillis = nowMillis;
+    isDirty |= text != null && seenMillis > seenUpToMillis;
+    long nanos = TimeUnit.MILLISECONDS.toNanos(report.millis());
+    switch (report.availability()) {
+      case OFFLINE -> {
+        if (phase == Phase.NORMAL) {
+          pointNanos = nanos;
+          enter(Phase.PENDING, nowMillis);
+        }
+      }
+      case ONLINE, ASLEEP -> {
+        boolean predatesAlarm =
+            phase == Phase.RAISED && report.millis() < sinceMillis - CHECK_MILLIS;
+        if (nanos >= pointNanos && !predatesAlarm) {
+          enter(Phase.NORMAL, nowMillis);
+        }
+      }
+      case UNKNOWN -> {}
+    }
+  }
+
   /// Takes the latest value of the history, unless this leader has seen a newer one.
   ///
   /// @param decides whether the value may change the phase. Otherwise, it only helps to recognize
@@ -179,6 +215,12 @@ final class SeriesState {
     }
     if (decides && (phase != Phase.RAISED || hasOtherLimit(condition))) {
       apply(condition, reading.field().number(), nowMillis, NONE);
+    } else if (phase == Phase.RAISED && !hasOtherLimit(condition)) {
+      // Only the value that raised the alarm was saved.
+      Breach found = breachOf(condition, reading.field().number());
+      if (found != null && found.isAbove == breach.isAbove) {
+        breach = found;
+      }
     }
   }
 
@@ -242,11 +284,11 @@ final class SeriesState {
     Duration silence = condition.silence();
     if (silence == null) {
       if (phase == Phase.PENDING && nowMillis - sinceMillis >= condition.duration().toMillis()) {
-        raise(nowMillis);
+        raise(condition, nowMillis);
       }
     } else if (phase != Phase.RAISED && nowMillis - seenMillis >= silence.toMillis()) {
       breach = new Breach(0, (double) silence.toMillis(), true);
-      raise(nowMillis);
+      raise(condition, nowMillis);
     }
   }
 
@@ -278,7 +320,7 @@ final class SeriesState {
       sinceNanos = Math.min(sinceNanos, ownNanos);
       long ownMillis = ownNanos == NONE ? 0 : TimeUnit.NANOSECONDS.toMillis(ownNanos - sinceNanos);
       if (Math.max(ownMillis, nowMillis - sinceMillis) >= condition.duration().toMillis()) {
-        raise(nowMillis);
+        raise(condition, nowMillis);
       }
     }
   }
@@ -319,7 +361,8 @@ final class SeriesState {
     return BigDecimal.valueOf(a).add(BigDecimal.valueOf(b)).doubleValue();
   }
 
-  private void raise(long nowMillis) {
+  private void raise(Rule.Condition condition, long nowMillis) {
+    metMillis = condition.duration().toMillis();
     isUnreported = true;
     enter(Phase.RAISED, nowMillis);
   }
@@ -374,6 +417,11 @@ final class SeriesState {
 
   Breach breach() {
     return breach;
+  }
+
+  /// The duration that raised the alarm, which an edit may have changed since.
+  long metMillis() {
+    return metMillis;
   }
 
   long sinceMillis() {
@@ -432,6 +480,7 @@ final class SeriesState {
         arrivalMillis,
         hasFutureValue,
         phase != Phase.RAISED && (isUnreported || wasUnreported),
-        isListed);
+        isListed,
+        metMillis);
   }
 }

@@ -13,6 +13,7 @@ import io.relais.rules.history.Series;
 import io.relais.rules.history.Snapshot;
 import io.relais.rules.history.ValueBudget;
 import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Quantities;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.spi.Point;
@@ -65,10 +66,21 @@ public record StoredPast(
       SortedMap<String, String> tags = series.tags();
       for (Series.Value value : filter.fits(tags) ? series.latest() : List.<Series.Value>of()) {
         var field = new Point.Field(value.column().name(), value.number(), value.text());
-        points.add(new Point(value.timeNanos(), tags, List.of(field)));
+        if (isReading(field, rule)) {
+          points.add(new Point(value.timeNanos(), tags, List.of(field)));
+        }
       }
     }
     return points;
+  }
+
+  /// A word like `unavailable` is no reading, unless the field is declared to hold text.
+  private static boolean isReading(Point.Field field, Rule rule) {
+    return field.text() == null
+        || !Quantities.isNoValue(field.text())
+        || rule.isDatabase()
+        || rule.fields().stream()
+            .anyMatch(known -> known.type() == Rule.Type.TEXT && known.name().equals(field.name()));
   }
 
   /// Passes on the current value of each numeric field whose latest value is a forecast, meaning

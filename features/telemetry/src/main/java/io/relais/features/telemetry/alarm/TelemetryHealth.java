@@ -8,6 +8,7 @@ import java.util.List;
 public final class TelemetryHealth {
   public static final AlarmKind SINK_FAILING = AlarmKind.outage("sink-failing");
   public static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
+  public static final AlarmKind RULE_NEEDS_SETTING = AlarmKind.warning("rule-needs-setting");
   public static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
   public static final AlarmKind BACKLOG_FULL = AlarmKind.critical("backlog-full");
   public static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
@@ -29,6 +30,7 @@ public final class TelemetryHealth {
       List.of(
           SINK_FAILING,
           POINTS_REJECTED,
+          RULE_NEEDS_SETTING,
           BACKLOG_HIGH,
           BACKLOG_FULL,
           HISTORY_DAMAGED,
@@ -37,7 +39,8 @@ public final class TelemetryHealth {
           HISTORY_FILLS_MEMORY,
           DELETION_PENDING,
           ValueConditions.OUT_OF_RANGE,
-          ValueConditions.MISSING);
+          ValueConditions.MISSING,
+          ValueConditions.OFFLINE);
 
   private TelemetryHealth() {}
 }

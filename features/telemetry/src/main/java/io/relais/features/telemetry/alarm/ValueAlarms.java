@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,10 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Watches the points of data rules for values beyond a threshold, and for series that stop
-/// reporting. It is a separate sink, so it keeps working while other sinks fail. Only the leader
-/// watches. It saves each change of a [SeriesState], so that the next leader or run continues
-/// there.
+/// Watches the points of data rules for values beyond a threshold, for series that stop reporting,
+/// and for devices that are offline. It is a separate sink, so it keeps working while other sinks
+/// fail. Only the leader watches. It saves each change of a [SeriesState], so that the next leader
+/// or run continues there.
 ///
 /// Owner: its lock. Limits: the watched series use at most [#HEAP_BYTES_MAX]. For each alarm
 /// condition of a rule, up to [#LISTED_MAX] series get their own alarm, and one additional alarm
@@ -101,6 +102,7 @@ public final class ValueAlarms implements Sink {
   private boolean isOnDuty;
   private EndedSeries ended = new EndedSeries(List.of());
   private long heapBytes;
+  private long devicesDueMillis;
 
   public ValueAlarms(Past past, Progress progress, StateDocuments documents, Clock clock) {
     this.past = past;
@@ -352,7 +354,7 @@ public final class ValueAlarms implements Sink {
       Times times,
       Map<String, SeriesState> changed) {
     long seen = times.seenMillis(message);
-    for (Point point : points) {
+    for (Point point : inTimeOrder(points)) {
       Point.Field field = watch.fieldOf(point);
       if (field == null) {
         continue;
@@ -372,6 +374,16 @@ public final class ValueAlarms implements Sink {
         changed.put(key, state);
       }
     }
+  }
+
+  /// A message can list its readings newest first, which would make the others look late.
+  private static List<Point> inTimeOrder(List<Point> points) {
+    for (int i = 1; i < points.size(); i++) {
+      if (points.get(i).timeNanos() < points.get(i - 1).timeNanos()) {
+        return points.stream().sorted(Comparator.comparingLong(Point::timeNanos)).toList();
+      }
+    }
+    return points;
   }
 
   /// @return null if the memory limit is reached, which [#troubles] reports
@@ -394,6 +406,45 @@ public final class ValueAlarms implements Sink {
     for (Entry entry : select(entry -> entry.watch.rule().name().equalsIgnoreCase(rule))) {
       entry.watch.forget(tags::matches, progress.nowMillis());
     }
+  }
+
+  // ---- devices
+
+  /// Updates the `offline` conditions. Called before each [#troubles], but pauses for a second per
+  /// thousand devices.
+  public void checkDevices(DeviceAvailability devices) {
+    List<Entry> due;
+    List<DeviceAvailability.Watched> watched;
+    synchronized (this) {
+      due = select(entry -> entry.watch.condition().offline() && entry.isLoaded());
+      if (due.isEmpty() || progress.nowMillis() < devicesDueMillis) {
+        return;
+      }
+      watched =
+          due.stream()
+              .map(
+                  entry ->
+                      new DeviceAvailability.Watched(
+                          entry.watch.rule(), entry.watch.condition().tags()))
+              .toList();
+    }
+    List<List<DeviceAvailability.Report>> reports = devices.of(watched);
+    if (reports != null) {
+      onDevices(due, reports);
+    }
+  }
+
+  private synchronized void onDevices(
+      List<Entry> due, List<List<DeviceAvailability.Report>> reports) {
+    long now = progress.nowMillis();
+    for (int i = 0; i < due.size(); i++) {
+      ConditionWatch watch = due.get(i).watch;
+      if (isWatched(due.get(i))) {
+        watch.onDevices(reports.get(i), key -> stateOf(watch, key, now), ended, now);
+      }
+    }
+    devicesDueMillis =
+        now + TimeUnit.SECONDS.toMillis(reports.stream().mapToLong(List::size).sum() / 1_000);
   }
 
   // ---- results
@@ -450,7 +501,10 @@ public final class ValueAlarms implements Sink {
   /// Whether this node has taken over all conditions, so that an alarm that [#troubles] omits has
   /// ended.
   public synchronized boolean isCurrent() {
-    return isOnDuty && progress.leads() && entries.values().stream().allMatch(Entry::isCurrent);
+    return isOnDuty
+        && progress.leads()
+        && entries.values().stream()
+            .allMatch(entry -> entry.isCurrent() && !entry.watch.awaitsDevices());
   }
 
   private @Nullable ConditionWatch currentWatch(Trouble.Origin origin) {

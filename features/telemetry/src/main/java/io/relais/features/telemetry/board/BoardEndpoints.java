@@ -48,6 +48,8 @@ public final class BoardEndpoints {
   private static final String BOARD = "/api/v1/boards/{name}";
   private static final String CURVES_DESCRIPTION =
       "`false` leaves out charts and sparklines, which makes the request cheap enough to repeat every second. Default: `true`";
+  private static final String TIME_ZONE_DESCRIPTION =
+      "The time zone in which the days of a chart begin, unless its tile has one. Default: UTC";
   static final String START = "start";
 
   private final DocumentCollection<Board> boards;
@@ -90,18 +92,22 @@ public final class BoardEndpoints {
     operations
         .get(BOARD, Role.VIEWER, "Show a board with its values")
         .query("curves", boolean.class, CURVES_DESCRIPTION)
+        .query("timeZone", String.class, TIME_ZONE_DESCRIPTION)
         .gives(BoardValues.class)
+        .versioned(this::state)
         .handler(call -> read(call, get(call.path("name")), call.caller()));
     operations
         .put(BOARD, Role.OPERATOR, "Create or replace a board")
         .requiresUnscopedKey()
         .takes(Board.class)
         .editsEntry("boards", "name")
+        .versioned(this::state)
         .does(this::put);
     operations
         .delete(BOARD, Role.OPERATOR, "Delete a board, and its link")
         .requiresUnscopedKey()
         .editsEntry("boards", "name")
+        .versioned(this::state)
         .does(this::delete);
     operations
         .post(
@@ -122,6 +128,7 @@ public final class BoardEndpoints {
             "/api/v1/wall",
             "Show a shared board, using its link's token as the bearer token")
         .query("curves", boolean.class, CURVES_DESCRIPTION)
+        .query("timeZone", String.class, TIME_ZONE_DESCRIPTION)
         .gives(BoardValues.class)
         .handler(this::wall);
   }
@@ -142,6 +149,10 @@ public final class BoardEndpoints {
             name, stored.tiles(), name.equals(choices.get(START)), linkHashes.get(name) != null);
   }
 
+  private @Nullable Board state(Call call) {
+    return find(call.path("name"));
+  }
+
   private Board get(String name) {
     return Optional.ofNullable(find(name))
         .orElseThrow(() -> ApiException.notFound("There is no board '" + name + "'"));
@@ -151,14 +162,15 @@ public final class BoardEndpoints {
     String name = call.path("name");
     Board given = call.body(Board.class);
     check(name, given);
-    if (find(name) == null && boards.size() >= BOARDS_MAX) {
+    Board before = find(name);
+    if (before == null && boards.size() >= BOARDS_MAX) {
       throw ApiException.conflict("There are already " + BOARDS_MAX + " boards; delete one");
     }
     boards.put(name, new Board(null, given.tiles(), null, null));
     if (given.start() != null) {
       setStart(name, given.start());
     }
-    audit.note(call, null, Map.of("name", name, "tiles", given.tiles().size()));
+    audit.note(call, before, find(name));
   }
 
   private void check(String name, Board given) {
@@ -316,6 +328,7 @@ public final class BoardEndpoints {
 
   private BoardValues read(Call call, Board board, @Nullable Caller caller) {
     history.warnAboutBoard(call, BoardReader.measurementsOf(board));
-    return reader.read(board, devices.apply(caller), withCurves(call));
+    var unused = Times.zone("timeZone", call.query("timeZone"));
+    return reader.read(board, devices.apply(caller), withCurves(call), call.query("timeZone"));
   }
 }

@@ -43,18 +43,15 @@ final class BoardReader {
     this.clock = clock;
   }
 
-  BoardValues read(Board given, TileDevices devices, boolean withCurves) {
-    var board =
-        new Board(
-            given.name(),
-            given.tiles().stream().map(tile -> withHistory(tile, devices)).toList(),
-            given.start(),
-            given.shared());
+  /// @param timeZone the time zone for the tiles that have none, or null for UTC
+  BoardValues read(
+      Board given, TileDevices devices, boolean withCurves, @Nullable String timeZone) {
+    Board board = completed(given, devices, null);
     List<BoardValues.Tile> current = currentValues(board, devices);
     if (!withCurves) {
       return new BoardValues(board, current);
     }
-    List<BoardCurves.OfTile> drawn = curves.of(board, current);
+    List<BoardCurves.OfTile> drawn = curves.of(completed(given, devices, timeZone), current);
     List<BoardValues.Tile> tiles = new ArrayList<>();
     // The chart queries above can take seconds, so read the current values again.
     for (BoardValues.Tile values : currentValues(board, devices)) {
@@ -71,28 +68,37 @@ final class BoardReader {
     return new BoardValues(board, tiles);
   }
 
-  private static Board.Tile withHistory(Board.Tile tile, TileDevices devices) {
+  private static Board completed(Board board, TileDevices devices, @Nullable String timeZone) {
+    return new Board(
+        board.name(),
+        board.tiles().stream().map(tile -> completed(tile, devices, timeZone)).toList(),
+        board.start(),
+        board.shared());
+  }
+
+  /// Fills in where a device's value is recorded, and the unit that the device has now.
+  private static Board.Tile completed(
+      Board.Tile tile, TileDevices devices, @Nullable String timeZone) {
     StoredField stored = tile.measurement().isEmpty() ? devices.historyOf(tile) : null;
-    return stored == null
-        ? tile
-        : new Board.Tile(
-            tile.kind(),
-            tile.title(),
-            stored.measurement(),
-            stored.field(),
-            stored.tags(),
-            tile.unit(),
-            tile.rangeSeconds(),
-            tile.aggregate(),
-            tile.timeZone(),
-            tile.thresholds(),
-            tile.band(),
-            tile.states(),
-            tile.size(),
-            tile.room(),
-            tile.device(),
-            tile.entity(),
-            tile.staleSeconds());
+    String unit = devices.unitOf(tile);
+    return new Board.Tile(
+        tile.kind(),
+        tile.title(),
+        stored == null ? tile.measurement() : stored.measurement(),
+        stored == null ? tile.field() : stored.field(),
+        stored == null ? tile.tags() : stored.tags(),
+        unit == null ? tile.unit() : unit,
+        tile.rangeSeconds(),
+        tile.aggregate(),
+        tile.timeZone() == null ? timeZone : tile.timeZone(),
+        tile.thresholds(),
+        tile.band(),
+        tile.states(),
+        tile.size(),
+        tile.room(),
+        tile.device(),
+        tile.entity(),
+        tile.staleSeconds());
   }
 
   private List<BoardValues.Tile> currentValues(Board board, TileDevices devices) {

@@ -18,4 +18,9 @@ public interface TileDevices {
   default @Nullable StoredField historyOf(Board.Tile tile) {
     return null;
   }
+
+  /// Returns the unit that the tile's device announces for its value, or null if there is none.
+  default @Nullable String unitOf(Board.Tile tile) {
+    return null;
+  }
 }

@@ -45,6 +45,13 @@ public interface Databases {
   WriteResult write(String name, InputStream lines, long bytes, long unitNanos)
       throws IOException, InterruptedException;
 
+  /// Waits until this node knows the series of all acknowledged points, because a deletion selects
+  /// among them. A paused history cannot learn new series, but may need the deletion to resume.
+  ///
+  /// @return a warning if the history is paused, or null
+  /// @throws QueryException if the node lacks series for another reason
+  @Nullable String prepareDeletion(String name) throws IOException, InterruptedException;
+
   /// Deletes points on all nodes, and notes that in the audit log.
   ///
   /// @param query the text of the request, for the audit log

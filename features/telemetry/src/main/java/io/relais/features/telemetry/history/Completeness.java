@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.history;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.HistoryStatus;
 import io.relais.runtime.Clock;
 import java.time.Duration;
@@ -28,27 +30,32 @@ final class Completeness {
   private record Fuller(
       NodeHistory history, Set<String> lacking, boolean canReplace, boolean hasAnswered) {}
 
+  private enum State {
+    /// This node's history has not been read since the start or a copy, or cannot be read.
+    UNREAD,
+    /// No member is known to have more, but not all have answered since the last loss.
+    UNCOMPARED,
+    /// No member has more.
+    COMPARED,
+    /// A member has more, and its history can replace this one.
+    BEHIND,
+    /// One comparison has found only fuller histories that cannot replace this one. That can
+    /// mislead, because nodes answer at slightly different times while they note gaps.
+    DIVERGING,
+    /// A second comparison has confirmed [#DIVERGING].
+    DIVERGED
+  }
+
   private final Clock clock;
+  private final CopyProgress copy = new CopyProgress();
   private final Map<String, Fuller> fuller = new TreeMap<>(); // by node
-  // Measurements without a rule that were deleted here. A copy must not bring them back while the
-  // other nodes are still deleting them.
-  private final Set<String> deleted = new HashSet<>();
-  private @Nullable NodeHistory local;
+  private final Set<String> answered = new HashSet<>(); // the members, since the last loss
+  private State state = State.UNREAD;
+  private @Nullable NodeHistory local; // null exactly in the state UNREAD
   private Set<Object> losses = Set.of();
-  private boolean isCompared;
-  private Set<String> silent = Set.of();
-  private final Set<String> compared =
-      new HashSet<>(); // the members that have answered since the last loss
-  private final Set<String> unreachable =
-      new TreeSet<>(); // the other members, if this history has losses
-  private int partialSurveys; // in a row
+  private Survey lastSurvey = new Survey(Set.of(), List.of(), Set.of(), Set.of(), false);
   private long progressNanos;
-  private @Nullable String copySource;
-  private long copiedBytes;
-  private long totalBytes;
-  private long mostCopiedBytes;
   private @Nullable String problem;
-  private boolean lacksRoom;
 
   Completeness(Clock clock) {
     this.clock = clock;
@@ -62,14 +69,15 @@ final class Completeness {
     now.coverage()
         .parts()
         .forEach((name, part) -> part.gaps().forEach(gap -> found.add(Map.entry(name, gap))));
-    if (!losses.containsAll(found)) {
+    // The messages that were waiting for a removed rule no longer arrive.
+    boolean hasLostRule =
+        local != null && !now.progress().keySet().containsAll(local.progress().keySet());
+    if (hasLostRule || !losses.containsAll(found)) {
       doubt();
-      deleted.clear();
-    } else if (local != null) {
-      deleted.addAll(local.coverage().parts().keySet());
     }
-    deleted.removeAll(now.coverage().parts().keySet());
-    deleted.removeAll(now.progress().keySet());
+    if (state == State.UNREAD) {
+      state = fuller.isEmpty() ? State.UNCOMPARED : stateWithFuller();
+    }
     losses = found;
     local = now;
   }
@@ -77,16 +85,17 @@ final class Completeness {
   /// Records that this node's history could not be read.
   synchronized void onLocalFailure(String reason) {
     doubt();
+    state = State.UNREAD;
     local = null;
     problem = reason;
   }
 
   private void doubt() {
-    if (isCompared && fuller.isEmpty()) {
+    if (state == State.COMPARED) {
+      state = State.UNCOMPARED;
       progressNanos = clock.nanos();
     }
-    isCompared = false;
-    compared.clear();
+    answered.clear();
   }
 
   /// Must follow [#onLocal]. A member that had more is remembered while it cannot be reached. A
@@ -105,45 +114,57 @@ final class Completeness {
     before.forEach(earlier -> compare(own, earlier.history, false));
     fuller.keySet().retainAll(survey.members());
     survey.answers().forEach(answer -> compare(own, answer, true));
-    silent = survey.silent();
-    survey.answers().forEach(answer -> compared.add(answer.node()));
-    unreachable.clear();
-    if (!losses.isEmpty()) {
-      survey.unreachable().stream()
-          .filter(member -> !compared.contains(member))
-          .forEach(unreachable::add);
-    }
-    isCompared |= survey.hasQuorum() && silent.isEmpty() && unreachable.isEmpty();
-    partialSurveys =
-        fuller.isEmpty() || fuller.values().stream().anyMatch(Fuller::canReplace)
-            ? 0
-            : partialSurveys + 1;
+    survey.answers().forEach(answer -> answered.add(answer.node()));
+    lastSurvey = survey;
     if (fuller.isEmpty()) {
-      forgetCopy();
+      state = state == State.COMPARED || isConclusive() ? State.COMPARED : State.UNCOMPARED;
+      copy.forgetAttempts();
+      problem = null;
+    } else {
+      state = stateWithFuller();
     }
+  }
+
+  private State stateWithFuller() {
+    if (fuller.values().stream().anyMatch(Fuller::canReplace)) {
+      return State.BEHIND;
+    }
+    return state == State.DIVERGING || state == State.DIVERGED ? State.DIVERGED : State.DIVERGING;
+  }
+
+  private boolean isConclusive() {
+    return lastSurvey.hasQuorum() && lastSurvey.silent().isEmpty() && awaited().isEmpty();
+  }
+
+  /// Returns the unreachable members that may have the points that this history has lost.
+  private Set<String> awaited() {
+    Set<String> members = new TreeSet<>(losses.isEmpty() ? Set.of() : lastSurvey.unreachable());
+    members.removeAll(answered);
+    return members;
   }
 
   private void compare(NodeHistory own, NodeHistory other, boolean hasAnswered) {
     Set<String> lacking = own.lackingFrom(other);
-    lacking.removeAll(deleted);
+    boolean canReplace = !lacking.isEmpty() && !other.isDamaged() && other.includes(own);
+    if (!lacking.isEmpty() && !canReplace) {
+      lacking = own.newlyLackingFrom(other);
+    }
     if (lacking.isEmpty() || other.node().equals(own.node())) {
       fuller.remove(other.node());
     } else {
-      fuller.put(
-          other.node(),
-          new Fuller(other, lacking, !other.isDamaged() && other.includes(own), hasAnswered));
+      fuller.put(other.node(), new Fuller(other, lacking, canReplace, hasAnswered));
     }
   }
 
   /// Whether the other members should be asked now, without waiting for the next regular
   /// comparison.
   synchronized boolean wantsSurvey() {
-    return !isCompared || !fuller.isEmpty();
+    return state != State.COMPARED;
   }
 
   /// Whether the next comparison will probably end the state `checking`.
   synchronized boolean isAboutToKnow() {
-    return unreachable.isEmpty() && status().state().equals(HistoryStatus.CHECKING);
+    return awaited().isEmpty() && status().state().equals(HistoryStatus.CHECKING);
   }
 
   /// Returns the members whose history can replace this node's history.
@@ -157,89 +178,77 @@ final class Completeness {
   // ---- the copy
 
   synchronized void onCopyStarted(String source, long bytes) {
-    copySource = source;
-    totalBytes = bytes;
-    lacksRoom = false;
+    copy.onStarted(source, bytes);
   }
 
   /// Only bytes beyond those of earlier attempts are progress, so a copy that always fails stalls.
   synchronized void onReceived(long bytes) {
-    copiedBytes = Math.min(totalBytes, copiedBytes + bytes);
-    if (copiedBytes > mostCopiedBytes) {
-      mostCopiedBytes = copiedBytes;
+    if (copy.onReceived(bytes)) {
       progressNanos = clock.nanos();
     }
   }
 
   synchronized void onCopyFailed(String reason, boolean isDiskTooSmall) {
-    endCopy();
+    copy.onEnded(isDiskTooSmall);
     problem = reason;
-    lacksRoom = isDiskTooSmall;
   }
 
   /// The state is `checking` until the new history has been compared.
   synchronized void onCopied() {
-    endCopy();
-    forgetCopy();
+    copy.onEnded(false);
+    copy.forgetAttempts();
+    problem = null;
+    state = State.UNREAD;
     local = null;
-    isCompared = false;
     progressNanos = clock.nanos();
   }
 
   synchronized boolean isCopying() {
-    return copySource != null;
-  }
-
-  private void endCopy() {
-    copySource = null;
-    copiedBytes = 0;
-    totalBytes = 0;
-  }
-
-  private void forgetCopy() {
-    mostCopiedBytes = 0;
-    problem = null;
-    lacksRoom = false;
+    return copy.source() != null;
   }
 
   // ---- the result
 
   synchronized HistoryStatus status() {
-    if (copySource != null) {
-      return copying(copySource);
-    }
-    if (local == null) {
-      return checking();
-    }
-    Fuller source =
-        fuller.values().stream()
-            .filter(Fuller::canReplace)
-            .max(Comparator.comparing(Fuller::hasAnswered))
-            .orElse(null);
+    String source = copy.source();
     if (source != null) {
-      return copying(source.history.node());
+      return copying(source);
     }
-    if (!fuller.isEmpty()) {
-      // Nodes answer at slightly different times, so one comparison can mislead while they note
-      // gaps.
-      return partialSurveys > 1 ? partial(fuller.values().iterator().next()) : checking();
-    }
-    if (local.isDamaged()) {
+    return switch (state) {
+      case UNREAD, DIVERGING -> checking();
+      case UNCOMPARED, COMPARED -> withoutFuller(requireNonNull(local));
+      case BEHIND -> copying(bestSource());
+      case DIVERGED -> partial(fuller.values().iterator().next());
+    };
+  }
+
+  private String bestSource() {
+    return fuller.values().stream()
+        .filter(Fuller::canReplace)
+        .max(Comparator.comparing(Fuller::hasAnswered))
+        .orElseThrow()
+        .history
+        .node();
+  }
+
+  private HistoryStatus withoutFuller(NodeHistory own) {
+    if (own.isDamaged()) {
       return new HistoryStatus(
           HistoryStatus.DAMAGED,
           null,
           0,
           0,
-          "the history of %s is damaged; see the history-damaged alarm".formatted(local.node()));
+          "the history of %s is damaged; see the history-damaged alarm".formatted(own.node()));
     }
     // Without a sign of loss, a node does not wait for the others before it trusts its history.
-    return isCompared || (losses.isEmpty() && !local.isEmpty())
+    return state == State.COMPARED || (losses.isEmpty() && !own.isEmpty())
         ? new HistoryStatus(HistoryStatus.COMPLETE, null, 0, 0, null)
         : checking();
   }
 
   private HistoryStatus checking() {
-    if (local != null && !unreachable.isEmpty()) { // `node-gone` is the alarm for that
+    Set<String> unreachable = awaited();
+    if (state != State.UNREAD && !unreachable.isEmpty()) { // `node-gone` is the alarm for that
       return new HistoryStatus(
           HistoryStatus.CHECKING,
           null,
@@ -248,8 +257,9 @@ final class Completeness {
           "this node has missed points, and cannot compare its history with unreachable members (%s)"
               .formatted(Survey.listed(unreachable)));
     }
+    Set<String> silent = lastSurvey.silent();
     String reason =
-        local == null && problem != null
+        state == State.UNREAD && problem != null
             ? ": " + problem
             : silent.isEmpty() ? "" : ": %s did not answer".formatted(Survey.listed(silent));
     // Waiting for a quorum is not a stall of the history, and has its own alarm.
@@ -262,14 +272,12 @@ final class Completeness {
   }
 
   private HistoryStatus copying(String source) {
-    // After the last byte, the node checks and syncs the copy, which reports no progress.
-    boolean isFinishing = totalBytes > 0 && copiedBytes == totalBytes;
-    if (isFinishing || !(lacksRoom || isStalled())) {
+    if (copy.isFinishing() || !(copy.lacksRoom() || isStalled())) {
       return new HistoryStatus(
           HistoryStatus.COPYING,
           source,
-          copiedBytes,
-          totalBytes,
+          copy.copiedBytes(),
+          copy.totalBytes(),
           "this node is still copying the history of " + source);
     }
     Fuller from = fuller.get(source);
@@ -280,8 +288,8 @@ final class Completeness {
     return new HistoryStatus(
         HistoryStatus.STALLED,
         source,
-        copiedBytes,
-        totalBytes,
+        copy.copiedBytes(),
+        copy.totalBytes(),
         "this node cannot copy the fuller history of %s: %s".formatted(source, reason));
   }
 
@@ -305,7 +313,8 @@ final class Completeness {
   /// Returns why this node may lack points of the chosen measurements, or null if it has them all.
   synchronized @Nullable String doubtAbout(Predicate<String> isChosen) {
     Stream<String> doubted = fuller.values().stream().flatMap(other -> other.lacking.stream());
-    if (local != null && !isCompared) {
+    if (local != null
+        && (state == State.UNCOMPARED || (state != State.COMPARED && !isConclusive()))) {
       doubted = Stream.concat(doubted, local.progress().keySet().stream());
     }
     return local == null || doubted.anyMatch(isChosen) ? status().detail() : null;

@@ -6,8 +6,10 @@ import static java.util.Objects.requireNonNullElse;
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
 import io.relais.features.telemetry.imports.Import;
+import io.relais.features.telemetry.stream.DeletionEntry;
 import io.relais.features.telemetry.stream.Follower;
 import io.relais.features.telemetry.stream.ReadSchedule;
+import io.relais.rules.history.Deletion;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.storage.Command;
@@ -16,7 +18,9 @@ import io.relais.storage.Outcome;
 import io.relais.storage.StreamState;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -124,6 +128,46 @@ public final class HistoryFeed implements Import.Destination {
     }
   }
 
+  /// Waits until this node's store has every message that any node has acknowledged.
+  public void awaitAcknowledged() throws IOException, InterruptedException {
+    var isCurrent = new CountDownLatch(1);
+    lane.catchUp();
+    lane.look(unused -> true, unused -> isCurrent.countDown());
+    lane.flush();
+    if (!isCurrent.await(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw new IOException("this node cannot catch up with the cluster");
+    }
+  }
+
+  /// Queues deletions behind all acknowledged messages, and waits until this node's history has
+  /// applied them. Neither a full backlog nor a paused history delays them.
+  public void delete(List<Deletion> deletions) throws IOException, InterruptedException {
+    for (Deletion deletion : deletions) {
+      submit(DeletionEntry.of(deletion), TIMEOUT);
+    }
+    try {
+      awaitDeletions();
+    } catch (IOException e) {
+      throw new IOException(
+          "the deletion is recorded, but has not been applied to this node's history yet: "
+              + e.getMessage(),
+          e);
+    }
+    awaitOtherHistories();
+  }
+
+  private void awaitDeletions() throws IOException, InterruptedException {
+    StreamState stream = stream();
+    var unused = history.request(stream);
+    long deadline = clock.nanos() + TIMEOUT.toNanos();
+    while (!history.hasDeleted(stream)) {
+      if (clock.nanos() - deadline > 0) {
+        throw new IOException("the history is far behind");
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
   private void submit(Message entry, Duration timeout) throws IOException, InterruptedException {
     var outcomes = new ArrayBlockingQueue<Outcome>(1);
     lane.submit(new Command.AddToStream(stream().id(), entry), outcomes::add);
@@ -162,7 +206,8 @@ public final class HistoryFeed implements Import.Destination {
         && stream().followers().entrySet().stream()
             .anyMatch(
                 follower ->
-                    follower.getKey().startsWith(Rule.HISTORY + " ")
+                    Rule.isHistory(follower.getKey())
+                        && !follower.getKey().equals(history.task.key())
                         && follower.getValue().offset() < end)) {
       Thread.sleep(POLL);
     }

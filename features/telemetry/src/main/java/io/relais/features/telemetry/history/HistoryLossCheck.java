@@ -9,7 +9,9 @@ import io.relais.rules.sink.StreamBatch;
 import io.relais.runtime.Clock;
 import io.relais.storage.StreamState;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.slf4j.Logger;
@@ -29,6 +31,7 @@ public final class HistoryLossCheck {
   private final String follower;
   private final Clock clock;
   private final Set<String> lacking = new ConcurrentSkipListSet<>(); // rule names
+  private final Map<Long, Long> endsAtStart = new HashMap<>(); // by stream ID
   private boolean isDone;
 
   /// @param follower the name under which the store keeps the read offsets of this node's history
@@ -37,9 +40,10 @@ public final class HistoryLossCheck {
     this.history = history;
     this.follower = follower;
     this.clock = clock;
+    store.streams().all().forEach(stream -> endsAtStart.put(stream.id(), stream.next()));
   }
 
-  public void runOnce() throws IOException {
+  public void runOnce() throws IOException, InterruptedException {
     if (isDone || !history.isUsed()) {
       return;
     }
@@ -48,8 +52,26 @@ public final class HistoryLossCheck {
       if (position != null && position.offset() > position.start()) {
         check(stream, position.offset());
       }
+      if (position != null && store.isShared()) {
+        long end = endsAtStart.getOrDefault(stream.id(), Long.MAX_VALUE);
+        rewind(stream, Math.max(end, position.offset()));
+      }
     }
     isDone = true;
+  }
+
+  /// After a recovery, the history can be ahead of the store, which then reuses those offsets. A
+  /// node that copies this history would skip the new messages.
+  private void rewind(StreamState stream, long end) throws IOException, InterruptedException {
+    if (history.offset(stream.name(), stream.id()) > end) {
+      history.write(emptyBatch(stream, end), (count, reason) -> {});
+    }
+  }
+
+  private StreamBatch emptyBatch(StreamState stream, long offset) {
+    long now = clock.millis();
+    return new StreamBatch(
+        stream.name(), stream.id(), offset, offset, now, now, List.of(), List.of());
   }
 
   private void check(StreamState stream, long offset) throws IOException {
@@ -62,10 +84,7 @@ public final class HistoryLossCheck {
           offset - historyOffset,
           stream.name());
       lacking.add(stream.name());
-      long now = clock.millis();
-      history.reportLoss(
-          new StreamBatch(
-              stream.name(), stream.id(), offset, offset, now, now, List.of(), List.of()));
+      history.reportLoss(emptyBatch(stream, offset));
     }
   }
 

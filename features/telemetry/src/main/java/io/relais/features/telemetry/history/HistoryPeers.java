@@ -9,6 +9,7 @@ import io.relais.rules.history.Damage;
 import io.relais.rules.history.History;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Threads;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.StreamState;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,7 @@ import org.slf4j.LoggerFactory;
 final class HistoryPeers {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryPeers.class);
   private static final String COVERAGE = "history coverage";
+  private static final String COVERAGE_WITH_MARKS = "history coverage with marks";
   private static final String FILES = "history";
 
   /// Observes a download.
@@ -49,8 +52,10 @@ final class HistoryPeers {
   private final Store store;
   private final Transfers transfers;
   private final History history;
+  private final Predicate<String> isFollowed;
 
-  HistoryPeers(Store store, Transfers transfers, History history) {
+  HistoryPeers(Store store, Transfers transfers, History history, Predicate<String> isFollowed) {
+    this.isFollowed = isFollowed;
     this.store = store;
     this.transfers = transfers;
     this.history = history;
@@ -58,6 +63,14 @@ final class HistoryPeers {
         COVERAGE,
         (unused, unused2, out) -> {
           history.coverage().write(out);
+          out.writeBoolean(isDamaged());
+        });
+    transfers.offer(
+        COVERAGE_WITH_MARKS,
+        (unused, unused2, out) -> {
+          Coverage coverage = history.coverage();
+          coverage.write(out);
+          coverage.writeMarks(out);
           out.writeBoolean(isDamaged());
         });
     transfers.offer(FILES, (unused, unused2, out) -> send(out));
@@ -88,10 +101,15 @@ final class HistoryPeers {
 
   NodeHistory ask(String other) throws IOException {
     Map<String, NodeHistory.Progress> progress = progressOf(other);
+    boolean hasMarks = store.format() >= ClusterFormats.NINTH;
     return transfers.ask(
         other,
-        COVERAGE,
-        (in, unused) -> new NodeHistory(other, progress, Coverage.read(in), in.readBoolean()));
+        hasMarks ? COVERAGE_WITH_MARKS : COVERAGE,
+        (in, unused) -> {
+          Coverage parts = Coverage.read(in);
+          return new NodeHistory(
+              other, progress, hasMarks ? parts.readMarks(in) : parts, in.readBoolean(), hasMarks);
+        });
   }
 
   private Map<String, NodeHistory.Progress> progressOf(String node) {
@@ -99,7 +117,11 @@ final class HistoryPeers {
     Map<String, NodeHistory.Progress> progress = new TreeMap<>();
     for (StreamState stream : store.streams().all()) {
       StreamState.Position position = stream.followers().get(follower);
-      if (position != null) {
+      // A paused backlog promises nothing, because its rule may never return, unless this node is
+      // still writing its last messages.
+      if (position != null
+          && (stream.isActive(follower)
+              || (node.equals(store.node()) && isFollowed.test(stream.name())))) {
         progress.put(stream.name(), new NodeHistory.Progress(stream.id(), position.offset()));
       }
     }

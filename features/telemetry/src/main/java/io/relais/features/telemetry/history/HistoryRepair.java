@@ -53,6 +53,7 @@ public final class HistoryRepair implements AutoCloseable {
   }
 
   private final Clock clock;
+  private final RemovedRuleBacklogs removedRules;
   private final History history;
   private final Lane lane;
   private final HistoryPeers peers;
@@ -65,11 +66,19 @@ public final class HistoryRepair implements AutoCloseable {
   private boolean hasCompared;
   private int attempts;
 
-  public HistoryRepair(Store store, Transfers transfers, History history, Clock clock) {
+  /// @param isFollowed tests whether this node writes the messages of a rule to its history
+  public HistoryRepair(
+      Store store,
+      Transfers transfers,
+      History history,
+      Predicate<String> isFollowed,
+      RemovedRuleBacklogs removedRules,
+      Clock clock) {
     this.clock = clock;
+    this.removedRules = removedRules;
     this.history = history;
     lane = store.lane(Runnable::run);
-    peers = new HistoryPeers(store, transfers, history);
+    peers = new HistoryPeers(store, transfers, history, isFollowed);
     completeness = new Completeness(clock);
     surveys = new Interval(clock, SURVEY_INTERVAL);
     retry = new Retry(clock, BACKOFF);
@@ -111,11 +120,12 @@ public final class HistoryRepair implements AutoCloseable {
   // ---- copying
 
   /// @return whether this node's history was replaced with a copy from another node
-  public boolean copyIfDue() throws InterruptedException {
+  public boolean copyIfDue() throws IOException, InterruptedException {
     if (!hasCompared) {
       // Compare before the first write, while an empty history can still be recognized as new.
       hasCompared = true;
       var unused = compare(false);
+      removedRules.releaseCopied();
     }
     List<String> sources = completeness.sources();
     if (sources.isEmpty() || !retry.isDue()) {
@@ -150,6 +160,7 @@ public final class HistoryRepair implements AutoCloseable {
     lane.look(unused -> true, unused -> caughtUp.countDown());
     lane.flush();
     caughtUp.await();
+    removedRules.releaseCopied();
     return true;
   }
 

@@ -1,7 +1,6 @@
 package io.relais.features.telemetry.historyapi;
 
 import static java.util.Objects.requireNonNullElse;
-import static java.util.stream.Collectors.joining;
 
 import io.relais.api.Role;
 import io.relais.broker.control.FieldCheck;
@@ -16,8 +15,6 @@ import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /// The REST endpoint that exports a database as line protocol.
 public record DatabaseExportEndpoints(Telemetry telemetry, Clock clock) {
@@ -58,9 +55,8 @@ public record DatabaseExportEndpoints(Telemetry telemetry, Clock clock) {
     check.require(from < below, "from", "must be earlier than 'to'").throwIfAny();
     String lag = telemetry.catchUp(name);
     try (Queries.Export export = write(call, name, from, below)) {
-      String warnings =
-          Stream.of(export.warning(), lag).filter(Objects::nonNull).collect(joining(". "));
-      call.warn(warnings.isEmpty() ? null : warnings);
+      String gaps = telemetry.history().describeGaps(name::equalsIgnoreCase, from, below);
+      call.warn(HistoryEndpoints.joined(export.warning(), lag, gaps));
       boolean isCompressed = call.flag("gzip");
       HistoryEndpoints.sendFile(
           call,

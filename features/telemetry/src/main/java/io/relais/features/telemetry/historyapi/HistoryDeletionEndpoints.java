@@ -26,9 +26,11 @@ import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ public record HistoryDeletionEndpoints(
             Role.ADMINISTRATOR,
             "Delete a measurement from the history, or some of its series")
         .query("tag", String[].class, HistoryEndpoints.TAG_DESCRIPTION)
+        .query("exact", boolean.class, "Delete only the series that has no other tags than these")
         .of(new NodeScope.OnAll(this::goesThroughLog))
         .does(call -> run(() -> deleteSeries(call)));
     operations
@@ -100,26 +103,42 @@ public record HistoryDeletionEndpoints(
   }
 
   private boolean goesThroughLog(Call call) {
-    return call.query("node") == null && telemetry.deletesOnAllNodes(call.path("name"));
+    // A node that has no rule for the measurement forwards the request. The others must then leave
+    // the same mark in their histories, even if they still have the rule.
+    boolean isForThisNode = store.isShared() && call.query("node") != null;
+    return !isForThisNode && telemetry.ordersDeletions(call.path("name"));
+  }
+
+  /// An empty value selects the series that lack a tag.
+  private TagFilter withoutOtherTags(TagFilter given, String name) throws IOException {
+    Map<String, Set<String>> tags = new HashMap<>(given.tags());
+    find(name).stream()
+        .flatMap(found -> found.columns(Column.Kind.TAG).stream())
+        .forEach(tag -> tags.putIfAbsent(tag.name(), Set.of("")));
+    return new TagFilter(tags);
   }
 
   /// Deletes the matching series. Having nothing to delete is not an error, so the request can be
   /// retried.
   private long deleteSeries(Call call) throws IOException, InterruptedException {
     String name = call.path("name");
-    TagFilter tags = HistoryEndpoints.tags(call.repeated("tag"));
-    long deleted;
+    TagFilter given = HistoryEndpoints.tags(call.repeated("tag"));
+    boolean isCountExact = telemetry.prepareDeletion(name) == null;
+    if (call.flag("exact") && find(name).isEmpty()) {
+      throw ApiException.notFound("There is no measurement '" + name + "' on this node");
+    }
+    TagFilter tags = call.flag("exact") ? withoutOtherTags(given, name) : given;
+    long deleted =
+        find(name).stream()
+            .flatMap(found -> found.series().values().stream())
+            .filter(tags::matches)
+            .count();
     if (goesThroughLog(call)) {
-      deleted =
-          find(name).stream()
-              .flatMap(found -> found.series().values().stream())
-              .filter(tags::matches)
-              .count();
       telemetry.delete(name, List.of(Deletion.ofSeries(tags)));
     } else {
-      deleted = telemetry.delete(name, tags);
+      telemetry.deleteHere(name, tags);
     }
-    if (deleted > 0) {
+    if (deleted > 0 || !isCountExact) {
       audit.note(call, Map.of("series", deleted, "tags", call.repeated("tag")), null);
     }
     return deleted;
@@ -135,9 +154,9 @@ public record HistoryDeletionEndpoints(
     String name = requireNonNullElse(call.query("measurement"), "");
     Deletion deletion = deletion(call, name);
     requireCorrections(telemetry, store);
-    call.warn(telemetry.flushHistory(name::equalsIgnoreCase));
+    call.warn(telemetry.prepareDeletion(name));
     requireField(name, deletion.field());
-    if (store.isShared() && !telemetry.deletesOnAllNodes(name)) {
+    if (store.isShared() && !telemetry.ordersDeletions(name)) {
       throw ApiException.conflict(
           "No data rule '%s' writes to the history, so the other nodes would miss the deletion. Create the rule again first, or delete whole series"
               .formatted(name));

@@ -1,6 +1,7 @@
 package io.relais.features.telemetry.historyapi;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 
 import io.relais.api.Curves;
 import io.relais.api.Items;
@@ -22,7 +23,6 @@ import io.relais.rules.history.Queries;
 import io.relais.rules.history.Query;
 import io.relais.rules.history.QueryException;
 import io.relais.rules.history.Rows;
-import io.relais.rules.history.Series;
 import io.relais.rules.history.TagFilter;
 import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
@@ -39,14 +39,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.JsonNodeFactory;
 
 /// The REST endpoints that read recorded time series data. Every node has its own copy of that
 /// data, so the node that receives a request serves it, with a warning if it may lack points.
@@ -57,11 +57,6 @@ public final class HistoryEndpoints {
   private static final String FORMAT_DESCRIPTION = "`csv` (default) or `parquet`";
   private static final String RAW_DESCRIPTION =
       "Whether CSV contains strings unchanged, even if a spreadsheet would run them as formulas";
-
-  /// A page of series ends early at about this size, because a series can have 2,000 fields.
-  private static final long PAGE_BYTES = 8 << 20;
-
-  private static final int READING_BYTES = 200;
 
   private static final Pattern CALENDAR_STEP = Pattern.compile("(\\d{1,2})(mo|y)");
 
@@ -88,12 +83,12 @@ public final class HistoryEndpoints {
     ofSeries(
             operations.get("/api/v1/history/series", Role.VIEWER, "List the series in the history"))
         .givesPageOf(io.relais.api.Series.class)
-        .handler(call -> page(call, HistoryEndpoints::described));
+        .handler(this::series);
     ofSeries(
             operations.get(
                 "/api/v1/history/latest", Role.VIEWER, "List the latest values of each series"))
         .givesPageOf(LatestValues.class)
-        .handler(call -> page(call, HistoryEndpoints::latest));
+        .handler(this::latest);
     ofRange(
             operations.get(
                 "/api/v1/history/query", Role.VIEWER, "Get the values of a field over time"))
@@ -200,6 +195,32 @@ public final class HistoryEndpoints {
     return warning;
   }
 
+  /// Like [#flush], and also warns of every gap in the tables that the statement names.
+  private @Nullable String flushForSql(Call call) {
+    String sql = statement(call);
+    String lag = flush(call, "");
+    Predicate<String> isNamed =
+        name ->
+            Pattern.compile("(?i)(?<!\\w)" + Pattern.quote(name) + "(?!\\w)").matcher(sql).find();
+    String warning = joined(lag, gaps(isNamed, 0, Long.MAX_VALUE));
+    call.warn(warning);
+    return warning;
+  }
+
+  private @Nullable String gaps(Predicate<String> isRead, long fromMillis, long belowMillis) {
+    return runQuery(
+            unused ->
+                Optional.ofNullable(
+                    telemetry.history().describeGaps(isRead, fromMillis, belowMillis)))
+        .orElse(null);
+  }
+
+  /// @return null if there is no warning
+  static @Nullable String joined(@Nullable String... warnings) {
+    String all = Stream.of(warnings).filter(Objects::nonNull).collect(joining(". "));
+    return all.isEmpty() ? null : all;
+  }
+
   /// Warns the caller if the history may lack points of a board's measurements.
   public void warnAboutBoard(Call call, Set<String> measurements) {
     // The tile of a device names no measurement, and may read any.
@@ -245,47 +266,17 @@ public final class HistoryEndpoints {
     return measurement.columns(kind).stream().map(Column::name).toList();
   }
 
-  private <T> Items<T> page(Call call, BiFunction<String, Series, T> toApi) {
-    record Found(String measurement, Series series) {}
-    String[] after = Objects.requireNonNullElse(call.cursor(), "").split("/", 2);
-    String requested = Objects.requireNonNullElse(call.query("measurement"), "");
-    Predicate<String> containsText = call.substringFilter("filter");
-    TagFilter tags = tags(call);
-    flush(call, requested);
-    List<Found> found =
-        byName().tailMap(after[0]).values().stream()
-            .filter(
-                measurement ->
-                    requested.isEmpty() || measurement.name().equalsIgnoreCase(requested))
-            .flatMap(
-                measurement ->
-                    (after.length == 2 && measurement.name().equals(after[0])
-                            ? measurement.series().tailMap(after[1], false)
-                            : measurement.series())
-                        .values().stream().map(series -> new Found(measurement.name(), series)))
-            .filter(
-                item ->
-                    (containsText.test(item.measurement) || containsText.test(item.series.key()))
-                        && tags.matches(item.series))
-            .limit(call.limit() + 1L)
-            .toList();
-    int fitting = 0;
-    for (long bytes = 0; fitting < Math.min(found.size(), call.limit()) && bytes < PAGE_BYTES; ) {
-      Series series = found.get(fitting++).series;
-      bytes += series.key().length() + (long) READING_BYTES * series.latest().size();
-    }
-    return Pages.first(
-        found,
-        fitting,
-        item -> item.measurement + "/" + item.series.key(),
-        item -> toApi.apply(item.measurement, item.series));
+  private SeriesPage page(Call call) {
+    flush(call, Objects.requireNonNullElse(call.query("measurement"), ""));
+    return new SeriesPage(call, byName());
   }
 
-  private static io.relais.api.Series described(String measurement, Series series) {
-    return new io.relais.api.Series(
-        measurement,
-        series.tags(),
-        series.latest().stream().map(value -> value.column().name()).toList());
+  private Items<io.relais.api.Series> series(Call call) {
+    return page(call).describe();
+  }
+
+  private Items<LatestValues> latest(Call call) {
+    return runQuery(page(call)::latest);
   }
 
   /// Returns the latest values of the measurements. It first reads the points that are waiting to
@@ -296,23 +287,6 @@ public final class HistoryEndpoints {
         queries ->
             new LatestReadings(
                 telemetry.unwrittenPoints(measurements::contains), queries.measurements()));
-  }
-
-  private static LatestValues latest(String measurement, Series series) {
-    JsonNodeFactory json = JsonNodeFactory.instance;
-    return new LatestValues(
-        measurement,
-        series.tags(),
-        series.latest().stream()
-            .map(
-                value ->
-                    new LatestValues.Reading(
-                        value.column().name(),
-                        value.text() == null
-                            ? json.numberNode(value.number())
-                            : json.stringNode(value.text()),
-                        Instant.EPOCH.plusNanos(value.timeNanos())))
-            .toList());
   }
 
   private static TagFilter tags(Call call) {
@@ -441,7 +415,7 @@ public final class HistoryEndpoints {
   }
 
   private SqlResult sql(Call call) {
-    String warning = flush(call, "");
+    String warning = flushForSql(call);
     Rows found = runQuery(queries -> queries.sql(statement(call)));
     return new SqlResult(found.columns(), found.rows(), found.truncated(), warning);
   }
@@ -455,7 +429,11 @@ public final class HistoryEndpoints {
     if (hasLocalTimes && format == ExportFormat.PARQUET) {
       throw ApiException.invalid("localTime", "applies only to CSV; Parquet has timestamps in UTC");
     }
-    flush(call, query.measurement());
+    String lag = flush(call, query.measurement());
+    call.warn(
+        joined(
+            lag,
+            gaps(query.measurement()::equalsIgnoreCase, query.fromMillis(), query.belowMillis())));
     send(
         call,
         query.measurement().replaceAll("[^\\w-]", "_"),
@@ -467,7 +445,7 @@ public final class HistoryEndpoints {
   }
 
   private void exportSql(Call call) throws IOException {
-    flush(call, "");
+    flushForSql(call);
     send(call, "history", runQuery(queries -> queries.export(statement(call), format(call))));
   }
 

@@ -9,6 +9,7 @@ import io.relais.cluster.Store;
 import io.relais.features.telemetry.imports.Import;
 import io.relais.features.telemetry.rule.RuleDatabases;
 import io.relais.features.telemetry.service.Telemetry;
+import io.relais.formats.SavedText;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Operations;
@@ -17,6 +18,7 @@ import io.relais.rules.history.QueryException;
 import io.relais.rules.rule.PayloadTime;
 import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,10 @@ public final class HistoryImportEndpoints {
             "decimal",
             String.class,
             "The decimal separator, `point` or `comma`; default: detected from the file")
+        .query(
+            "encoding",
+            String.class,
+            "The encoding of a file without a byte order mark, like `windows-1252`; default: UTF-8")
         .query("raw", boolean.class, "The file was exported with `raw`")
         .query(
             "replace",
@@ -70,6 +76,10 @@ public final class HistoryImportEndpoints {
             "timeZone",
             String.class,
             "Time zone for times without an offset; default: the rule's time zone, or UTC")
+        .query(
+            "defaultTimeZone",
+            String.class,
+            "Time zone to use instead of UTC, if neither the file nor the rule names one")
         .query(
             "timeFormat",
             String.class,
@@ -101,7 +111,9 @@ public final class HistoryImportEndpoints {
             Times.zone("timeZone", call.query("timeZone")),
             timeFormat(call),
             decimal == null ? null : decimal.equals("point") ? (Character) '.' : (Character) ',',
-            call.flag("raw"));
+            call.flag("raw"),
+            Times.zone("defaultTimeZone", call.query("defaultTimeZone")));
+    Charset encoding = encoding(call);
     if (call.flag("replace")) {
       HistoryDeletionEndpoints.requireCorrections(telemetry, store);
     }
@@ -120,6 +132,7 @@ public final class HistoryImportEndpoints {
       HistoryImport result =
           importer.run(
               call.exchange().getRequestBody(),
+              encoding,
               options,
               call.flag("skipRefused"),
               call.flag("dryRun"));
@@ -135,6 +148,14 @@ public final class HistoryImportEndpoints {
       throw ApiException.badRequest(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw ApiException.unavailable(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Charset encoding(Call call) {
+    try {
+      return SavedText.encoding(call.query("encoding"));
+    } catch (IllegalArgumentException e) {
+      throw ApiException.invalid("encoding", String.valueOf(e.getMessage()));
     }
   }
 

@@ -1,13 +1,16 @@
 package io.relais.features.telemetry.historyapi;
 
 import io.relais.api.LatestValues;
+import io.relais.features.telemetry.stream.StreamTails;
 import io.relais.rules.history.Column;
 import io.relais.rules.history.Measurement;
 import io.relais.rules.history.Series;
 import io.relais.rules.history.TagFilter;
+import io.relais.rules.rule.NoValue;
 import io.relais.rules.rule.Texts;
 import io.relais.spi.Point;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,10 +31,11 @@ public final class LatestReadings {
   private static final int TEXT_CHARS_MAX = 100;
 
   private final Map<String, Measurement> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private final Map<String, List<Point>> unwritten = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Map<String, List<StreamTails.Value>> unwritten =
+      new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   /// @param unwritten the points that are still waiting to be stored, by measurement
-  public LatestReadings(Map<String, List<Point>> unwritten, List<Measurement> stored) {
+  public LatestReadings(Map<String, List<StreamTails.Value>> unwritten, List<Measurement> stored) {
     this.unwritten.putAll(unwritten);
     stored.forEach(measurement -> this.stored.put(measurement.name(), measurement));
   }
@@ -48,16 +52,15 @@ public final class LatestReadings {
                 series.latest().stream()
                     .filter(value -> isOf(value, field))
                     .map(value -> reading(field, value.number(), value.text(), value.timeNanos()))
-                    .forEach(
-                        reading -> bySeries.merge(series.key(), reading, LatestReadings::newer)));
-    for (Point point : unwritten.getOrDefault(measurement, List.of())) {
-      for (Point.Field value : point.fields()) {
-        if (value.name().equals(field) && tags.matches(point.tags())) {
-          bySeries.merge(
-              Series.key(point.tags()),
-              reading(field, value.number(), value.text(), point.timeNanos()),
-              LatestReadings::newer);
-        }
+                    .forEach(reading -> bySeries.put(series.key(), reading)));
+    for (StreamTails.Value waiting : unwritten.getOrDefault(measurement, List.of())) {
+      Point point = waiting.point();
+      Point.Field value = waiting.field();
+      if (value.name().equals(field) && tags.matches(point.tags()) && !isMissing(waiting, known)) {
+        bySeries.merge(
+            Series.key(point.tags()),
+            reading(field, value.number(), value.text(), point.timeNanos()),
+            (before, next) -> waiting.replaces(nanosOf(before)) ? next : before);
       }
     }
     return bySeries.entrySet().stream()
@@ -67,6 +70,12 @@ public final class LatestReadings {
                 new LatestValues(
                     measurement, Series.tags(series.getKey()), List.of(series.getValue())))
         .toList();
+  }
+
+  private static boolean isMissing(StreamTails.Value waiting, @Nullable Measurement known) {
+    return NoValue.is(waiting.field())
+        && known != null
+        && known.isNumeric(Series.key(waiting.point().tags()), waiting.field().name(), false);
   }
 
   /// Returns the series that match the filter. If the filter specifies exactly one value for every
@@ -98,8 +107,7 @@ public final class LatestReadings {
         Instant.EPOCH.plusNanos(timeNanos));
   }
 
-  private static LatestValues.Reading newer(
-      LatestValues.Reading first, LatestValues.Reading second) {
-    return second.time().isBefore(first.time()) ? first : second;
+  private static long nanosOf(LatestValues.Reading reading) {
+    return ChronoUnit.NANOS.between(Instant.EPOCH, reading.time());
   }
 }

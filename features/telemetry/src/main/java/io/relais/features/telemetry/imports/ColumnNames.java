@@ -2,7 +2,9 @@ package io.relais.features.telemetry.imports;
 
 import io.relais.rules.history.Column;
 import io.relais.rules.history.Measurement;
+import io.relais.rules.history.Series;
 import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Quantities;
 import io.relais.rules.rule.Rule;
 import io.relais.rules.rule.Texts;
 import io.relais.rules.rule.Trees;
@@ -88,11 +90,21 @@ final class ColumnNames {
           .columns(Column.Kind.NUMBER)
           .forEach(
               column -> fields.putIfAbsent(column.label(), field(column.name(), Rule.Type.AUTO)));
-      stored
-          .columns(Column.Kind.TEXT)
-          .forEach(
-              column -> fields.putIfAbsent(column.label(), field(column.name(), Rule.Type.TEXT)));
+      for (Column column : stored.columns(Column.Kind.TEXT)) {
+        boolean isText = !column.label().equals(column.name()) || hasStates(stored, column);
+        fields.putIfAbsent(
+            column.label(), field(column.name(), isText ? Rule.Type.TEXT : Rule.Type.AUTO));
+      }
     }
+  }
+
+  /// Whether a column has other strings than words like `unavailable`, which may precede numbers.
+  private static boolean hasStates(Measurement stored, Column strings) {
+    return stored.series().values().stream()
+        .flatMap(series -> series.latest().stream())
+        .filter(value -> value.column().name().equals(strings.name()))
+        .map(Series.Value::text)
+        .anyMatch(text -> text != null && !Quantities.isNoValue(text));
   }
 
   private static Rule.Mapping field(String name, Rule.Type type) {

@@ -1,11 +1,10 @@
 package io.relais.features.telemetry.imports;
 
-import static java.util.Objects.requireNonNullElse;
-
-import io.relais.formats.CsvReader;
+import io.relais.formats.Csv;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Inspects the first lines of a CSV file to learn what the header alone does not reveal.
@@ -22,10 +21,8 @@ final class CsvPreview {
       tables.add(
           lines.stream()
               .filter(line -> line.chars().filter(c -> c == '"').count() % 2 == 0)
-              .map(
-                  line ->
-                      requireNonNullElse(new CsvReader(line, separator).next(), List.<String>of()))
-              .map(cells -> cells.stream().map(String::strip).toList())
+              .flatMap(line -> Stream.ofNullable(Csv.tryRow(line, separator, 0)))
+              .map(row -> row.cells().stream().map(String::strip).toList())
               .filter(cells -> filled(cells) > 0)
               .toList());
     }

@@ -1,22 +1,23 @@
 package io.relais.features.telemetry.imports;
 
-import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNull;
 
-import io.relais.formats.CsvReader;
+import io.relais.formats.Csv;
 import io.relais.rules.history.FormulaGuard;
 import io.relais.rules.history.QueryException;
 import io.relais.rules.rule.PlainValue;
 import io.relais.rules.rule.Texts;
 import io.relais.rules.rule.Unreadable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rows of a CSV file, in the variants that data loggers, spreadsheets and databases
@@ -35,7 +36,7 @@ final class CsvRows {
   private final boolean isRaw;
   private final Findings findings;
   private final InfluxColumns influx;
-  private final BitSet exact = new BitSet();
+  private BitSet exact = new BitSet();
   private List<String> columns = List.of();
   private char separator = ',';
   private boolean hasRows;
@@ -58,42 +59,81 @@ final class CsvRows {
   }
 
   void read(FileRow.Taker taker) throws IOException, InterruptedException, Unreadable {
-    for (String line = text.nextRow(separator); line != null; line = text.nextRow(separator)) {
-      if (influx.takesAnnotation(line)) {
-        continue;
+    int titleLines = findHeader();
+    try {
+      var csv = new Csv(text, separator, titleLines);
+      var unusedHeader = csv.next();
+      for (Csv.Row row = csv.next(); row != null; row = csv.next()) {
+        text.setLine(row.line());
+        take(row, taker);
       }
-      if (columns.isEmpty()) {
-        findHeader(line);
-        continue;
-      }
-      var reader = new CsvReader(line, separator);
-      List<String> written = requireNonNullElse(reader.next(), List.of());
-      List<String> cells = written.stream().map(String::strip).toList();
-      if (cells.stream().allMatch(String::isEmpty) || cells.equals(columns)) {
-        continue;
-      }
-      if (influx.isNextHeader(cells)) {
-        columns = cells;
-      } else if (line.startsWith(columns.getFirst().isEmpty() ? "#" : "# ")) {
-        findings.note("Lines that begin with # are left out.");
-      } else if (hasRows || !takesUnits(cells)) {
-        hasRows = true;
-        taker.take(influx.row(columns, values(written, reader)));
-      }
-    }
-    if (columns.isEmpty()) {
-      throw noHeader();
+    } catch (Csv.InvalidCsvException e) {
+      text.setLine(e.line());
+      throw FileText.invalid("It " + e.getMessage() + ".");
+    } catch (UncheckedIOException e) {
+      throw requireNonNull(e.getCause());
+    } catch (RuntimeException e) { // the CSV library wraps the refusal of a text that is too long
+      throw e.getCause() instanceof QueryException refusal ? refusal : e;
     }
   }
 
-  private void findHeader(String line) throws Unreadable {
+  private void take(Csv.Row row, FileRow.Taker taker)
+      throws IOException, InterruptedException, Unreadable {
+    List<String> cells = row.cells().stream().map(String::strip).toList();
+    if (influx.takesAnnotation(row.cells())
+        || cells.stream().allMatch(String::isEmpty)
+        || cells.equals(columns)) {
+      return;
+    }
+    if (influx.isNextHeader(cells)) {
+      columns = cells;
+    } else if (!row.quoted().get(0)
+        && row.cells().getFirst().startsWith(columns.getFirst().isEmpty() ? "#" : "# ")) {
+      findings.note("Lines that begin with # are left out.");
+    } else if (hasRows || !takesUnits(cells)) {
+      hasRows = true;
+      taker.take(influx.row(columns, values(row)));
+    }
+  }
+
+  /// Finds the columns and the separator.
+  ///
+  /// @return the number of lines above the header
+  private int findHeader() throws IOException, Unreadable {
+    String start = text.start(Csv.ROW_CHARS_MAX);
+    Iterator<String> lines = start.lines().iterator();
+    for (int above = 0; above <= TITLE_LINES_MAX && lines.hasNext(); above++) {
+      String line = lines.next();
+      text.setLine(above + 1L);
+      if (line.isBlank() || takesLine(start, above, line)) {
+        if (!columns.isEmpty()) {
+          requireDistinctColumns();
+          findings.hasCommaSeparator = separator == ',';
+          findings.hasSemicolonSeparator = separator == ';';
+          return above;
+        }
+      } else {
+        findings.note("This line above the header is left out: " + Texts.cut(line, 80));
+        if (line.matches("(?i).*(zone|fuseau|zona).*(UTC|GMT)[-+:\\d ]*[\",;\\s]*")) {
+          findings.titleZone = line;
+        }
+      }
+    }
+    throw noHeader();
+  }
+
+  /// Consumes a line if it is an annotation, or begins the header with any separator.
+  private boolean takesLine(String start, int above, String line) {
     int maxColumns = 1;
     for (char tried : SEPARATORS) {
-      var reader = new CsvReader(line, tried);
-      List<String> names =
-          requireNonNullElse(reader.next(), List.<String>of()).stream()
-              .map(cell -> unguarded(cell.strip()))
-              .toList();
+      Csv.Row row = Csv.tryRow(start, tried, above);
+      if (row == null) {
+        continue;
+      }
+      if (influx.takesAnnotation(row.cells())) {
+        return true;
+      }
+      List<String> names = row.cells().stream().map(cell -> unguarded(cell.strip())).toList();
       List<String> given = names.stream().filter(candidate -> !candidate.isEmpty()).toList();
       if (given.size() > maxColumns && isHeader(given, isTime)) {
         maxColumns = given.size();
@@ -101,27 +141,19 @@ final class CsvRows {
         columns = names;
         // In a Relais export, a quoted column name marks a column of strings that could be mistaken
         // for another type, such as numbers.
-        IntStream.range(0, names.size())
-            .forEach(i -> exact.set(i, line.startsWith("time,") && reader.wasQuoted(i)));
+        exact = line.startsWith("time,") ? row.quoted() : new BitSet();
       }
     }
+    return !columns.isEmpty();
+  }
+
+  private void requireDistinctColumns() throws Unreadable {
     Set<String> seen = new HashSet<>();
     for (String name : columns) {
       if (!name.isEmpty() && !seen.add(name)) {
         throw FileText.invalid("Two columns have the same name, " + name + ". Rename one.");
       }
     }
-    if (columns.isEmpty() && text.line() > TITLE_LINES_MAX) {
-      throw noHeader();
-    }
-    if (columns.isEmpty() && !line.isBlank()) {
-      findings.note("This line above the header is left out: " + Texts.cut(line, 80));
-      findings.titleZone =
-          line.matches("(?i).*(zone|fuseau|zona).*(UTC|GMT)[-+:\\d ]*[\",;\\s]*")
-              ? line
-              : findings.titleZone;
-    }
-    findings.hasCommaSeparator = separator == ',';
   }
 
   static boolean isHeader(List<String> cells, Predicate<String> isTime) {
@@ -150,7 +182,8 @@ final class CsvRows {
     return true;
   }
 
-  private List<@Nullable Object> values(List<String> cells, CsvReader reader) throws Unreadable {
+  private List<@Nullable Object> values(Csv.Row row) throws Unreadable {
+    List<String> cells = row.cells();
     if (cells.stream().skip(columns.size()).anyMatch(extraCell -> !extraCell.isBlank())) {
       throw FileText.invalid(
           "It has %d values, but the header has %d columns."
@@ -158,7 +191,7 @@ final class CsvRows {
     }
     List<@Nullable Object> values = new ArrayList<>(columns.size());
     for (int i = 0; i < columns.size(); i++) {
-      boolean isExact = exact.get(i) && reader.wasQuoted(i) && cells.getFirst().endsWith("Z");
+      boolean isExact = exact.get(i) && row.quoted().get(i) && cells.getFirst().endsWith("Z");
       String cell = i >= cells.size() ? "" : isExact ? cells.get(i) : cells.get(i).strip();
       String plain = unguarded(cell);
       values.add(

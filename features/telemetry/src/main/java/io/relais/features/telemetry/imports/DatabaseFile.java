@@ -7,17 +7,17 @@ import io.relais.features.telemetry.lines.InvalidLineException;
 import io.relais.features.telemetry.lines.LineParser;
 import io.relais.features.telemetry.lines.LineScanner;
 import io.relais.features.telemetry.lines.SeriesKeyCache;
+import io.relais.formats.SavedText;
 import io.relais.rules.history.WriteCheck;
 import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
-import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,14 +44,17 @@ final class DatabaseFile implements PointSource {
   private final WriteCheck limits;
   private final boolean skipsRefused;
   private final List<HistoryImport.RefusedLine> refused = new ArrayList<>();
+  private Charset charset; // replaced if the file has a byte order mark
+  private boolean hasOnlyValidLines; // known after the first pass
   private long refusedChars;
   private boolean mayHaveSplitPoints;
 
   /// @param skipsRefused whether a line that a database cannot store is listed in the result,
   ///   instead of failing the import
-  DatabaseFile(Path file, WriteCheck limits, boolean skipsRefused) {
+  DatabaseFile(Path file, Charset encoding, WriteCheck limits, boolean skipsRefused) {
     this.skipsRefused = skipsRefused;
     this.file = file;
+    charset = encoding;
     this.limits = limits;
   }
 
@@ -79,6 +82,8 @@ final class DatabaseFile implements PointSource {
           });
     } catch (ZipException | EOFException e) {
       throw PointSource.refusal("The compressed file is damaged or truncated.");
+    } catch (SavedText.UndecodableTextException e) {
+      throw PointSource.refusal(e);
     }
     Map<String, String> fields = new TreeMap<>();
     types.forEach(
@@ -86,16 +91,16 @@ final class DatabaseFile implements PointSource {
           fields.put(name, String.join(" and ", found));
           if (found.stream().filter(type -> !type.equals("strings")).count() > 1) {
             findings.note(
-                "%s has %s. In all measurements, its numbers and booleans become %s."
-                    .formatted(
-                        name, fields.get(name), found.contains("floats") ? "floats" : "integers"));
+                "%s has %s. If one measurement mixes booleans with numbers, or floats with integers beyond 2^53, the later type is stored as strings."
+                    .formatted(name, fields.get(name)));
           }
         });
     if (mayHaveSplitPoints) {
       findings.note(
           "The lines of some points are far apart in the file, so these points count once for each field. They are stored once; check the values with 'relais ctl influxdb compare'.");
     }
-    HistoryImport summary = findings.summary(UTF_8, "the timestamp, in nanoseconds", "UTC", fields);
+    HistoryImport summary =
+        findings.summary(charset, "the timestamp, in nanoseconds", "UTC", fields);
     Instant newest = summary.reading().to();
     if (newest != null && newest.isBefore(Instant.EPOCH.plusNanos(PLAUSIBLE_NANOS_MIN))) {
       throw PointSource.refusal("All timestamps are in January 1970. Export them in nanoseconds.");
@@ -106,7 +111,13 @@ final class DatabaseFile implements PointSource {
               .formatted(refused.getFirst().number(), refused.getFirst().reason()));
     }
     return new HistoryImport(
-        summary.points(), 0, summary.reading(), 0, 0, skipsRefused ? List.copyOf(refused) : null);
+        summary.points(),
+        0,
+        summary.reading(),
+        0,
+        0,
+        0,
+        skipsRefused ? List.copyOf(refused) : null);
   }
 
   private static String typeOf(Point.Field field) {
@@ -118,12 +129,11 @@ final class DatabaseFile implements PointSource {
 
   @Override
   public void read(Taker taker) throws IOException, InterruptedException {
-    try (InputStream input = new BufferedInputStream(FileText.bytes(file))) {
-      byte[] byteOrderMark = "\uFEFF".getBytes(UTF_8);
-      input.mark(byteOrderMark.length);
-      if (!Arrays.equals(input.readNBytes(byteOrderMark.length), byteOrderMark)) {
-        input.reset();
-      }
+    SavedText.Encoded encoded = FileText.open(file, charset);
+    charset = encoded.charset();
+    // UTF-8 is checked line by line, so that an invalid line can be skipped.
+    try (InputStream input =
+        charset.equals(UTF_8) ? encoded.bytes() : new Utf8Input(encoded.reader())) {
       var scanner = new LineScanner(input);
       try {
         readLines(scanner, taker);
@@ -164,12 +174,23 @@ final class DatabaseFile implements PointSource {
       }
     }
     points.flush();
+    hasOnlyValidLines = refused.isEmpty();
     mayHaveSplitPoints = points.mayHaveSplitPoints();
   }
 
   /// @return null if the line is skipped
   private @Nullable Point parse(LineScanner scanner, LineParser parser)
       throws InvalidLineException, Unreadable {
+    if (!hasOnlyValidLines && !scanner.isUtf8()) {
+      if (skip(scanner, "It is not UTF-8 text")) {
+        return null;
+      }
+      throw FileText.invalid(
+          "It is not UTF-8 text; save the file as UTF-8"
+              + SavedText.ENCODING_ADVICE
+              + "."
+              + SKIP_ADVICE);
+    }
     Point point;
     try {
       point = parser.parse(scanner);

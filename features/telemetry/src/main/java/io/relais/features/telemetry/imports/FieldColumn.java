@@ -3,6 +3,7 @@ package io.relais.features.telemetry.imports;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.rules.rule.Decimal;
 import io.relais.rules.rule.PlainValue;
 import io.relais.rules.rule.Quantities;
 import io.relais.rules.rule.Rule;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class FieldColumn {
   private static final int SERIES_MAX = 1_000;
   private static final int UNITS_MAX = 50;
-  private static final Pattern AMBIGUOUS = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
 
   /// The suffixes with which Grafana abbreviates numbers.
   private static final Pattern MULTIPLE = Pattern.compile("[kKM]|Mil|Bil|Tri");
@@ -50,6 +50,8 @@ final class FieldColumn {
   private boolean hasCodes;
   private boolean isHexadecimal = true;
   private boolean hasBare;
+  private boolean hasNumbers;
+  private boolean hasStrings;
   private Set<Character> marksOfFile = Set.of();
   private @Nullable Character givenMark;
   private long numberCount;
@@ -98,12 +100,19 @@ final class FieldColumn {
       hasCodes |= number == null && !cell.toString().matches("\\d+");
     }
     if (number == null) {
+      if (!Quantities.isNoValue(cell.toString()) && !cell.toString().isBlank()) {
+        boolean isString =
+            (cell instanceof PlainValue plain ? plain.value() : cell) instanceof String;
+        hasStrings |= isString;
+        hasNumbers |= !isString;
+      }
       return;
     }
+    hasNumbers = true;
     String digits = number.digits();
     int last = Math.max(digits.lastIndexOf('.'), digits.lastIndexOf(','));
     hasWhole |= last < 0 && !digits.equals("0");
-    if (last >= 0 && !isAmbiguous(digits)) {
+    if (last >= 0 && !Decimal.isAmbiguous(digits)) {
       char mark = digits.charAt(last);
       hasGroups |=
           digits.chars().filter(character -> character == '.' || character == ',').count() > 1;
@@ -122,12 +131,6 @@ final class FieldColumn {
                 .formatted(name, requireNonNullElse(other, "many units"), unit));
       }
     }
-  }
-
-  private static boolean isAmbiguous(String digits) {
-    return digits.length() > 4
-        && !Character.isDigit(digits.charAt(digits.length() - 4))
-        && AMBIGUOUS.matcher(digits).matches();
   }
 
   /// Determines the decimal separator and the unit conversions. Call this after all rows have been
@@ -200,19 +203,12 @@ final class FieldColumn {
             name
                 + " marks some rows as bad. Their values are stored, unless you delete these rows.");
       }
-      if (cell.toString().length() > Values.TEXT_MAX) {
-        findings.note("Strings in " + name + " are truncated to 1,024 characters.");
-      }
     } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
       numberCount++;
       if (number.doubleValue() <= -999 && PLACEHOLDERS.contains(number.doubleValue())) {
         findings.note(
             "%s has %s, which often means \"no value\". It is stored, unless you empty these cells."
                 .formatted(name, cell));
-      } else if (number instanceof Double
-          && Math.abs(number.doubleValue()) >= PlainValue.EXACT_MAX
-          && cell.toString().matches("-?\\d+")) {
-        findings.note(name + " loses precision, unless the rule gives it the integer type.");
       }
     } else if (!cell.toString().isBlank()) {
       firstLeftOut = leftOut++ == 0 ? Texts.cut(cell.toString(), 40) : firstLeftOut;
@@ -231,7 +227,7 @@ final class FieldColumn {
               && !text.contains("+")
               && !text.contains("-"); // an ID with leading zeros, like 007
       boolean isWord =
-          cell instanceof String
+          (cell instanceof String || (hasStrings && !hasNumbers))
               && field.type() == Rule.Type.AUTO
               && field.map().isEmpty()
               && Quantities.isNoValue(text);
@@ -244,7 +240,7 @@ final class FieldColumn {
           : value;
     }
     String digits = written.digits();
-    if (isAmbiguous(digits) && !isDecimal(digits)) {
+    if (Decimal.isAmbiguous(digits) && !isDecimal(digits)) {
       text = text.replace(digits, digits.replaceAll("\\D", ""));
     }
     BigDecimal number =
@@ -269,7 +265,9 @@ final class FieldColumn {
     if (proven.equals(Set.of(mark))) {
       return true;
     }
-    if (proven.isEmpty() && (findings.hasCommaSeparator || !hasWhole)) {
+    // Spreadsheets separate cells with semicolons where the comma separates decimals.
+    boolean isUnexplained = mark == ',' && !hasWhole && !findings.hasSemicolonSeparator;
+    if (proven.isEmpty() && !isUnexplained && (findings.hasCommaSeparator || !hasWhole)) {
       boolean isDecimal = mark == '.' || !findings.hasCommaSeparator;
       if (mark == ',' || !findings.hasCommaSeparator) {
         findings.note(

@@ -1,8 +1,7 @@
 package io.relais.features.telemetry.imports;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.relais.api.HistoryImport;
+import io.relais.formats.SavedText;
 import io.relais.rules.history.Measurement;
 import io.relais.rules.history.Series;
 import io.relais.rules.rule.PlainValue;
@@ -15,6 +14,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ final class FilePoints implements PointSource {
   private final Map<String, FieldColumn> fields = new LinkedHashMap<>(); // by column
   // the file's measurement names; two are enough to tell that there are several
   private final Set<String> measurements = new HashSet<>();
-  private Charset charset = UTF_8;
+  private Charset charset; // replaced if the file has a byte order mark
   private boolean hasDatesAlone = true;
   private boolean tagsMeasurement;
   private long rows;
@@ -57,24 +57,28 @@ final class FilePoints implements PointSource {
   ///   there is none
   FilePoints(
       Path file,
+      Charset encoding,
       boolean wasParquet,
       Rule rule,
       @Nullable Measurement stored,
       Import.Options options,
       long nowMillis) {
     this.file = file;
+    charset = encoding;
     this.wasParquet = wasParquet;
     this.options = options;
     this.rule = rule;
     this.stored = stored;
     names = new ColumnNames(rule, stored, options, findings);
-    time = new TimeColumns(options, rule.layout().timeZone(), findings, nowMillis);
+    ZoneId ofRule = rule.layout().timeZone();
+    time =
+        new TimeColumns(
+            options, ofRule == null ? options.defaultZone() : ofRule, findings, nowMillis);
   }
 
   @Override
   public HistoryImport check(Taker check) throws IOException, InterruptedException {
     try {
-      charset = FileText.charset(file);
       String otherTopic = surveyTopics();
       var hidden = new HiddenTags();
       eachPoint((row, when) -> survey(row, when, hidden));
@@ -88,6 +92,8 @@ final class FilePoints implements PointSource {
       decide(hidden);
     } catch (ZipException | EOFException unused) {
       throw PointSource.refusal("The compressed file is damaged or truncated.");
+    } catch (SavedText.UndecodableTextException e) {
+      throw PointSource.refusal(e);
     } catch (Unreadable e) {
       throw PointSource.refusal(e.getMessage());
     }
@@ -117,6 +123,7 @@ final class FilePoints implements PointSource {
   /// @return a topic from the file that does not match the filter, or null if there is none
   private @Nullable String surveyTopics() throws IOException, InterruptedException {
     try (var text = new FileText(file, charset)) {
+      charset = text.charset();
       if (names.isRequestedTag(TopicSurvey.TOPIC) || !text.contains(TopicSurvey.TOPIC)) {
         return null;
       }

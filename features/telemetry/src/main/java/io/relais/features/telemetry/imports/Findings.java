@@ -36,6 +36,7 @@ final class Findings {
 
   String format = "CSV";
   boolean hasCommaSeparator = true;
+  boolean hasSemicolonSeparator;
 
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> series = new HashSet<>();
@@ -75,6 +76,7 @@ final class Findings {
             fields,
             List.copyOf(notes),
             ShownPoints.rows(first)),
+        0,
         0,
         0,
         null);

@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.imports;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.api.HistoryImport;
@@ -11,14 +12,19 @@ import io.relais.rules.history.QueryException;
 import io.relais.rules.history.TagFilter;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
+import io.relais.spi.Point;
 import io.relais.storage.Message;
 import io.relais.storage.table.ByteWriter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Imports the rows of a file as recorded points of a data rule. It validates all rows first. The
@@ -28,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the importing thread.
 public final class Import {
   private static final int ENTRY_BYTES = 128 << 10;
+  private static final String RETENTION_ADVICE =
+      "To import them, increase the rule's retention or summary retention.";
 
   /// The user's options for an import.
   ///
@@ -38,6 +46,7 @@ public final class Import {
   /// @param decimalMark the decimal separator, or null to detect it from the file
   /// @param isRaw whether the file was exported without the `'` that stops spreadsheets from
   ///   running a cell as a formula
+  /// @param defaultZone the time zone if neither the file nor the rule has one, or null for UTC
   public record Options(
       List<String> tags,
       List<String> texts,
@@ -45,8 +54,12 @@ public final class Import {
       @Nullable ZoneId zone,
       @Nullable String timeFormat,
       @Nullable Character decimalMark,
-      boolean isRaw) {
-    static final Options NONE = new Options(List.of(), List.of(), null, null, null, null, false);
+      boolean isRaw,
+      @Nullable ZoneId defaultZone) {
+    /// Whether no option changes how the file is read. `defaultZone` is only a fallback.
+    boolean isEmpty() {
+      return equals(new Options(List.of(), List.of(), null, null, null, null, false, defaultZone));
+    }
   }
 
   /// Receives the imported points, and queues them for the history of every node.
@@ -79,15 +92,16 @@ public final class Import {
 
   /// Runs the import, and returns when this node's history contains the points.
   ///
+  /// @param encoding the encoding of a text file without a byte order mark
   /// @param skipsRefused whether to leave out the lines that a database cannot store
   /// @throws QueryException if the file is invalid
   public HistoryImport run(
-      InputStream upload, Options options, boolean skipsRefused, boolean isDryRun)
+      InputStream upload, Charset encoding, Options options, boolean skipsRefused, boolean isDryRun)
       throws IOException, InterruptedException {
     if (skipsRefused && !rule.isDatabase()) {
       throw new QueryException("Only an import into a database can skip lines");
     }
-    if (rule.isDatabase() && !options.equals(Options.NONE)) {
+    if (rule.isDatabase() && !options.isEmpty()) {
       throw new QueryException(
           "A database imports line protocol as it is; leave out the options for tags, times and numbers");
     }
@@ -95,7 +109,10 @@ public final class Import {
     try (Queries.Upload file =
         rule.isDatabase() ? queries.receiveLarge(upload) : queries.receive(upload)) {
       long oldestMillis = clock.millis() - history.keptMillis(rule.name());
-      PointSource points = open(file, options, skipsRefused);
+      Predicate<Point> isExpired =
+          point -> TimeUnit.NANOSECONDS.toMillis(point.timeNanos()) < oldestMillis;
+      var expired = new LongAdder();
+      PointSource points = open(file, encoding, options, skipsRefused);
       var losses = new SummaryLosses(history, rule.name(), replaces, clock.millis());
       HistoryImport checked =
           points.check(
@@ -104,13 +121,16 @@ public final class Import {
                   throw FileText.invalid(
                       "Its time is before 1970, which the history cannot store. Remove it from the file.");
                 }
-                if (TimeUnit.NANOSECONDS.toMillis(point.timeNanos()) < oldestMillis) {
-                  throw FileText.invalid(
-                      "Its time is older than the rule's retention. Increase the rule's retention or"
-                          + " summary retention.");
+                if (isExpired.test(point)) {
+                  expired.increment();
+                } else {
+                  losses.add(point);
                 }
-                losses.add(point);
               });
+      if (expired.sum() > 0 && expired.sum() == checked.points()) {
+        throw PointSource.refusal(
+            "All points are older than the rule's retention. " + RETENTION_ADVICE);
+      }
       losses.flush();
       HistoryImport.Reading read = checked.reading();
       List<String> notes = new ArrayList<>(read.notes());
@@ -120,7 +140,12 @@ public final class Import {
                 + " replaces the whole summary that covers it.");
       }
       notes.addAll(losses.notes());
-      long rejected = isDryRun ? 0 : send(points);
+      if (expired.sum() > 0) {
+        notes.add(
+            "The points before %s are left out, because they have expired. %s"
+                .formatted(Instant.ofEpochMilli(oldestMillis), RETENTION_ADVICE));
+      }
+      long rejected = isDryRun ? 0 : send(points, isExpired);
       return new HistoryImport(
           checked.points(),
           // For a data rule that InfluxDB clients write to, `rejected` includes the points that
@@ -130,23 +155,34 @@ public final class Import {
           withNotes(read, notes),
           losses.skipped(),
           losses.summarized(),
+          expired.sum(),
           checked.refusedLines());
     }
   }
 
-  private PointSource open(Queries.Upload file, Options options, boolean skipsRefused)
+  private PointSource open(
+      Queries.Upload file, Charset encoding, Options options, boolean skipsRefused)
       throws IOException {
     if (rule.isDatabase()) {
       // Pass true to tolerate a field with several types, because InfluxDB allows a field's type to
       // differ between shards.
-      return new DatabaseFile(file.file(), history.checkWrite(rule.name(), true), skipsRefused);
+      return new DatabaseFile(
+          file.file(), encoding, history.checkWrite(rule.name(), true), skipsRefused);
     }
     Measurement stored =
         history.queries().measurements().stream()
             .filter(measurement -> measurement.name().equalsIgnoreCase(rule.name()))
             .findFirst()
             .orElse(null);
-    return new FilePoints(file.file(), file.isJson(), rule, stored, options, clock.millis());
+    // The history has converted a Parquet file to JSON in UTF-8.
+    return new FilePoints(
+        file.file(),
+        file.isJson() ? UTF_8 : encoding,
+        file.isJson(),
+        rule,
+        stored,
+        options,
+        clock.millis());
   }
 
   private boolean coversSummaries(HistoryImport.Reading read) throws IOException {
@@ -173,12 +209,16 @@ public final class Import {
   }
 
   /// @return how many points the history has rejected
-  private long send(PointSource points) throws IOException, InterruptedException {
+  private long send(PointSource points, Predicate<Point> isExpired)
+      throws IOException, InterruptedException {
     var entry = new ByteWriter(ENTRY_BYTES);
     try {
       long rejected = destination.rejectedPoints();
       points.read(
           point -> {
+            if (isExpired.test(point)) {
+              return;
+            }
             ImportedPoints.write(point, entry);
             if (entry.length() >= ENTRY_BYTES) {
               destination.add(ImportedPoints.message(entry, replaces));

@@ -1,9 +1,7 @@
 package io.relais.features.telemetry.imports;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.formats.CsvReader;
 import io.relais.rules.rule.PlainValue;
 import io.relais.rules.rule.Unreadable;
 import java.util.HashMap;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: one pass over a file.
 final class InfluxColumns {
-  private static final Pattern ANNOTATION =
-      Pattern.compile("\"?#(group|datatype|default)\"?([,;\\t])");
+  private static final List<String> ANNOTATIONS = List.of("#group", "#datatype", "#default");
   private static final Pattern TIME = Pattern.compile("\\d{10,19}|.*T.*Z");
   private static final Set<String> QUERY_COLUMNS = Set.of("result", "table", "_start", "_stop");
 
@@ -39,13 +35,11 @@ final class InfluxColumns {
     this.findings = findings;
   }
 
-  boolean takesAnnotation(String line) {
-    Matcher kind = ANNOTATION.matcher(line);
-    if (!kind.lookingAt()) {
+  boolean takesAnnotation(List<String> cells) {
+    if (cells.size() < 2 || !ANNOTATIONS.contains(cells.getFirst())) {
       return false;
     }
-    annotations.put(
-        kind.group(1), requireNonNull(new CsvReader(line, kind.group(2).charAt(0)).next()));
+    annotations.put(cells.getFirst().substring(1), cells);
     isFlux = true;
     return true;
   }

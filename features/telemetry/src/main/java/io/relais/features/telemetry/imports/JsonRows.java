@@ -74,6 +74,9 @@ final class JsonRows {
         rows.readObjects(taker);
       }
     } catch (JacksonException e) {
+      if (e.getCause() instanceof IOException unread && !rows.text.isRowTooLong()) {
+        throw unread;
+      }
       throw rows.text.isRowTooLong()
           ? tooLarge()
           : FileText.invalid(

@@ -37,7 +37,7 @@ final class LineRows {
   static void read(FileText text, FileRow.Taker taker)
       throws IOException, InterruptedException, Unreadable {
     var context = new ExportContext();
-    for (String line = text.nextRow('='); line != null; line = text.nextRow('=')) {
+    for (String line = text.nextLine(); line != null; line = text.nextLine()) {
       if (line.startsWith("#")) {
         context.onComment(line);
       } else if (hasPoint(line.stripLeading())) {

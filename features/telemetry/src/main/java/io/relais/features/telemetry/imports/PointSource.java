@@ -1,6 +1,7 @@
 package io.relais.features.telemetry.imports;
 
 import io.relais.api.HistoryImport;
+import io.relais.formats.SavedText;
 import io.relais.rules.history.QueryException;
 import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
@@ -22,5 +23,9 @@ interface PointSource {
 
   static QueryException refusal(String sentence) {
     return new QueryException(sentence + " Nothing was imported");
+  }
+
+  static QueryException refusal(SavedText.UndecodableTextException notText) {
+    return refusal("The file " + notText.getMessage() + SavedText.ENCODING_ADVICE + ".");
   }
 }

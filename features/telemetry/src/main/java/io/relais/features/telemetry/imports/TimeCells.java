@@ -2,9 +2,12 @@ package io.relais.features.telemetry.imports;
 
 import io.relais.rules.rule.TimeSpellings;
 import java.time.DateTimeException;
+import java.time.Month;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Recognizes dates and times of day by their values, so that headers can be in any language.
 final class TimeCells {
@@ -31,11 +34,24 @@ final class TimeCells {
   private static final Pattern EAST_ASIAN_DATE =
       Pattern.compile("(\\d{4})[年년] ?(\\d\\d?)[月월] ?(\\d\\d?)[日일]");
 
+  private static final Pattern SHORT_DATE =
+      Pattern.compile(
+          "((0?[1-9]|[12]\\d)\\.(0[1-9]|1[0-2])|(0?[1-9]|1[0-2])\\.([12]\\d|3[01]))\\.\\d\\d");
+
+  private static final String WEEKDAY = "(?i)(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? )?";
+  private static final String YEAR = "(?<year>\\d{4}|\\d\\d)(?![\\d:])(?: at)?";
+  private static final List<Pattern> NAMED_MONTH_DATES =
+      List.of(
+          Pattern.compile(WEEKDAY + "(?<month>[a-z]{3,9})\\.? +(?<day>\\d\\d?),? " + YEAR),
+          Pattern.compile(
+              WEEKDAY + "(?<day>\\d\\d?)\\.?[-/ ](?<month>[a-z]{3,9})[.,]?[-/ ]" + YEAR));
+
   private TimeCells() {}
 
-  /// Whether a cell is a date without a time of day.
+  /// Whether a cell is a date without a time of day. A cell like `13.03.26` is also a time of day.
   static boolean isDate(String cell) {
-    return DATE.matcher(normalizeDate(cell)).matches();
+    return DATE.matcher(normalizeDate(cell)).matches()
+        && (!isClock(cell) || SHORT_DATE.matcher(cell).matches());
   }
 
   /// Whether a cell is a time of day, or an interval like `08:00-08:15`.
@@ -51,7 +67,7 @@ final class TimeCells {
     int first = -1;
     for (int i = 0; i < cells.size(); i++) {
       String cell = cells.get(i);
-      if (isDate(cell) && !isClock(cell) && clockNextTo(i, cells) >= 0) {
+      if (isDate(cell) && clockNextTo(i, cells) >= 0) {
         return i;
       }
       first = first < 0 && isTimestamp(cell) ? i : first;
@@ -61,7 +77,7 @@ final class TimeCells {
 
   private static boolean isTimestamp(String cell) {
     try {
-      var unused = TimeSpellings.read(cell);
+      var unused = TimeSpellings.read(withMonthNumber(cell));
       return true;
     } catch (DateTimeException e) {
       // A date like 03/04/2026 is ambiguous on its own, but still a timestamp. The order of day and
@@ -75,7 +91,7 @@ final class TimeCells {
   /// @return -1 if there is none, or if all values in the row are times of day, as in a table of
   ///   sunrise times
   static int clockNextTo(int date, List<String> cells) {
-    if (cells.stream().filter(cell -> !isClock(cell)).count() <= 1) {
+    if (IntStream.range(0, cells.size()).allMatch(i -> i == date || isClock(cells.get(i)))) {
       return -1;
     }
     if (date + 1 < cells.size() && isClock(cells.get(date + 1))) {
@@ -93,7 +109,31 @@ final class TimeCells {
       }
     }
     Matcher date = SPACED_DATE.matcher(cell);
-    return date.matches() ? date.replaceFirst("$1.$2.$3") : cell;
+    return date.matches() ? date.replaceFirst("$1.$2.$3") : withMonthNumber(cell);
+  }
+
+  /// Rewrites a date like `Dec 30, 2026` or `30-Dec-26` at the start of a time as `2026-12-30`. Any
+  /// other time is returned unchanged.
+  static String withMonthNumber(String time) {
+    for (Pattern spelling : NAMED_MONTH_DATES) {
+      Matcher date = spelling.matcher(time);
+      if (date.lookingAt()) {
+        String name = date.group("month").toUpperCase(Locale.ROOT);
+        for (Month month : Month.values()) {
+          if (month.name().startsWith(name)) {
+            String year = date.group("year");
+            return (year.length() == 2 ? "20" : "")
+                + year
+                + "-"
+                + month.getValue()
+                + "-"
+                + date.group("day")
+                + time.substring(date.end());
+          }
+        }
+      }
+    }
+    return time;
   }
 
   /// Normalizes a time of day to the format with colons. For an interval, returns its start.

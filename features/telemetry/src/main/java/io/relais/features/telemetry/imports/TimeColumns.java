@@ -8,6 +8,7 @@ import io.relais.rules.rule.Texts;
 import io.relais.rules.rule.Trees;
 import io.relais.rules.rule.Unreadable;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -38,7 +39,6 @@ final class TimeColumns {
               .split(",", -1));
   private static final Pattern HOUR_NAME =
       Pattern.compile("time|hour|zeit|uhrzeit|stunde|heure|hora|ora|tijd|uur");
-  private static final Pattern EITHER_ORDER = Pattern.compile("(\\d\\d?)[-/](\\d\\d?)[-/](\\d{4})");
   private static final Pattern ZONE = Pattern.compile("(?i)(UTC|GMT) ?([-+]\\d\\d?(:?\\d\\d)?)?");
 
   /// @param clock the time of day, or null if `first` contains the complete time
@@ -64,8 +64,7 @@ final class TimeColumns {
   private List<String> columns = List.of();
   private @Nullable PayloadTime times;
   private @Nullable DateTimeFormatter dates; // set if the user's time format covers only the date
-  private boolean hasDayFirst;
-  private boolean hasMonthFirst;
+  private final DateOrder order;
   private final Map<Object, Position> positions = new HashMap<>(); // by series
   private Position latest = new Position(0, 0);
 
@@ -74,6 +73,7 @@ final class TimeColumns {
     this.options = options;
     this.findings = findings;
     zone = requireNonNullElse(options.zone(), requireNonNullElse(ruleZone, ZoneId.of("UTC")));
+    order = new DateOrder(Instant.ofEpochMilli(nowMillis).atZone(zone).getYear());
     nowNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis);
   }
 
@@ -123,9 +123,10 @@ final class TimeColumns {
     columns = List.of(first);
     if (given != null && !given.equalsIgnoreCase(first)) {
       columns = List.of(first, given.substring(first.length() + 1));
-    } else if (hasClock.test(first)) {
+    } else if (hasClock.test(first)
+        && (!hasDate.test(first) || HOUR_NAME.matcher(plain(first)).matches())) {
       Stream.concat(named.stream(), names.stream())
-          .filter(hasDate.and(hasClock.negate()))
+          .filter(hasDate.and(column -> !column.equals(first)))
           .findFirst()
           .ifPresent(date -> columns = List.of(date, first));
     } else if (hasDate.test(first) && !first.equals("time")) {
@@ -190,7 +191,8 @@ final class TimeColumns {
   }
 
   private static String text(@Nullable Object cell) {
-    return cell == null ? "" : Trees.text(cell);
+    // Spreadsheets put a narrow no-break space before AM and PM.
+    return cell == null ? "" : Trees.text(cell).replace('\u202F', ' ');
   }
 
   /// Removes the time cells from a row, and returns their values.
@@ -221,16 +223,13 @@ final class TimeColumns {
     if (cell == null) {
       throw FileText.invalid("There is no value in the time column " + column + ".");
     }
-    return Trees.text(cell);
+    return text(cell);
   }
 
   /// Learns whether the day or the month comes first.
   void survey(Written time) throws Unreadable {
-    Matcher date = EITHER_ORDER.matcher(time.first);
-    if (date.lookingAt()) {
-      hasDayFirst |= Integer.parseInt(date.group(1)) > 12;
-      hasMonthFirst |= Integer.parseInt(date.group(2)) > 12;
-    } else if (time.first.length() <= 11 && time.first.contains("E+")) {
+    order.survey(time.first);
+    if (time.first.length() <= 11 && time.first.contains("E+")) {
       throw FileText.invalid(
           "A spreadsheet has rounded the time to " + time.first + ". Import the original file.");
     }
@@ -296,17 +295,9 @@ final class TimeColumns {
         throw noTime(time);
       }
     }
-    Matcher date = EITHER_ORDER.matcher(time.text());
-    if (options.timeFormat() != null || !date.lookingAt()) {
-      return time.text();
-    }
-    if (hasDayFirst == hasMonthFirst) {
-      throw FileText.invalid(
-          "Cannot determine whether the day or the month comes first in "
-              + time.text()
-              + ". Specify the order with --time-format, like 'dd/MM/yyyy HH:mm' or 'M/d/yyyy h:mm a'.");
-    }
-    return date.replaceFirst(hasDayFirst ? "$3-$2-$1" : "$3-$1-$2");
+    return options.timeFormat() != null
+        ? time.text()
+        : order.normalize(TimeCells.withMonthNumber(time.text()));
   }
 
   ZoneId zone() {
@@ -315,8 +306,6 @@ final class TimeColumns {
 
   String describe() {
     return String.join(" and ", columns)
-        + (options.timeFormat() != null
-            ? ", as " + options.timeFormat()
-            : hasDayFirst ? ", day first" : hasMonthFirst ? ", month first" : "");
+        + (options.timeFormat() != null ? ", as " + options.timeFormat() : order.describe());
   }
 }

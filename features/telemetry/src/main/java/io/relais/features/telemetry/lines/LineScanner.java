@@ -2,6 +2,7 @@ package io.relais.features.telemetry.lines;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.formats.PayloadText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -131,6 +132,15 @@ public final class LineScanner {
 
   public boolean isComment() {
     return line[0] == '#';
+  }
+
+  /// Whether the current line is valid UTF-8. A truncated line counts as valid, because it can end
+  /// inside a character, and is refused for its length.
+  public boolean isUtf8() {
+    String text = wholeText();
+    return text == null
+        || text.indexOf('\uFFFD') < 0
+        || PayloadText.utf8(Arrays.copyOf(line, length)) != null;
   }
 
   /// Returns the 1-based number of the input line on which the current line begins.

@@ -157,7 +157,8 @@ public final class RuleProposal {
                 : new IgnoreProposal(samples, path, local, questions).paths(),
             time == null ? null : time.zone(),
             null,
-            needsPath ? String.valueOf(path) : null);
+            needsPath ? String.valueOf(path) : null,
+            null);
     return rule(name, filter, time == null ? null : time.field(), layout, List.of());
   }
 

@@ -89,7 +89,7 @@ final class TypeProposal {
 
   private static List<Points.Row> rows(PointReader reader, Sample sample) {
     try {
-      return reader.read(sample.arrival(), sample.payload(), true).rows();
+      return reader.read(sample.arrival(), sample.payload(), PointReader.Purpose.AS_SENT).rows();
     } catch (Unreadable e) {
       return List.of(); // the rule's preview shows the error
     }

@@ -180,7 +180,7 @@ public final class Reshaper {
       if (expression != null && tree != null) {
         addResult(reader.evaluate(expression, arrival, tree));
       } else if (to.split() || (choosesFields && tree != null)) {
-        Points points = reader.read(arrival, payload, true);
+        Points points = reader.read(arrival, payload, PointReader.Purpose.AS_SENT);
         Optional.ofNullable(points.problem()).ifPresent(leftOut);
         for (Row row : points.rows()) {
           addRow(row);
@@ -195,8 +195,8 @@ public final class Reshaper {
 
     private void addResult(@Nullable Object result) throws Unreadable {
       if (to.split()) {
-        for (Row row :
-            resultReader.read(arrival, new Decoded(Format.JSON, result, null, null), true).rows()) {
+        var decoded = new Decoded(Format.JSON, result, null, null);
+        for (Row row : resultReader.read(arrival, decoded, PointReader.Purpose.AS_SENT).rows()) {
           addRow(row);
         }
       } else if (result != null) {

@@ -55,7 +55,13 @@ public final class DeviceRuleStore {
     return store.hasFormat(rule.to().size() == 1 ? ClusterFormats.FOURTH : ClusterFormats.FIFTH)
         && rule.to().contains(Rule.HISTORY)
         && rule.to().stream().allMatch(to -> to.equals(Rule.HISTORY) || sinks.contains(to))
-        && rule.republish() == null;
+        && rule.republish() == null
+        && (store.hasFormat(ClusterFormats.NINTH) || !needsNinthFormat(rule));
+  }
+
+  private static boolean needsNinthFormat(Rule rule) {
+    return rule.layout().decimal() != null
+        || rule.alarms().stream().anyMatch(alarm -> alarm.offline() || alarm.repeat() != null);
   }
 
   @Nullable JsonNode get(String name) {

@@ -105,10 +105,16 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
         .gives(ProposedRule.class)
         .handler(this::propose);
     operations
+        .get("/api/v1/rules/{name}", Role.VIEWER, "Show the definition of a data rule")
+        .gives(RuleDefinition.class)
+        .versioned(this::state)
+        .handler(this::show);
+    operations
         .put("/api/v1/rules/{name}", Role.ADMINISTRATOR, "Create or replace a data rule")
         .requiresUnscopedKey()
         .takes(RuleDefinition.class)
         .editsEntries("configuration")
+        .versioned(this::state)
         .does(this::put);
     operations
         .delete(
@@ -117,7 +123,40 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
             "Delete a data rule; its history is kept until it expires")
         .requiresUnscopedKey()
         .editsEntries("configuration")
+        .versioned(this::state)
         .does(call -> delete(call, call.path("name")));
+  }
+
+  private @Nullable RuleDefinition definitionOf(String name) {
+    return telemetry.settings().rules().stream()
+        .filter(rule -> rule.name().equals(name))
+        .findFirst()
+        .map(RuleDefinitions::of)
+        .orElse(null);
+  }
+
+  /// Includes a device's stored rule, which another node may have changed a moment ago.
+  private @Nullable List<Object> state(Call call) {
+    String name = call.path("name");
+    configuration.refresh();
+    RuleDefinition definition = definitionOf(name);
+    if (definition == null) {
+      return null;
+    }
+    JsonNode stored = deviceRules.get(name);
+    return stored == null ? List.of(definition) : List.of(definition, stored);
+  }
+
+  private RuleDefinition show(Call call) {
+    RuleDefinition definition = definitionOf(call.path("name"));
+    if (definition == null) {
+      throw noRule(call.path("name"));
+    }
+    return definition;
+  }
+
+  private static ApiException noRule(String name) {
+    return ApiException.notFound("There is no rule '" + name + "'");
   }
 
   /// Previews a rule. Only one preview runs at a time, because an expression may use a lot of
@@ -353,7 +392,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
       refresh.run();
       audit.note(call, Map.of(RULES + name, ofDevice), null);
     } else if (!configuration.remove(call, RULES + name)) {
-      throw ApiException.notFound("There is no rule '" + name + "'");
+      throw noRule(name);
     }
     deviceRules.dropSinkTags(List.of(name));
   }

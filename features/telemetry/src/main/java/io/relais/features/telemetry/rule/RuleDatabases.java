@@ -127,10 +127,23 @@ public record RuleDatabases(
   }
 
   @Override
+  public @Nullable String prepareDeletion(String name) throws IOException, InterruptedException {
+    QuorumCheck.require(store);
+    String lag = telemetry.prepareDeletion(name);
+    if (lag == null) {
+      return null;
+    }
+    if (!telemetry.isHistoryPaused()
+        || telemetry.freshness().warning(name::equals, List.of()) != null) {
+      throw new QueryException("nothing was deleted; try again later. " + lag);
+    }
+    return "the history is paused, so series that have only waiting points may remain; repeat the statement when the history has resumed";
+  }
+
+  @Override
   public void delete(Call call, String name, List<Deletion> deletions, String query)
       throws IOException, InterruptedException {
     requireFinalized(telemetry);
-    QuorumCheck.require(store);
     for (Deletion deletion : deletions) {
       if (!deletion.isOfWholeSeries()) {
         requireWholeSummaries(name, deletion);

@@ -68,9 +68,11 @@ final class RuleDefinitions {
         field -> {
           Object value =
               toApi(field.getGenericType(), values.get(field.getName().replace("Seconds", "")));
-          // Optional lists are omitted if they are empty.
+          // Optional lists and flags are omitted if they are empty or false.
           boolean isOptional = field.getAccessor().isAnnotationPresent(JsonInclude.class);
-          return isOptional && List.of().equals(value) ? null : value;
+          return isOptional && (List.of().equals(value) || Boolean.FALSE.equals(value))
+              ? null
+              : value;
         });
   }
 

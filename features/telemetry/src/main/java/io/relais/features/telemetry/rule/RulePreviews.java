@@ -102,7 +102,7 @@ final class RulePreviews {
       published = reshaper == null ? null : published(reshaper.reshape(arrival, leftOut::add));
       Decoded payload = rule.to().isEmpty() ? null : reader.admit(arrival);
       if (payload != null) {
-        Points points = reader.read(arrival, payload, false);
+        Points points = reader.read(arrival, payload, PointReader.Purpose.STORAGE);
         Optional.ofNullable(points.problem()).ifPresent(leftOut::add);
         Optional.ofNullable(points.notice())
             .filter(notice -> !notice.reason().equals("no-point"))

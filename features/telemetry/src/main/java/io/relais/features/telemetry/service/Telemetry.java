@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.relais.api.Alarm;
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Transfers;
+import io.relais.features.telemetry.alarm.DeviceAvailability;
 import io.relais.features.telemetry.alarm.EndedSeries;
+import io.relais.features.telemetry.alarm.MissingSettings;
 import io.relais.features.telemetry.alarm.StateDocuments;
 import io.relais.features.telemetry.alarm.StoredPast;
 import io.relais.features.telemetry.alarm.TelemetryHealth;
@@ -19,15 +21,16 @@ import io.relais.features.telemetry.history.HistoryFreshness;
 import io.relais.features.telemetry.history.HistoryLossCheck;
 import io.relais.features.telemetry.history.HistoryRepair;
 import io.relais.features.telemetry.history.HistoryTroubles;
+import io.relais.features.telemetry.history.RemovedRuleBacklogs;
 import io.relais.features.telemetry.imports.Import;
 import io.relais.features.telemetry.lines.LineParser;
 import io.relais.features.telemetry.lines.SeriesKeyCache;
 import io.relais.features.telemetry.republish.Throttle;
 import io.relais.features.telemetry.stream.ActiveRule;
 import io.relais.features.telemetry.stream.BacklogAlarms;
-import io.relais.features.telemetry.stream.DeletionEntry;
 import io.relais.features.telemetry.stream.Follower;
 import io.relais.features.telemetry.stream.Republisher;
+import io.relais.features.telemetry.stream.RetiredRules;
 import io.relais.features.telemetry.stream.RuleStatus;
 import io.relais.features.telemetry.stream.SinkStatus;
 import io.relais.features.telemetry.stream.StreamKeeper;
@@ -46,7 +49,6 @@ import io.relais.rules.history.TagFilter;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
-import io.relais.spi.Point;
 import io.relais.storage.Backup;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.StreamState;
@@ -104,6 +106,8 @@ public final class Telemetry implements AutoCloseable {
   private final String historyAddress;
   private final Follower historyFollower;
   private final HistoryLossCheck lossCheck;
+  private final RemovedRuleBacklogs removedRules;
+  private final RetiredRules retired;
   private final GrowthAlarm growthAlarm = new GrowthAlarm();
   private final @Nullable HistoryRepair repair;
   private final HistoryFreshness freshness;
@@ -155,7 +159,12 @@ public final class Telemetry implements AutoCloseable {
     historyAddress = folder == null ? "memory" : "disk";
     Transfers transfers = store.transfers();
     lossCheck = new HistoryLossCheck(store, history, keeper.ownHistory(), clock);
-    repair = transfers == null ? null : new HistoryRepair(store, transfers, history, clock);
+    retired = new RetiredRules(keeper.ownHistory(), clock);
+    removedRules = new RemovedRuleBacklogs(store, history, keeper.ownHistory(), clock);
+    repair =
+        transfers == null
+            ? null
+            : new HistoryRepair(store, transfers, history, this::isFollowed, removedRules, clock);
     historyFollower =
         new Follower(
             new Follower.Task(
@@ -208,7 +217,7 @@ public final class Telemetry implements AutoCloseable {
     return alarmFollower;
   }
 
-  private boolean copyHistoryIfDue() throws InterruptedException {
+  private boolean copyHistoryIfDue() throws IOException, InterruptedException {
     return repair != null && repair.copyIfDue();
   }
 
@@ -240,7 +249,10 @@ public final class Telemetry implements AutoCloseable {
     }
     List<ActiveRule> historyRules = rulesOf(Rule.HISTORY);
     history.expectSmall(settings.deviceRules());
-    history.change(settings.history(), historyRules.stream().map(ActiveRule::rule).toList());
+    if (retires()) {
+      retired.onChange(historyFollower.rules(), historyRules);
+    }
+    changeHistory();
     if (history.isUsed() || store.transfers() != null || !historyFollower.rules().isEmpty()) {
       historyFollower.follow(historyRules);
     }
@@ -255,6 +267,20 @@ public final class Telemetry implements AutoCloseable {
     isApplied = true;
     startChecksIfNeeded();
     checks.wake();
+  }
+
+  /// Whether the history keeps removed rules as [RetiredRules].
+  private boolean retires() {
+    return store.isShared() && store.format() >= ClusterFormats.NINTH;
+  }
+
+  private void changeHistory() {
+    history.change(
+        settings.history(),
+        Stream.concat(rulesOf(Rule.HISTORY).stream(), retired.all().stream())
+            .map(ActiveRule::rule)
+            .toList());
+    historyFollower.retire(retired.all());
   }
 
   private void startChecksIfNeeded() {
@@ -327,6 +353,9 @@ public final class Telemetry implements AutoCloseable {
 
   private synchronized Duration poll() {
     if (!checks.isStopped()) {
+      if (retired.expire(store.streams()::get)) {
+        changeHistory();
+      }
       keeper.poll(settings);
       List<Trouble> found = backlogAlarms.troubles(settings.backlogAge(), store.logTimeMillis());
       backlogs = store.leads() ? found : List.of();
@@ -367,7 +396,8 @@ public final class Telemetry implements AutoCloseable {
   /// the history, by data rule name. Reading them triggers neither a sync nor a commit.
   ///
   /// @param isChosen selects rules by name
-  public Map<String, List<Point>> unwrittenPoints(Predicate<String> isChosen) throws IOException {
+  public Map<String, List<StreamTails.Value>> unwrittenPoints(Predicate<String> isChosen)
+      throws IOException {
     return store.syncDelay().isZero()
         ? Map.of()
         : tails.read(
@@ -403,7 +433,8 @@ public final class Telemetry implements AutoCloseable {
     for (Follower follower : followers()) {
       for (ActiveRule active : follower.rules()) {
         String rule = active.rule().name();
-        if (!remaining.getOrDefault(rule, List.of()).contains(follower.task.key())) {
+        if (!remaining.getOrDefault(rule, List.of()).contains(follower.task.key())
+            && !(follower == historyFollower && retires())) {
           finishes.add(() -> follower.finish(rule));
         }
       }
@@ -616,13 +647,52 @@ public final class Telemetry implements AutoCloseable {
     return repair;
   }
 
-  /// Deletes series from this node's history, and clears their alarms.
+  /// Waits until this node's history has the points that any node has acknowledged, so that a
+  /// deletion can be checked against them.
   ///
-  /// @return the number of deleted series
-  public int delete(String measurement, TagFilter tags) throws IOException {
+  /// @return why the history may still lack points, or null
+  public @Nullable String prepareDeletion(String measurement)
+      throws IOException, InterruptedException {
+    String rule = ruleOf(measurement);
+    if (rule == null) {
+      return flushHistory(measurement::equalsIgnoreCase);
+    }
+    feedOf(rule).awaitAcknowledged();
+    return catchUp(rule);
+  }
+
+  public boolean isHistoryPaused() {
+    return historyFollower.problem() != null;
+  }
+
+  /// Deletes series from this node's history alone, and clears their alarms. This is for the
+  /// deletions that cannot be ordered with the writes, see [#ordersDeletions]. It leaves a mark, so
+  /// that a node that misses the deletion adopts it later.
+  public void deleteHere(String measurement, TagFilter tags)
+      throws IOException, InterruptedException {
     flushAll(measurement::equalsIgnoreCase);
+    if (ruleOf(measurement) == null) {
+      endRetirement(measurement);
+      removedRules.beforeDeletion(measurement, tags.tags().isEmpty());
+    }
     alarms.forget(measurement, tags);
-    return queries().delete(measurement, tags);
+    var unused = queries().delete(measurement, tags);
+  }
+
+  /// Waits until the history writes no more messages of a removed rule, and stops it if that takes
+  /// too long.
+  private void endRetirement(String rule) throws IOException, InterruptedException {
+    List<BooleanSupplier> hasEnded = List.of(() -> !isFollowed(rule));
+    await(hasEnded);
+    synchronized (this) {
+      if (retired.remove(rule)) {
+        changeHistory();
+      }
+    }
+    await(hasEnded);
+    if (isFollowed(rule)) {
+      throw new IOException("the last messages of the rule are still being written; try again");
+    }
   }
 
   /// Whether time ranges can be deleted, and values replaced.
@@ -630,39 +700,31 @@ public final class Telemetry implements AutoCloseable {
     return history.corrections() != null && store.format() >= ClusterFormats.FIFTH;
   }
 
-  /// Whether [#delete(String, List)] reaches the other nodes of a cluster.
-  public boolean deletesOnAllNodes(String measurement) {
-    return store.isShared() && canCorrect() && ruleOf(measurement) != null;
+  /// Whether [#delete(String, List)] passes through the backlog of a data rule. It then follows all
+  /// acknowledged writes, and reaches the other nodes of a cluster.
+  public boolean ordersDeletions(String measurement) {
+    return canCorrect() && ruleOf(measurement) != null;
   }
 
-  /// Deletes recorded values, including those of messages that are still waiting to be written. The
-  /// deletion is replicated together with the data rule's messages, so if the measurement has no
-  /// rule, only this node deletes the values. Requires [#canCorrect].
+  /// Deletes recorded values, including those of messages that are still waiting to be written. If
+  /// the measurement has no rule, nothing writes to it, and only this node deletes the values.
+  /// Requires [#canCorrect].
   public void delete(String measurement, List<Deletion> deletions)
       throws IOException, InterruptedException {
     String rule = ruleOf(measurement);
-    // Delete directly if the measurement has no data rule, or if the history of a
-    // single node is failing. When the disk is full, a queued deletion would not be processed, but
-    // a direct deletion can free space.
-    if (rule == null || (!store.isShared() && historyFollower.problem() != null)) {
-      for (Deletion deletion : deletions) {
-        requireNonNull(history.corrections()).delete(measurement, deletion);
-      }
+    if (rule != null) {
+      feedOf(rule).delete(deletions);
       return;
     }
-    HistoryFeed feed = feedOf(rule);
+    endRetirement(measurement);
+    removedRules.beforeDeletion(measurement, false);
     for (Deletion deletion : deletions) {
-      feed.add(DeletionEntry.of(deletion));
+      requireNonNull(history.corrections()).delete(measurement, deletion);
     }
-    try {
-      feed.awaitHistory();
-    } catch (IOException e) {
-      throw new IOException(
-          "the deletion is recorded, but has not been applied to this node's history yet: "
-              + e.getMessage(),
-          e);
-    }
-    feed.awaitOtherHistories();
+  }
+
+  private boolean isFollowed(String rule) {
+    return historyFollower.isFollowing(rule);
   }
 
   private @Nullable String ruleOf(String measurement) {
@@ -689,6 +751,9 @@ public final class Telemetry implements AutoCloseable {
         found.add(new Trouble(TelemetryHealth.SINK_FAILING, follower.task.name(), problem));
       }
     }
+    for (ActiveRule active : rules.values()) {
+      found.addAll(MissingSettings.of(active.rule(), active.errors(), clock.instant()));
+    }
     found.addAll(HistoryTroubles.of(history));
     found.addAll(growthAlarm.check(history.growth()));
     found.addAll(growthAlarm.checkMemory(history.memoryShare()));
@@ -714,6 +779,11 @@ public final class Telemetry implements AutoCloseable {
   /// in the set can raise alarms again.
   public void setEnded(EndedSeries series) {
     alarms.setEnded(series);
+  }
+
+  /// Updates the `offline` conditions.
+  public void checkDevices(DeviceAvailability devices) {
+    alarms.checkDevices(devices);
   }
 
   /// Whether an earlier alarm has ended because its series or its device was removed.

@@ -34,9 +34,14 @@ final class EntryReader {
   private final Sink sink;
   private final Births births;
   private final PointReader reader;
+  private final @Nullable TextFields textFields;
   private final SeriesGrowth growth = new SeriesGrowth(this::isStored);
 
-  EntryReader(ActiveRule active, long stream, Sink sink, Births births) {
+  /// @param textFields null if the sink is the history or the alarms, which have their own rules
+  ///   for words like `unavailable`
+  EntryReader(
+      ActiveRule active, long stream, Sink sink, Births births, @Nullable TextFields textFields) {
+    this.textFields = textFields;
     this.active = active;
     this.stream = stream;
     this.sink = sink;
@@ -85,7 +90,11 @@ final class EntryReader {
     if (!sink.needsPoints()) {
       return List.of();
     }
-    Points points = reader.read(arrival, payload, false);
+    Points points =
+        reader.read(
+            arrival,
+            payload,
+            sink instanceof ValueAlarms ? PointReader.Purpose.ALARMS : PointReader.Purpose.STORAGE);
     Unreadable problem = points.problem();
     if (problem != null) {
       active.errors().onUnreadable(entry, problem);
@@ -102,9 +111,11 @@ final class EntryReader {
         active.errors().onNotice(entry, grown);
       }
     }
-    return active.sinkTags().isEmpty() || sink instanceof History || sink instanceof ValueAlarms
-        ? points.points()
-        : points.points().stream().map(this::withSinkTags).toList();
+    if (textFields == null) {
+      return points.points();
+    }
+    List<Point> sent = textFields.filter(points.points());
+    return active.sinkTags().isEmpty() ? sent : sent.stream().map(this::withSinkTags).toList();
   }
 
   /// Returns the Sparkplug metric definitions that [#read] needs for a message, by birth topic.
@@ -152,17 +163,26 @@ final class EntryReader {
       }
       return;
     }
+    if (deletion == null) {
+      corrections().overwrite(batch, rejections);
+    } else {
+      delete(entry);
+      // writes no points, but records that this message was processed
+      sink.write(batch, rejections);
+    }
+  }
+
+  /// Applies a [DeletionEntry] to the history.
+  void delete(StreamBlock.Entry entry) throws IOException {
+    corrections().delete(active.rule().name(), DeletionEntry.read(entry.message()));
+  }
+
+  private Corrections corrections() throws IOException {
     Corrections corrections = ((History) sink).corrections();
     if (corrections == null) {
       throw new IOException("The history of this node cannot delete or replace values");
     }
-    if (deletion == null) {
-      corrections.overwrite(batch, rejections);
-    } else {
-      corrections.delete(batch.measurement(), deletion);
-      // writes no points, but records that this message was processed
-      sink.write(batch, rejections);
-    }
+    return corrections;
   }
 
   private boolean isStored(SortedMap<String, String> tags) {

@@ -6,11 +6,13 @@ import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
 import io.relais.connectors.Destination;
 import io.relais.connectors.aside.SetAsideStore;
+import io.relais.features.telemetry.alarm.ValueAlarms;
 import io.relais.rules.Failures;
 import io.relais.rules.LastError;
 import io.relais.rules.history.History;
 import io.relais.rules.history.PointSize;
 import io.relais.rules.rule.NamedFilter;
+import io.relais.rules.rule.Rule;
 import io.relais.rules.rule.Unreadable;
 import io.relais.rules.sink.StreamBatch;
 import io.relais.runtime.Backoff;
@@ -46,6 +48,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,6 +141,7 @@ public final class Follower implements Worker.Task {
     // until all earlier batches have finished.
     final TreeMap<Long, Commit> commits = new TreeMap<>();
     final Retry failedCommit = new Retry(clock, Backoff.DEFAULT);
+    final Retry failedDeletion = new Retry(clock, Backoff.DEFAULT);
     // messages read from the store; cleared after each write of this rule, to save memory
     final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>();
     long end; // the offset (exclusive) up to which ReadSchedule allows reading
@@ -148,11 +152,16 @@ public final class Follower implements Worker.Task {
     long dueNanos = clock.nanos();
     volatile long offset;
     volatile long upToMillis;
+    volatile long deletedBelow; // see `deleteAhead`
 
     Place(long stream, ActiveRule active) {
       this.stream = stream;
       this.active = active;
-      this.reader = new EntryReader(active, stream, sink, store.births());
+      TextFields known =
+          sink instanceof History || sink instanceof ValueAlarms
+              ? null
+              : textFields.of(active.rule().name());
+      this.reader = new EntryReader(active, stream, sink, store.births(), known);
       this.filter = new NamedFilter(active.rule().filter());
     }
 
@@ -178,6 +187,7 @@ public final class Follower implements Worker.Task {
   private final Repair repair;
   private final @Nullable RefusedMessages refused;
   private final @Nullable RefusalMarks marks;
+  private final StoredTextFields textFields;
   private final Store store;
   private final Lane lane;
   private final Worker worker;
@@ -186,6 +196,7 @@ public final class Follower implements Worker.Task {
   private final Map<String, Place> places = new ConcurrentHashMap<>(); // by rule
   private final Retry upkeep;
   private volatile List<ActiveRule> rules;
+  private volatile Set<ActiveRule> retired = Set.of();
   private volatile @Nullable LastError lastError;
   private volatile @Nullable LastError lastRejection;
   private volatile long wokenNanos;
@@ -216,6 +227,7 @@ public final class Follower implements Worker.Task {
     this.schedule = new ReadSchedule(store, clock, task);
     this.rules = List.of();
     this.lane = store.lane(Runnable::run);
+    this.textFields = new StoredTextFields(task.key, store, lane);
     var setAside = new SetAsideStore(store, lane, new Destination(Destination.SINK, task.name));
     this.marks = setsAside ? RefusalMarks.of(sink, task.key, store) : null;
     this.refused =
@@ -236,6 +248,17 @@ public final class Follower implements Worker.Task {
     worker.wake();
   }
 
+  /// Sets the [RetiredRules], which are not among the [#rules].
+  public void retire(List<ActiveRule> removed) {
+    retired = Set.copyOf(removed);
+    worker.wake();
+  }
+
+  /// Whether this follower may still write messages of a rule.
+  public boolean isFollowing(String rule) {
+    return places.keySet().stream().anyMatch(rule::equalsIgnoreCase);
+  }
+
   void setRules(List<ActiveRule> newRules) {
     rules = newRules;
   }
@@ -247,7 +270,7 @@ public final class Follower implements Worker.Task {
     if (turn()) {
       return Duration.ZERO;
     }
-    if (rules.isEmpty()) {
+    if (rules.isEmpty() && retired.isEmpty()) {
       return sink instanceof History history && !history.isUsed() ? UNUSED_HISTORY : WITHOUT_RULES;
     }
     // On a quiet node, waking up costs more than writing. A long turn means that the sink has
@@ -278,7 +301,7 @@ public final class Follower implements Worker.Task {
     if (upkeep.isDue()) {
       maintain();
     }
-    List<ActiveRule> current = task.isOnDuty.getAsBoolean() ? rules : List.of();
+    List<ActiveRule> current = task.isOnDuty.getAsBoolean() ? withRetired() : List.of();
     Set<String> followed = new HashSet<>();
     boolean hasWritten = false;
     int firstBatches = 0;
@@ -313,6 +336,7 @@ public final class Follower implements Worker.Task {
       } else if (isDue) {
         hasWritten |= writePage(place);
       }
+      hasWritten |= deleteAhead(place);
     }
     writeTogether(small);
     places.keySet().retainAll(followed);
@@ -323,6 +347,13 @@ public final class Follower implements Worker.Task {
       outage.update(problem());
     }
     return hasWritten || firstBatches > FIRST_BATCHES_MAX;
+  }
+
+  private List<ActiveRule> withRetired() {
+    Set<ActiveRule> removed = retired;
+    return removed.isEmpty()
+        ? rules
+        : Stream.concat(rules.stream(), removed.stream()).distinct().toList();
   }
 
   private boolean retryRefused() throws InterruptedException {
@@ -375,10 +406,23 @@ public final class Follower implements Worker.Task {
         Math.min(
             Math.max(place.end, schedule.end(stream, offset)),
             stream.skippedBy(task.key).firstInside(offset));
+    if (retired.contains(active) && stream.isActive(task.key)) {
+      // Another node still requests the stream, and may be down. Write only what another history
+      // has, so that all leave the stream at the same offset.
+      place.end = Math.max(offset, Math.min(place.end, furthestHistory(stream)));
+    }
     place.isEndSynced = !store.isShared() && place.end <= store.streams().syncedOffset(stream);
     place.delivery.onQueued(offset, place.end);
     commit(place);
     return place;
+  }
+
+  private static long furthestHistory(StreamState stream) {
+    return stream.followers().entrySet().stream()
+        .filter(follower -> Rule.isHistory(follower.getKey()))
+        .mapToLong(follower -> follower.getValue().offset())
+        .max()
+        .orElse(0);
   }
 
   /// Advances the offset past all consecutive finished messages. The sink may accept a batch before
@@ -441,6 +485,49 @@ public final class Follower implements Worker.Task {
       place.dueNanos = startNanos + task.batchTime.toNanos();
     }
     return hasTried;
+  }
+
+  /// While the history cannot write points, applies the deletions that wait behind those points,
+  /// because a deletion may be what makes room for them. The history then has only points that
+  /// precede the deletion. Each deletion is applied again in its turn, to the points that waited.
+  ///
+  /// @return whether more messages remain to be searched
+  private boolean deleteAhead(Place place) throws InterruptedException {
+    if (!(sink instanceof History) || place.delivery.problem() == null) {
+      place.failedDeletion.onSuccess();
+      return false;
+    }
+    long from = Math.max(place.offset, place.deletedBelow);
+    if (from >= place.end || !place.failedDeletion.isDue()) {
+      return false;
+    }
+    try {
+      if (!read(place, from, place.end)) {
+        place.deletedBelow = place.end;
+      }
+      for (StreamBlock.Entry entry : place.page) {
+        if (entry.offset() >= place.end) {
+          break;
+        }
+        if (DeletionEntry.isIn(entry.message()) && !hasPassed(place, entry)) {
+          place.reader.delete(entry);
+        }
+        place.deletedBelow = entry.offset() + 1;
+      }
+      place.failedDeletion.onSuccess();
+      return place.deletedBelow < place.end;
+    } catch (IOException | RuntimeException e) {
+      place.failedDeletion.onFailure(forOperators(e));
+      return false;
+    } finally {
+      place.page.clear();
+    }
+  }
+
+  /// Whether the sink has processed a message, and so may have later points. See [#offsetOfSink].
+  private boolean hasPassed(Place place, StreamBlock.Entry entry) throws IOException {
+    return entry.offset() < endsAtStart.getOrDefault(place.stream, Long.MAX_VALUE)
+        && entry.offset() < sink.offset(place.active.rule().name(), place.stream);
   }
 
   /// @return null if the sink already has these messages, or if the store no longer has them
@@ -801,6 +888,25 @@ public final class Follower implements Worker.Task {
     Place place = places.get(stream.name());
     return (place != null && place.stream == stream.id() && place.offset >= stream.next())
         || storedOffset(stream.id()) >= stream.next();
+  }
+
+  /// Whether the history has applied all deletions that were stored when `stream` was read, even if
+  /// it cannot write the points before them.
+  ///
+  /// @throws IOException if the history cannot delete either
+  public boolean hasDeleted(StreamState stream) throws IOException {
+    if (hasWritten(stream)) {
+      return true;
+    }
+    Place place = places.get(stream.name());
+    if (place == null || place.stream != stream.id()) {
+      return false;
+    }
+    String problem = place.failedDeletion.problem();
+    if (problem != null) {
+      throw new IOException(problem);
+    }
+    return place.deletedBelow >= stream.next();
   }
 
   /// Returns the sink's read offset as saved in the store.

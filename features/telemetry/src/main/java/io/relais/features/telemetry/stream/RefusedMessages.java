@@ -283,7 +283,13 @@ final class RefusedMessages {
       this.active = active;
       this.stream = stream;
       // The rule has counted the errors of these messages already.
-      reader = new EntryReader(active.withErrors(new RuleErrors()), stream, sink, store.births());
+      reader =
+          new EntryReader(
+              active.withErrors(new RuleErrors()),
+              stream,
+              sink,
+              store.births(),
+              StoredTextFields.unchanging(task.key(), store, active.rule().name()));
       filter = new NamedFilter(active.rule().filter());
     }
 

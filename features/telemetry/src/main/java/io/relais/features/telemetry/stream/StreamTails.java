@@ -7,6 +7,7 @@ import io.relais.features.telemetry.lines.WrittenLines;
 import io.relais.rules.history.PointSize;
 import io.relais.rules.rule.Arrival;
 import io.relais.rules.rule.Decoded;
+import io.relais.rules.rule.NoValue;
 import io.relais.rules.rule.PointReader;
 import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
@@ -40,8 +41,26 @@ public final class StreamTails {
 
   private record SeriesField(SortedMap<String, String> tags, String field) {}
 
+  /// A value that the history does not have yet.
+  ///
   /// @param point a point with exactly one field
-  private record Value(Point point, long offset) {
+  /// @param hasOwnTime whether the payload has supplied the point's time
+  public record Value(Point point, long offset, boolean hasOwnTime) {
+    /// Whether this value replaces one that has arrived earlier. An arrival time is not compared,
+    /// because the clock may have been set back.
+    public boolean replaces(long otherTimeNanos) {
+      return !hasOwnTime || otherTimeNanos <= point.timeNanos();
+    }
+
+    public Point.Field field() {
+      return point.fields().getFirst();
+    }
+
+    Value asText() {
+      var text = new Point(point.timeNanos(), point.tags(), List.of(NoValue.asText(field())));
+      return new Value(text, offset, hasOwnTime);
+    }
+
     long bytes() {
       return PointSize.of(point);
     }
@@ -74,9 +93,9 @@ public final class StreamTails {
 
   /// Returns the newest value of each series and field that is still waiting to be written to the
   /// history, by data rule name.
-  public synchronized Map<String, List<Point>> read(List<ActiveRule> rules) throws IOException {
+  public synchronized Map<String, List<Value>> read(List<ActiveRule> rules) throws IOException {
     tails.entrySet().removeIf(tail -> historyOffset(tail.getKey()) >= tail.getValue().nextOffset);
-    Map<String, List<Point>> points = new HashMap<>();
+    Map<String, List<Value>> points = new HashMap<>();
     Map<Long, CompletableFuture<List<StreamBlock>>> pages = new HashMap<>();
     long requestedBytes = 0;
     for (ActiveRule active : rules) {
@@ -97,7 +116,7 @@ public final class StreamTails {
   /// Waits for the requested pages, adds the newest values of their rules to `points`, and empties
   /// `pages`.
   private void addPages(
-      Map<Long, CompletableFuture<List<StreamBlock>>> pages, Map<String, List<Point>> points)
+      Map<Long, CompletableFuture<List<StreamBlock>>> pages, Map<String, List<Value>> points)
       throws IOException {
     lane.flush();
     for (Map.Entry<Long, Tail> entry : tails.entrySet()) {
@@ -109,8 +128,7 @@ public final class StreamTails {
         long written = historyOffset(entry.getKey());
         tail.values.values().removeIf(value -> value.offset < written);
         tail.valueBytes = tail.values.values().stream().mapToLong(Value::bytes).sum();
-        points.put(
-            tail.active.rule().name(), tail.values.values().stream().map(Value::point).toList());
+        points.put(tail.active.rule().name(), List.copyOf(tail.values.values()));
       }
     }
     pages.clear();
@@ -158,13 +176,20 @@ public final class StreamTails {
       return;
     }
     tail.nextOffset = entry.offset() + 1;
+    long arrivalNanos = Arrival.nanosOf(entry.arrivalMillis(), entry.offset());
     for (Point point : pointsOf(tail, streamId, entry)) {
       for (Point.Field field : point.fields()) {
         var key = new SeriesField(point.tags(), field.name());
         Value known = tail.values.get(key);
-        if (known == null || known.point.timeNanos() <= point.timeNanos()) {
-          var single = new Point(point.timeNanos(), point.tags(), List.of(field));
-          var value = new Value(single, entry.offset());
+        var single = new Point(point.timeNanos(), point.tags(), List.of(field));
+        var value = new Value(single, entry.offset(), point.timeNanos() != arrivalNanos);
+        if (known != null && NoValue.is(field) && !NoValue.is(known.field())) {
+          if (known.field().text() == null) {
+            continue;
+          }
+          value = value.asText();
+        }
+        if (known == null || value.replaces(known.point.timeNanos())) {
           tail.values.putLast(key, value);
           tail.valueBytes += value.bytes() - (known == null ? 0 : known.bytes());
         }
@@ -185,7 +210,9 @@ public final class StreamTails {
       }
       Arrival arrival = Arrival.of(entry, streamId, store.births());
       Decoded payload = tail.reader.admit(arrival);
-      return payload == null ? List.of() : tail.reader.read(arrival, payload, false).points();
+      return payload == null
+          ? List.of()
+          : tail.reader.read(arrival, payload, PointReader.Purpose.STORAGE).points();
     } catch (Unreadable reportedByTheHistory) {
       // The thread that writes to the history reads the same message later, and counts
       // it as a failure of the data rule.

@@ -60,7 +60,7 @@ public final class UnrecordedMessages {
           next,
           readers.computeIfAbsent(
               next.active.rule().name(),
-              unused -> new EntryReader(next.active, next.stream, alarms, births)));
+              unused -> new EntryReader(next.active, next.stream, alarms, births, null)));
     }
   }
 

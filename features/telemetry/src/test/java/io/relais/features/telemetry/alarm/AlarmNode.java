@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs [ValueAlarms] for the rule `fridge`, with a stream and documents that survive [#restart].
@@ -75,6 +76,14 @@ final class AlarmNode implements ValueAlarms.Past, ValueAlarms.Progress, StateDo
     var entry = entry();
     List<Point> points = List.of(point(id, field, ownMillis));
     stream.add(new StreamBatch.Recorded(entry, new NamedFilter("#"), points, now, List.of()));
+  }
+
+  /// Sends one message that has the same value at several times.
+  void sendAll(String id, double value, long... ownMillis) {
+    List<Point> points =
+        LongStream.of(ownMillis).mapToObj(at -> point(id, Point.Field.of("t", value), at)).toList();
+    stream.add(new StreamBatch.Recorded(entry(), new NamedFilter("#"), points, now, List.of()));
+    read();
   }
 
   void send(String id, double value) {

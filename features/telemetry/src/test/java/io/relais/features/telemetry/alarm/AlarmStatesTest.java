@@ -73,6 +73,19 @@ class AlarmStatesTest {
   }
 
   @Test
+  void an_alarm_shows_the_latest_value_of_the_history_after_a_restart() {
+    node.watch("{id}", warm(8, 0));
+    node.send("a", 12);
+    node.send("a", 15);
+    node.pass(Duration.ofSeconds(1));
+    node.putIntoHistory("a", 15, node.clock.millis());
+
+    restart();
+
+    assertThat(messages()).containsExactly("t is 15, above 8");
+  }
+
+  @Test
   void a_running_duration_continues_after_a_restart_and_an_edit() {
     node.watch("{id}", warm(8, 5));
     node.send("a", 9);
@@ -466,5 +479,42 @@ class AlarmStatesTest {
         }
       }
     }
+  }
+
+  @Test
+  void a_message_that_lists_its_readings_newest_first_meets_a_duration() {
+    node.watch("{id}", warm(8, 5));
+    long now = node.clock.millis();
+
+    node.sendAll("a", 9, now - 60_000, now - 240_000, now - 420_000);
+
+    assertThat(messages()).containsExactly("t is 9, above 8 for 5m");
+  }
+
+  @Test
+  void an_active_alarm_does_not_claim_a_duration_that_was_made_longer() {
+    node.watch("{id}", warm(8, 5));
+    node.send("a", 9);
+    node.pass(Duration.ofMinutes(5));
+    assertThat(messages()).containsExactly("t is 9, above 8 for 5m");
+
+    node.watch("{id}", warm(8, 60));
+
+    assertThat(messages()).containsExactly("t is 9, above 8 for 5m");
+    restart();
+    assertThat(messages()).containsExactly("t is 9, above 8 for 5m");
+  }
+
+  @Test
+  void a_state_that_was_saved_without_its_duration_is_loaded() {
+    node.watch("{id}", warm(8, 5));
+    node.send("a", 9);
+    node.pass(Duration.ofMinutes(5));
+    assertThat(messages()).hasSize(1);
+    node.documents.replaceAll((_, text) -> text.replaceAll(",\"metMillis\":\\d+", ""));
+
+    restart();
+
+    assertThat(messages()).containsExactly("t is 9, above 8 for 5m");
   }
 }

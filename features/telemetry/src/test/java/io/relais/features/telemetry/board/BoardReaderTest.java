@@ -9,6 +9,7 @@ import io.relais.api.Curves;
 import io.relais.api.Json;
 import io.relais.api.StoredField;
 import io.relais.features.telemetry.historyapi.LatestReadings;
+import io.relais.features.telemetry.stream.StreamTails;
 import io.relais.rules.history.Query;
 import io.relais.runtime.ManualClock;
 import io.relais.spi.Point;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class BoardReaderTest {
   private final ManualClock clock = new ManualClock();
-  private final List<Point> points = new ArrayList<>();
+  private final List<StreamTails.Value> points = new ArrayList<>();
   private final List<Alarm.Watch> alarms = new ArrayList<>();
   private final List<Query> queries = new ArrayList<>();
   private Map<String, Double> aggregates = Map.of("mean", 50.0);
@@ -51,8 +52,9 @@ class BoardReaderTest {
   }
 
   private void report(double power, long timeNanos) {
-    points.add(
-        new Point(timeNanos, new TreeMap<>(), List.of(new Point.Field("power", power, null))));
+    var point =
+        new Point(timeNanos, new TreeMap<>(), List.of(new Point.Field("power", power, null)));
+    points.add(new StreamTails.Value(point, points.size(), true));
   }
 
   private static Board.Tile tile(String size, String device) {
@@ -65,7 +67,7 @@ class BoardReaderTest {
   }
 
   private List<BoardValues.Tile> read(List<Board.Tile> tiles, boolean withCurves) {
-    return reader.read(new Board("Home", tiles, false, false), _ -> null, withCurves).tiles();
+    return reader.read(new Board("Home", tiles, false, false), _ -> null, withCurves, null).tiles();
   }
 
   private BoardValues.Tile readOne(boolean withCurves) {

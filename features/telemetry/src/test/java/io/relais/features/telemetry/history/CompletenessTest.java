@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.history;
 
+import static io.relais.features.telemetry.history.SampleHistories.STREAM;
 import static io.relais.features.telemetry.history.SampleHistories.damaged;
 import static io.relais.features.telemetry.history.SampleHistories.fresh;
 import static io.relais.features.telemetry.history.SampleHistories.survey;
@@ -153,9 +154,11 @@ class CompletenessTest {
 
   @Test
   void a_deleted_measurement_is_not_copied_back_from_a_node_that_still_has_it() {
-    compare(new NodeHistory("b", Map.of(), whole("b").coverage(), false), whole("a"));
+    var emptied = new Coverage.Mark("plant", STREAM, 100, Coverage.Mark.Kind.EMPTIED, 0);
 
-    compare(new NodeHistory("b", Map.of(), Coverage.NONE, false), whole("a"));
+    compare(
+        new NodeHistory("b", Map.of(), new Coverage(Map.of(), List.of(emptied)), false),
+        whole("a"));
 
     assertThat(state()).isEqualTo("complete");
   }

@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.imports;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +10,7 @@ import io.relais.rules.history.QueryException;
 import io.relais.rules.history.WriteCheck;
 import io.relais.spi.Point;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,11 +97,11 @@ class DatabaseFileTest {
   }
 
   @Test
-  void numeric_types_that_will_be_converted_are_reported() throws Exception {
+  void numeric_types_that_may_conflict_are_reported() throws Exception {
     assertThat(notes(check("a v=1i T0\nb v=1.5 T0\nc v=\"off\" T0")))
         .singleElement()
         .asString()
-        .contains("v has floats and integers and strings", "become floats");
+        .contains("v has floats and integers and strings", "stored as strings");
   }
 
   @ParameterizedTest
@@ -149,13 +152,42 @@ class DatabaseFileTest {
     return check(lines, false);
   }
 
+  @Test
+  void a_line_in_another_encoding_is_refused_or_skipped_until_the_option_names_it()
+      throws Exception {
+    Charset czech = Charset.forName("windows-1250");
+    String lines = "air,room=hall t=1 " + NANOS + "\nair,room=Kuchyň t=2 " + NANOS;
+    Path file = Files.writeString(folder.resolve("export.lp"), lines, czech);
+
+    assertThatThrownBy(() -> new DatabaseFile(file, UTF_8, new Limits(), false).check(_ -> {}))
+        .hasMessageContainingAll("Line 2: It is not UTF-8 text", "--encoding");
+    assertThat(new DatabaseFile(file, UTF_8, new Limits(), true).check(_ -> {}).refusedLines())
+        .extracting(HistoryImport.RefusedLine::number)
+        .containsExactly(2L);
+    new DatabaseFile(file, czech, new Limits(), false).check(points::add);
+    assertThat(points)
+        .extracting(point -> point.tags().get("room"))
+        .containsExactly("hall", "Kuchyň");
+  }
+
+  @Test
+  void an_export_that_was_saved_as_utf_16_gives_the_same_strings() throws Exception {
+    String text = "a\uD83D\uDE00".repeat(30_000);
+    Path file =
+        Files.writeString(folder.resolve("export.lp"), "log s=\"" + text + "\" " + NANOS, UTF_16);
+
+    new DatabaseFile(file, UTF_8, new Limits(), false).check(points::add);
+
+    assertThat(points.getFirst().fields().getFirst().text()).isEqualTo(text);
+  }
+
   private HistoryImport check(String lines, boolean skipsRefused)
       throws IOException, InterruptedException {
     Path file =
         Files.writeString(
             folder.resolve("export.lp"),
             lines.replace(" T0", " " + NANOS).replace(" T1", " " + (NANOS + 1)));
-    return new DatabaseFile(file, new Limits(), skipsRefused).check(points::add);
+    return new DatabaseFile(file, UTF_8, new Limits(), skipsRefused).check(points::add);
   }
 
   private static List<String> notes(HistoryImport result) {

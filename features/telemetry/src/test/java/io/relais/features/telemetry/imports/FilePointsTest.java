@@ -66,12 +66,35 @@ class FilePointsTest {
     }
   }
 
-  @Test
-  void an_unsupported_code_page_and_a_truncated_archive_are_refused() throws IOException {
-    FilePoints cyrillic =
-        open("time,Температура\n2026-03-01,1".getBytes(Charset.forName("windows-1251")), "");
-    assertThatThrownBy(() -> cyrillic.check(_ -> {})).hasMessageContaining("CSV in UTF-8");
+  @ParameterizedTest
+  @ValueSource(strings = {"windows-1250", "ISO-8859-2"})
+  void another_encoding_is_refused_with_the_line_until_the_option_names_it(Charset charset)
+      throws Exception {
+    String rows = "2026-03-01,hall,1\r\n".repeat(60_000);
+    byte[] saved = ("time,room,t\r\n" + rows + "2026-03-02,Kuchyň,2").getBytes(charset);
+    List<String> points = new ArrayList<>();
 
+    assertThatThrownBy(() -> open(saved, "").check(_ -> {}))
+        .isInstanceOf(QueryException.class)
+        .hasMessageContainingAll("not UTF-8 text in line 60002", "--encoding");
+    HistoryImport result =
+        open(saved, "encoding=" + charset).check(point -> points.add(shown(point)));
+
+    assertThat(points).endsWith("2026-03-02T00:00:00Z {room=Kuchyň} t=2.0");
+    assertThat(result.reading().format()).isEqualTo("CSV in " + charset);
+  }
+
+  @Test
+  void invalid_bytes_late_in_a_json_file_are_not_reported_as_invalid_json() {
+    String row = "{\"time\": \"2026-03-01\", \"topic\": \"%s\"}\n";
+    String json = row.replace("%s", "hall").repeat(60_000) + row.replace("%s", "Küche");
+
+    assertThatThrownBy(() -> open(json.getBytes(StandardCharsets.ISO_8859_1), "").check(_ -> {}))
+        .hasMessageStartingWith("The file is not UTF-8 text in line 60001");
+  }
+
+  @Test
+  void a_truncated_archive_is_refused() throws IOException {
     FilePoints cut = open(Arrays.copyOf(savedVariants("time,t\n2026-03-01,1").getLast(), 20), "");
     assertThatThrownBy(() -> cut.check(_ -> {})).hasMessageContaining("truncated");
   }
@@ -114,7 +137,6 @@ class FilePointsTest {
         text.strip().getBytes(UTF_8),
         ((char) 0xFEFF + windows).getBytes(UTF_8),
         windows.getBytes(StandardCharsets.UTF_16),
-        windows.getBytes(Charset.forName("windows-1252")),
         packed.toByteArray());
   }
 
@@ -130,6 +152,7 @@ class FilePointsTest {
             .formatted(options.getOrDefault("filter", "air"));
     return new FilePoints(
         file,
+        Charset.forName(options.getOrDefault("encoding", "UTF-8")),
         false,
         ConfigurationLoader.rule("air", Json.MAPPER.readTree(rule.replace('\'', '"'))).rule("air"),
         null,
@@ -140,7 +163,8 @@ class FilePointsTest {
             Optional.ofNullable(options.get("timeZone")).map(ZoneId::of).orElse(null),
             options.get("timeFormat"),
             null,
-            false),
+            false,
+            Optional.ofNullable(options.get("defaultTimeZone")).map(ZoneId::of).orElse(null)),
         Instant.parse("2027-01-01T00:00:00Z").toEpochMilli());
   }
 
@@ -158,5 +182,14 @@ class FilePointsTest {
                             ? String.valueOf(field.number())
                             : "'" + field.text() + "'"))
             .collect(Collectors.joining());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"x", ","})
+  void a_row_of_more_than_a_million_characters_is_refused(String filler) {
+    byte[] csv = ("time,t\n2026-03-01," + filler.repeat(1_100_000)).getBytes(UTF_8);
+
+    assertThatThrownBy(() -> open(csv, "").check(_ -> {}))
+        .hasMessageStartingWith("Line 2: It has more than a million characters");
   }
 }

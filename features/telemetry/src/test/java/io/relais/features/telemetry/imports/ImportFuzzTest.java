@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.protocol.FuzzTarget;
 import io.relais.rules.history.QueryException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +37,9 @@ class ImportFuzzTest implements FuzzTarget {
     Path file = Files.write(Files.createTempFile("relais-fuzz", ""), input);
     try {
       check(FilePointsTest.open(file, ""));
-      check(new DatabaseFile(file, new DatabaseFileTest.Limits(), input.length % 2 == 0));
+      check(
+          new DatabaseFile(
+              file, StandardCharsets.UTF_8, new DatabaseFileTest.Limits(), input.length % 2 == 0));
     } finally {
       Files.delete(file);
     }

@@ -13,6 +13,7 @@ import io.relais.rules.rule.PointReader;
 import io.relais.rules.rule.Rule;
 import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -236,10 +237,11 @@ class TelegrafImportTest {
     var file =
         new FilePoints(
             Files.writeString(folder.resolve("file"), text),
+            StandardCharsets.UTF_8,
             false,
             rule(rule),
             history.isEmpty() ? null : new Stored(history),
-            new Import.Options(List.of(tags), List.of(), null, null, null, null, false),
+            new Import.Options(List.of(tags), List.of(), null, null, null, null, false, null),
             NANOS / 1_000_000);
     notes.addAll(file.check(_ -> {}).reading().notes());
     List<Point> points = new ArrayList<>();

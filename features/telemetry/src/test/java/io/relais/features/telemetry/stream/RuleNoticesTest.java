@@ -35,7 +35,10 @@ class RuleNoticesTest {
         Arrival.now("air/hall", payload.replace('\'', '"').getBytes(UTF_8), null, _ -> "");
 
     Unreadable notice =
-        requireNonNull(reader.read(arrival, requireNonNull(reader.admit(arrival)), false).notice());
+        requireNonNull(
+            reader
+                .read(arrival, requireNonNull(reader.admit(arrival)), PointReader.Purpose.STORAGE)
+                .notice());
 
     assertThat(notice.reason()).isEqualTo(reason);
     assertThat(notice).hasMessageContaining(advice);

@@ -77,6 +77,7 @@ class StreamTailsTest {
 
   private List<String> values() throws IOException {
     return tails.read(List.of(rule)).getOrDefault("r", List.of()).stream()
+        .map(StreamTails.Value::point)
         .map(point -> point.tags().get("device") + "=" + point.fields().getFirst().number())
         .toList();
   }

@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the database on demand, and reopens it after a failure. If damage prevents the database
-/// from opening or stops it from working twice in a row, this class sets the file aside and creates
-/// a new one. A single unreadable block is only reported, because all other data is still usable.
+/// Opens the database on demand, and reopens it after a failure. If proven damage prevents the
+/// database from opening or stops it from working twice in a row, this class sets the file aside
+/// and creates a new one. A single unreadable block is only reported, because all other data is
+/// still usable.
 ///
 /// Owner: any thread. One thread at a time writes, while others read.
 public final class HistoryFile implements AutoCloseable {
@@ -60,7 +61,7 @@ public final class HistoryFile implements AutoCloseable {
   private final Set<Database> readers = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Database database;
   private volatile @Nullable Catalog catalog;
-  // the number of failures that suggest a damaged file, since the last successful write of points
+  // the number of failures that prove a damaged file, since the last successful write of points
   private int damages;
   // The folder with a copy of the damaged WAL, if the WAL was found damaged when the database was
   // opened.
@@ -285,7 +286,7 @@ public final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// Resets the count of failures that suggest damage. Call this within [#write] after points were
+  /// Resets the count of failures that prove damage. Call this within [#write] after points were
   /// stored.
   public void onWritten() {
     damages = 0;
@@ -342,11 +343,11 @@ public final class HistoryFile implements AutoCloseable {
       damageRecords.onUnreadableBlock(message);
       return;
     }
-    if (!Failures.mayBeDamage(message)) {
+    if (!Failures.mayHaveStopped(message)) {
       return;
     }
     closeDatabase();
-    if (!Failures.isEnvironmental(message, folder)
+    if (Failures.provesDamage(message, folder)
         && ++damages >= 2
         && damageRecords.setAside(message, clock.wallMillis())) {
       damages = 0;
@@ -362,7 +363,7 @@ public final class HistoryFile implements AutoCloseable {
       if (Failures.isUnreadableBlock(problem)) {
         damageRecords.onUnreadableBlock(problem);
       }
-      if (Failures.mayBeDamage(problem)) {
+      if (Failures.mayHaveStopped(problem)) {
         // Try a write. If the database has stopped working, the write fails and triggers recovery.
         write(Catalog::check);
       }

@@ -81,8 +81,7 @@ final class LogRecovery {
   }
 
   private static void requireDamageOfLog(SQLException failure, Path log) throws SQLException {
-    String problem = Database.problem(failure);
-    if (!problem.contains("replaying WAL") || Failures.isEnvironmental(problem, log.getParent())) {
+    if (!Failures.provesDamagedLog(Database.problem(failure), log.getParent())) {
       throw failure;
     }
   }

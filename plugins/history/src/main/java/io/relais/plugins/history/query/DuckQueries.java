@@ -6,6 +6,7 @@ import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.duckdb.Failures;
 import io.relais.plugins.history.duckdb.TimeRange;
 import io.relais.plugins.history.file.HistoryFile;
+import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.plugins.history.write.Catalog;
 import io.relais.plugins.history.write.Deleter;
 import io.relais.plugins.history.write.MeasurementWriter;
@@ -18,6 +19,7 @@ import io.relais.rules.history.Queries;
 import io.relais.rules.history.Query;
 import io.relais.rules.history.QueryException;
 import io.relais.rules.history.Rows;
+import io.relais.rules.history.Series;
 import io.relais.rules.history.Snapshot;
 import io.relais.rules.history.TagFilter;
 import io.relais.storage.DataDirectory;
@@ -112,6 +114,7 @@ public final class DuckQueries implements Queries {
   private final Supplier<Duration> timeout;
   private final LongSupplier spareBytes;
   private final LongSupplier nowMillis;
+  private final Predicate<String> hasOwnTimes;
   private final Semaphore exporting = new Semaphore(1);
   private final ExecutorService threads = pool(THREADS);
   // separate, so that user SQL cannot block chart queries
@@ -121,7 +124,9 @@ public final class DuckQueries implements Queries {
       HistoryFile file,
       Supplier<Duration> timeout,
       LongSupplier spareBytes,
-      LongSupplier nowMillis) {
+      LongSupplier nowMillis,
+      Predicate<String> hasOwnTimes) {
+    this.hasOwnTimes = hasOwnTimes;
     this.nowMillis = nowMillis;
     this.file = file;
     this.timeout = timeout;
@@ -149,6 +154,15 @@ public final class DuckQueries implements Queries {
   }
 
   @Override
+  public @Nullable List<List<Series.Exact>> exactLatest(
+      Measurement measurement, List<Series> series, long charsMax) throws IOException {
+    var latest = new ExactLatest((StoredMeasurement) measurement, series, charsMax);
+    return latest.isEmpty() || read((unused, database) -> latest.read(database))
+        ? latest.found()
+        : null;
+  }
+
+  @Override
   public Curves curves(Query query) throws IOException {
     if (!file.exists()) {
       return Curves.NONE;
@@ -158,7 +172,8 @@ public final class DuckQueries implements Queries {
           MeasurementWriter found = catalog.find(query.measurement());
           return found == null
               ? Curves.NONE
-              : new QueryPlan(database, found.measurement, query, nowMillis.getAsLong()).curves();
+              : new QueryPlan(database, found.measurement, query, nowMillis.getAsLong())
+                  .curves(hasOwnTimes.test(query.measurement()));
         });
   }
 
@@ -220,6 +235,7 @@ public final class DuckQueries implements Queries {
               var text =
                   new OutputStreamWriter(
                       isCompressed ? new GZIPOutputStream(bytes, 64 << 10) : bytes, UTF_8)) {
+            text.write(LineExport.header(name));
             writeWithinLimits(
                 threads,
                 (catalog, database) -> {

@@ -8,6 +8,7 @@ import io.relais.plugins.history.duckdb.TimeRange;
 import io.relais.plugins.history.summary.Quarters;
 import io.relais.plugins.history.table.Columns;
 import io.relais.plugins.history.table.DatabaseMeasurement;
+import io.relais.plugins.history.table.NumberType;
 import io.relais.plugins.history.table.StoredSeries;
 import io.relais.plugins.history.write.Catalog;
 import io.relais.plugins.history.write.MeasurementWriter;
@@ -100,12 +101,12 @@ final class DuckSnapshot implements Snapshot {
 
   @Override
   public ValueType typeOf(Measurement measurement, Column field) {
-    return DatabaseMeasurement.stored(measurement).typeOf(field);
+    return DatabaseMeasurement.numberType(measurement, field).valueType(field);
   }
 
   @Override
   public boolean isBoolean(Measurement measurement, Column field) {
-    return DatabaseMeasurement.stored(measurement).hasOnlyBooleans(field);
+    return DatabaseMeasurement.numberType(measurement, field) == NumberType.BOOLEAN;
   }
 
   @Override
@@ -148,7 +149,7 @@ final class DuckSnapshot implements Snapshot {
         sql,
         "SELECT series, epoch_ns(time), %s FROM %s"
             .formatted(named(fields.stream().map(Columns::sql).toList()), table),
-        fields.stream().map(sql.measurement::typeOf).toList(),
+        fields.stream().map(sql::typeOf).toList(),
         (series, time, values) ->
             consumer.accept(sql.groupOfSeries(series), sql.series(series), time, values));
   }
@@ -293,9 +294,7 @@ WHERE %1$s < last_bucket LIMIT 1
     readRows(
         sql,
         aggregation(sql, bucketStarts, field, aggregates, hasExpired),
-        aggregates.stream()
-            .map(aggregate -> sql.measurement.typeOf(field).after(aggregate))
-            .toList(),
+        aggregates.stream().map(aggregate -> sql.typeOf(field).after(aggregate)).toList(),
         (key, bucket, values) -> consumer.accept(sql.groupOfKey(key), (int) bucket, values));
   }
 
@@ -319,7 +318,7 @@ WHERE %1$s < last_bucket LIMIT 1
         sql,
         ofPoints(sql, bucketStarts, fields, aggregates),
         IntStream.range(0, fields.size())
-            .mapToObj(i -> sql.measurement.typeOf(fields.get(i)).after(aggregates.get(i)))
+            .mapToObj(i -> sql.typeOf(fields.get(i)).after(aggregates.get(i)))
             .toList(),
         (key, bucket, values) -> consumer.accept(sql.groupOfKey(key), (int) bucket, values));
     return true;
@@ -365,9 +364,7 @@ WHERE %1$s < last_bucket LIMIT 1
             .mapToObj(
                 i ->
                     AggregateSql.ofPoints(
-                        aggregates.get(i),
-                        sql.measurement.value(fields.get(i)),
-                        sql.isGroupedBySeries))
+                        aggregates.get(i), sql.value(fields.get(i)), sql.isGroupedBySeries))
             .toList(),
         sql.withGroups(sql.measurement.tables.points()) + " WHERE " + sql.selects(fields));
   }
@@ -384,6 +381,9 @@ WHERE %1$s < last_bucket LIMIT 1
   /// @return null if no summary is usable. A plain scan of the points is then faster
   private @Nullable String summaries(
       ScanSql sql, long[] bucketStarts, Column field, boolean hasExpired) {
+    if (!hasExpired && sql.numberType(field) == NumberType.LARGE_INTEGER) {
+      return null; // summaries hold doubles
+    }
     Readings readings;
     try {
       readings = new Readings(database, sql.measurement, field);

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// that InfluxDB clients write to). For other data rules, the latest value in memory does not
 /// always have the newest timestamp.
 final class LastValues {
-  private static final double EXACT_MAX = 0x1p53;
 
   private LastValues() {}
 
@@ -31,6 +30,7 @@ final class LastValues {
       return scan;
     }
     StoredMeasurement database = DatabaseMeasurement.stored(scan.measurement());
+    ValueType type = DatabaseMeasurement.numberType(scan.measurement(), field).valueType(field);
     List<List<Series>> remainingGroups = new ArrayList<>(scan.groups());
     for (int group = 0; group < remainingGroups.size(); group++) {
       StoredSeries series = newestSeries(remainingGroups.get(group), field);
@@ -38,13 +38,13 @@ final class LastValues {
       if (series == null
           || value == null
           || value.timeNanos() > scan.toNanos()
-          || !isExact(database, series, field, value)) {
+          || !isExact(database, series, type, value)) {
         continue;
       }
       remainingGroups.set(group, List.of());
       if (value.timeNanos() >= scan.fromNanos()) {
         @Nullable Object[] values = {
-          value.text() == null ? database.typeOf(field).convert(value.number()) : value.text()
+          value.text() == null ? type.convert(value.number()) : value.text()
         };
         scan.budget().chargeRow(values);
         consumer.accept(group, series, value.timeNanos(), values);
@@ -73,14 +73,13 @@ final class LastValues {
   /// beginning of a long string, and holds an integer as a double. Also, if the series has both
   /// numbers and strings in this field, a value of the other type may have replaced this one.
   private static boolean isExact(
-      StoredMeasurement database, StoredSeries series, Column field, Series.Value value) {
+      StoredMeasurement database, StoredSeries series, ValueType type, Series.Value value) {
     String text = value.text();
     if (series.has(
-        database.column(text == null ? Column.Kind.TEXT : Column.Kind.NUMBER, field.name()))) {
+        database.column(
+            text == null ? Column.Kind.TEXT : Column.Kind.NUMBER, value.column().name()))) {
       return false;
     }
-    return text == null
-        ? database.typeOf(field) != ValueType.INTEGER || Math.abs(value.number()) < EXACT_MAX
-        : text.length() < StoredSeries.TEXT_CHARS_MAX - 1;
+    return !StoredSeries.mayBeApproximate(value) || type == ValueType.FLOAT;
   }
 }

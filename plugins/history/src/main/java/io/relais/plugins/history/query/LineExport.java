@@ -1,9 +1,13 @@
 package io.relais.plugins.history.query;
 
-import static java.util.stream.Collectors.toSet;
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toMap;
 
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.plugins.history.table.ColumnType;
+import io.relais.plugins.history.table.Columns;
+import io.relais.plugins.history.table.NumberType;
 import io.relais.plugins.history.table.RowFields;
 import io.relais.plugins.history.table.Spacers;
 import io.relais.plugins.history.table.StoredMeasurement;
@@ -22,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// Writes the points of a database (a data rule that InfluxDB clients write to) as line protocol,
 /// from which an import restores the same points. The points are in the order of the table, because
@@ -42,7 +45,7 @@ final class LineExport {
   private final Database database;
   private final StoredMeasurement measurement;
   private final RowFields fields;
-  private final Set<String> booleans;
+  private final Map<String, ColumnType> types; // by field
   private final Map<Integer, StoredSeries> series = new HashMap<>(); // by ID
   private final String condition;
 
@@ -50,11 +53,9 @@ final class LineExport {
     this.database = database;
     this.measurement = measurement;
     fields = new RowFields(measurement);
-    booleans =
-        measurement.fields().stream()
-            .filter(measurement::hasOnlyBooleans)
-            .map(Column::name)
-            .collect(toSet());
+    types =
+        measurement.columns(Column.Kind.NUMBER).stream()
+            .collect(toMap(Column::name, measurement::numberTypes));
     measurement.series(tags).forEach(one -> series.put(one.id, one));
     condition =
         range.sql()
@@ -62,6 +63,12 @@ final class LineExport {
             + (tags.tags().isEmpty()
                 ? Spacers.IS_POINT
                 : StoredMeasurement.isOneOf(series.values()));
+  }
+
+  /// Returns the lines without which `influx -import` reads nothing. The DDL section is empty, so
+  /// that the header has only comments, and the file is also a valid body for `/write`.
+  static String header(String database) {
+    return "# DDL\n# DML\n# CONTEXT-DATABASE:" + database + "\n";
   }
 
   /// Says which of the selected points have expired and remain only as summaries, if there are any.
@@ -140,7 +147,7 @@ final class LineExport {
         lines.append(',');
       }
       escape(lines, value.name(), SPECIAL_IN_NAMES).append('=');
-      appendValue(lines, value);
+      appendValue(lines, value, tags.getOrDefault(Rule.MEASUREMENT_TAG, ""));
     }
     if (start >= 0) {
       lines.append(' ').append(timeNanos).append('\n');
@@ -158,15 +165,17 @@ final class LineExport {
         });
   }
 
-  private void appendValue(StringBuilder line, Point.Field value) {
+  private void appendValue(StringBuilder line, Point.Field value, String measurementName) {
     String text = value.text();
-    Long integer = value.integer();
     if (text != null) {
       escape(line.append('"'), text, "\"\\").append('"');
-    } else if (booleans.contains(value.name())) {
+      return;
+    }
+    NumberType type = requireNonNull(types.get(value.name())).in(measurementName);
+    if (type == NumberType.BOOLEAN) {
       line.append(value.number() != 0);
-    } else if (integer != null) {
-      line.append(integer.longValue()).append('i');
+    } else if (type != NumberType.FLOAT || NumberType.of(value) == NumberType.LARGE_INTEGER) {
+      line.append(Columns.integer(value)).append('i');
     } else {
       line.append(value.number());
     }

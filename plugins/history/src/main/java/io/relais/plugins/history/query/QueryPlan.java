@@ -12,6 +12,7 @@ import io.relais.rules.history.Column;
 import io.relais.rules.history.Curves;
 import io.relais.rules.history.Query;
 import io.relais.rules.history.QueryException;
+import io.relais.rules.history.ValueType;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,10 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Translates a [Query] to SQL, and reads the result.
 ///
-/// Owner: the query thread. Limits: [#SERIES_MAX] and [#POINTS_MAX], except in exports.
+/// Owner: the query thread. Limits: [#SERIES_MAX], [#POINTS_MAX] and [#CHARS_MAX], except in
+/// exports.
 final class QueryPlan {
   private static final int SERIES_MAX = 100;
   private static final int POINTS_MAX = 100_000;
+  private static final int CHARS_MAX = 10_000_000;
 
   /// The SQL that computes each aggregate function from rows of partial aggregates (count, total,
   /// minimum and so on), as produced by [Readings].
@@ -66,7 +69,8 @@ final class QueryPlan {
             : null;
   }
 
-  Curves curves() throws SQLException {
+  /// @param hasOwnTimes whether gaps after the range may lack points of the range
+  Curves curves(boolean hasOwnTimes) throws SQLException {
     List<StoredSeries> found =
         matching()
             .filter(series -> series.has(number) || series.has(text))
@@ -76,27 +80,37 @@ final class QueryPlan {
     Map<Integer, Curves.Curve> curves = new LinkedHashMap<>();
     chosen.forEach(
         series -> curves.put(series.id, new Curves.Curve(series.tags(), new ArrayList<>())));
-    String sql =
-        "SELECT series, at_nanos // 1000000, number, left(text, %s), %s AS omits FROM (%s) ORDER BY at_nanos, omits DESC LIMIT %s"
+    String ordered =
+        "SELECT series, at_nanos, number, text, %s AS omits FROM (%s) ORDER BY at_nanos, omits DESC LIMIT %s"
             .formatted(
-                StoredSeries.TEXT_CHARS_MAX,
                 isOfChanges() ? "omits" : "false",
                 values(chosen, StoredMeasurement.isOneOf(chosen)),
                 POINTS_MAX + 1);
+    // DuckDB holds the whole result in memory, so the rows beyond the limit get no strings.
+    String sql =
+        "SELECT series, at_nanos // 1000000, number, if(is_beyond, NULL, text), omits, is_beyond FROM (SELECT *, %s AS is_beyond FROM (%s))"
+            .formatted(
+                text == null
+                    ? "false"
+                    : "coalesce(sum(length(text)) OVER (ROWS UNBOUNDED PRECEDING), 0) > "
+                        + CHARS_MAX,
+                ordered);
     boolean hasMore =
         database.read(
             sql,
             rows -> {
               for (int left = POINTS_MAX; rows.next(); left--) {
-                if (left == 0) {
+                if (left == 0 || rows.getBoolean(6)) {
                   return true;
                 }
                 String state = rows.getString(4);
                 double value = rows.getDouble(3);
+                boolean isExactInteger = state != null && !rows.wasNull();
                 // a sum can overflow to infinity, which JSON cannot represent
                 if (state != null || Double.isFinite(value)) {
                   long millis = rows.getLong(2);
-                  Object shown = state == null ? value : state;
+                  Object shown =
+                      state == null ? value : isExactInteger ? (Object) Long.valueOf(state) : state;
                   requireNonNull(curves.get(rows.getInt(1)))
                       .points()
                       .add(
@@ -107,10 +121,13 @@ final class QueryPlan {
               }
               return false;
             });
-    return new Curves(List.copyOf(curves.values()), hasMore || found.size() > SERIES_MAX, gaps());
+    return new Curves(
+        List.copyOf(curves.values()),
+        hasMore || found.size() > SERIES_MAX,
+        gaps(hasOwnTimes ? Long.MAX_VALUE : query.belowMillis()));
   }
 
-  private List<Curves.Gap> gaps() throws SQLException {
+  private List<Curves.Gap> gaps(long belowMillis) throws SQLException {
     List<Curves.Gap> gaps = new ArrayList<>();
     database.each(
         "SELECT from_millis, to_millis FROM relais.gaps WHERE measurement = ? AND to_millis > ? AND from_millis < ? ORDER BY 1 LIMIT 100",
@@ -118,7 +135,7 @@ final class QueryPlan {
             gaps.add(new Curves.Gap(Math.max(query.fromMillis(), row.getLong(1)), row.getLong(2))),
         measurement.id,
         query.fromMillis(),
-        query.belowMillis());
+        belowMillis);
     return gaps;
   }
 
@@ -127,7 +144,7 @@ final class QueryPlan {
     List<StoredSeries> chosen = matching().toList();
     String series = query.tags().tags().isEmpty() ? "true" : StoredMeasurement.isOneOf(chosen);
     if (query.field() == null) {
-      return measurement.select(measurement.columns(), measurement.points(measurement.fields()))
+      return measurement.selectForExport()
           + " WHERE "
           + series
           + " AND "
@@ -145,12 +162,19 @@ final class QueryPlan {
             measurement.columns(Column.Kind.TAG).stream()
                 .map(tag -> Columns.labeled(tag) + ", ")
                 .collect(Collectors.joining()),
-            text == null || query.aggregate().equals("count")
+            (text == null && !roundsIntegers(field)) || query.aggregate().equals("count")
                 ? "number"
                 : "coalesce(text, number::VARCHAR)",
             Database.name(field.label()),
             values(chosen, series),
             measurement.withTags());
+  }
+
+  /// Whether the `number` column of the result lacks digits that its `text` column has.
+  private boolean roundsIntegers(Column field) {
+    return keepsIntegers()
+        && measurement.numberTypes(field).hasLargeIntegers()
+        && !(query.isRaw() && measurement.typeOf(field) == ValueType.INTEGER);
   }
 
   private Stream<StoredSeries> matching() {
@@ -183,7 +207,7 @@ final class QueryPlan {
         "(SELECT series, time, %s AS number, %s AS text, false AS omits FROM %s UNION ALL %s)"
             .formatted(
                 numbers(), texts(), points(series, range), StateChanges.ofSummaries(summaries));
-    return "SELECT * FROM (" + StateChanges.of(values, steps, gaps()) + ")";
+    return "SELECT * FROM (" + StateChanges.of(values, steps, gaps(query.belowMillis())) + ")";
   }
 
   /// Returns a table expression with the last value of each series before the range.
@@ -201,13 +225,28 @@ final class QueryPlan {
   }
 
   private String texts() {
-    return text == null ? "NULL::VARCHAR" : Columns.sql(text);
+    String strings = text == null ? "NULL::VARCHAR" : Columns.sql(text);
+    return keepsIntegers() ? "coalesce(%s, exact)".formatted(strings) : strings;
+  }
+
+  /// Whether the result consists of stored values, some of which a double cannot hold. Their digits
+  /// are then passed along as the row's text, next to the rounded number.
+  private boolean keepsIntegers() {
+    if (number == null || !measurement.hasExactIntegers(number)) {
+      return false;
+    }
+    // For other integers, these aggregates come from summaries, which is faster.
+    return Set.of("last", "min", "max").contains(query.aggregate())
+        ? measurement.numberTypes(number).hasLargeIntegers()
+        : query.isRaw() || isOfChanges();
   }
 
   private String points(String series, TimeRange within) {
     return "%s WHERE %s AND (%s IS NOT NULL OR %s IS NOT NULL) AND %s"
         .formatted(
-            measurement.points(Stream.of(number, text).filter(Objects::nonNull).toList()),
+            keepsIntegers()
+                ? measurement.pointsWithExactIntegers(requireNonNull(number), text)
+                : measurement.points(Stream.of(number, text).filter(Objects::nonNull).toList()),
             series,
             numbers(),
             texts(),
@@ -217,11 +256,17 @@ final class QueryPlan {
   /// Returns a table expression with the columns `n` (count), `v` (number) and `s` (string). It has
   /// one row per point, and where points have expired, one row per remaining 15-minute aggregate.
   private String withTexts(String series, TimeRange within) {
-    return "(SELECT series, time, 1 AS n, %s AS v, %s AS s FROM %s UNION ALL SELECT series, time, n, newest, NULL FROM %s WHERE slot = %s AND %s AND %s)"
+    return withTexts(series, within, "newest");
+  }
+
+  /// @param ofSummary the column of a 15-minute aggregate that stands for its values
+  private String withTexts(String series, TimeRange within, String ofSummary) {
+    return "(SELECT series, time, 1 AS n, %s AS v, %s AS s FROM %s UNION ALL SELECT series, time, n, %s, NULL FROM %s WHERE slot = %s AND %s AND %s)"
         .formatted(
             numbers(),
             texts(),
             points(series, within),
+            ofSummary,
             measurement.quarters(),
             number == null ? -1 : number.slot(),
             series,
@@ -234,7 +279,14 @@ final class QueryPlan {
       return "SELECT series, epoch_ns(time) AS at_nanos, %s AS number, %s AS text FROM %s"
           .formatted(numbers(), texts(), points(series, range));
     }
-    if (number == null || text != null) {
+    if (keepsIntegers() && !aggregate.equals("last")) {
+      boolean isMin = aggregate.equals("min");
+      return grouped(
+          aggregate + "(v)",
+          "first(s ORDER BY v %1$s, s::BIGINT %1$s)".formatted(isMin ? "ASC" : "DESC"),
+          withTexts(series, range, isMin ? "low" : "high"));
+    }
+    if (number == null || text != null || keepsIntegers()) {
       return aggregate.equals("count")
           ? grouped("sum(n)", "NULL", withTexts(series, range))
           : grouped("arg_max_null(v, time)", "arg_max_null(s, time)", withTexts(series, range));

@@ -6,12 +6,14 @@ import static java.util.stream.Collectors.joining;
 import io.relais.plugins.history.duckdb.TimeRange;
 import io.relais.plugins.history.table.Columns;
 import io.relais.plugins.history.table.DatabaseMeasurement;
+import io.relais.plugins.history.table.NumberType;
 import io.relais.plugins.history.table.StoredMeasurement;
 import io.relais.plugins.history.table.StoredSeries;
 import io.relais.rules.history.Column;
 import io.relais.rules.history.PointFilter;
 import io.relais.rules.history.Scan;
 import io.relais.rules.history.Series;
+import io.relais.rules.history.ValueType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IntSummaryStatistics;
@@ -64,6 +66,19 @@ final class ScanSql {
     return members.isEmpty() || scan.fromNanos() > scan.toNanos() || scan.toNanos() < 0;
   }
 
+  NumberType numberType(Column field) {
+    return DatabaseMeasurement.numberType(scan.measurement(), field);
+  }
+
+  ValueType typeOf(Column field) {
+    return numberType(field).valueType(field);
+  }
+
+  /// Returns the SQL expression for a field's value in the points table.
+  String value(Column field) {
+    return measurement.value(field, numberType(field));
+  }
+
   /// The values for the placeholders in the SQL that this object has returned so far.
   Object[] parameters() {
     return parameters.toArray();
@@ -81,7 +96,7 @@ final class ScanSql {
         .formatted(
             Stream.concat(fields.stream(), others.stream())
                 .distinct()
-                .map(field -> ", " + measurement.value(field) + " AS " + Columns.sql(field))
+                .map(field -> ", " + value(field) + " AS " + Columns.sql(field))
                 .collect(joining()),
             measurement.tables.points(),
             selects(fields));
@@ -101,7 +116,7 @@ final class ScanSql {
     String hasValue =
         fields.stream()
             .distinct()
-            .map(field -> measurement.value(field) + " IS NOT NULL")
+            .map(field -> value(field) + " IS NOT NULL")
             .collect(joining(" OR "));
     all.add(fields.size() == 1 ? hasValue : "(" + hasValue + ")");
     return (filter == null ? all : all.add(condition(filter))).toString();
@@ -241,7 +256,7 @@ final class ScanSql {
 
   private String operand(PointFilter.Operand operand) {
     return switch (operand) {
-      case PointFilter.Field field -> measurement.value(field.column());
+      case PointFilter.Field field -> value(field.column());
       case PointFilter.Constant(Long integer) -> "'" + integer + "'::BIGINT";
       case PointFilter.Constant(Double number) -> "'" + number + "'::DOUBLE";
       case PointFilter.Constant(Object string) -> {

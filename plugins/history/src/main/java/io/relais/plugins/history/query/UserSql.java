@@ -33,7 +33,6 @@ final class UserSql {
 
   private static final int ROWS_MAX = 10_000;
   private static final int BYTES_MAX = 8 << 20;
-  private static final int VALUE_CHARS_MAX = 10_000;
 
   private static final Pattern PLAIN_TYPE =
       Pattern.compile(
@@ -92,10 +91,11 @@ final class UserSql {
     var values = new StringJoiner(", ");
     var sizes = new StringJoiner(", ", "strlen(concat(", "))");
     for (Described column : columns) {
+      // A row with a longer string is left out.
       values.add(
           PLAIN_TYPE.matcher(column.type).matches()
               ? column.place
-              : "left((%s)::VARCHAR, %s)".formatted(column.value(), VALUE_CHARS_MAX));
+              : "left((%s)::VARCHAR, %s)".formatted(column.value(), BYTES_MAX));
       sizes.add(column.place);
     }
     // Truncate the result inside DuckDB, because its memory limit does not cover results.

@@ -7,6 +7,7 @@ import io.relais.rules.history.Series;
 import io.relais.spi.Point;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -36,6 +37,8 @@ public final class Columns {
   ///   if numbers arrive later for the same field
   /// @param integer whether the column contains only integers, and stores them exactly
   /// @param bool whether all of the column's integers were written as booleans
+  /// @param large whether a double cannot hold some of the column's integers
+  /// @param narrower see [ColumnType]. Missing in the layouts of version 1
   private record Stored(
       int slot,
       Column.Kind kind,
@@ -43,7 +46,36 @@ public final class Columns {
       String label,
       @Nullable Boolean yields,
       @Nullable Boolean integer,
-      @Nullable Boolean bool) {}
+      @Nullable Boolean bool,
+      @Nullable Boolean large,
+      @Nullable Map<String, NumberType> narrower,
+      @Nullable Boolean inherited) {
+    static Stored of(Column column, boolean yields, ColumnType type) {
+      NumberType widest = type.widest();
+      return new Stored(
+          column.slot(),
+          column.kind(),
+          column.name(),
+          column.label(),
+          yields,
+          widest != NumberType.FLOAT,
+          widest == NumberType.BOOLEAN,
+          widest == NumberType.LARGE_INTEGER,
+          type.narrower(),
+          type.isInherited());
+    }
+
+    ColumnType type() {
+      NumberType ofIntegers =
+          Boolean.TRUE.equals(bool)
+              ? NumberType.BOOLEAN
+              : Boolean.TRUE.equals(large) ? NumberType.LARGE_INTEGER : NumberType.INTEGER;
+      return new ColumnType(
+          Boolean.TRUE.equals(integer) ? ofIntegers : NumberType.FLOAT,
+          narrower == null ? Map.of() : narrower,
+          narrower == null ? !Boolean.TRUE.equals(bool) : Boolean.TRUE.equals(inherited));
+    }
+  }
 
   private final Database database;
   private final StoredMeasurement measurement;
@@ -53,10 +85,8 @@ public final class Columns {
   private final List<Column> all = new ArrayList<>();
   // string columns that are renamed if their field gets numbers, by `Column.slot`
   private final BitSet yielding = new BitSet();
-  // columns that contain only integers, by `Column.slot`
-  private final BitSet integers = new BitSet();
-  // columns that contain only booleans, by `Column.slot`
-  private final BitSet booleans = new BitSet();
+  // by `Column.slot`. Tags and strings have FLOAT, which is not used
+  private ColumnType[] types = new ColumnType[0];
 
   /// @param stored the layout as JSON, as written by [#store]
   public Columns(Database database, StoredMeasurement measurement, String stored) {
@@ -66,10 +96,9 @@ public final class Columns {
       remember(
           new Column(storedColumn.slot, storedColumn.kind, storedColumn.name, storedColumn.label));
       yielding.set(storedColumn.slot, Boolean.TRUE.equals(storedColumn.yields));
-      integers.set(storedColumn.slot, Boolean.TRUE.equals(storedColumn.integer));
-      booleans.set(storedColumn.slot, Boolean.TRUE.equals(storedColumn.bool));
+      setType(storedColumn.slot, storedColumn.type());
     }
-    measurement.setColumns(all, this::isInteger, this::isBoolean);
+    measurement.setColumns(all, this::typeOf);
   }
 
   public @Nullable Column of(Point.Field field) {
@@ -77,23 +106,50 @@ public final class Columns {
   }
 
   public boolean isInteger(Column column) {
-    return integers.get(column.slot());
+    return typeOf(column).widest() != NumberType.FLOAT;
   }
 
-  private boolean isBoolean(Column column) {
-    return booleans.get(column.slot());
+  private ColumnType typeOf(Column column) {
+    return types[column.slot()];
+  }
+
+  private void setType(int slot, ColumnType type) {
+    if (slot >= types.length) {
+      types = Arrays.copyOf(types, 2 * slot + 1);
+    }
+    types[slot] = type;
   }
 
   public boolean hasTags(Point point) {
     return named(Column.Kind.TAG).keySet().containsAll(point.tags().keySet());
   }
 
-  /// Adds the columns that these points need, as far as the limits allow.
-  public void widen(List<Point> points, CardinalityBudget room, boolean isOfDatabase)
+  /// Adds the columns that these points need, as far as the limits allow, and widens their types.
+  ///
+  /// @return the points to store. A number that its field would round has become a string
+  public List<Point> widen(List<Point> points, CardinalityBudget room, boolean isOfDatabase)
+      throws SQLException {
+    Set<Column> unsettled = addColumns(points, room, isOfDatabase);
+    if (unsettled.isEmpty()) {
+      return points;
+    }
+    var changes = new TypeChanges(isOfDatabase);
+    unsettled.forEach(column -> changes.follow(column, typeOf(column), measurement));
+    List<Point> exact = points.stream().map(changes::apply).toList();
+    alter(
+        unsettled.stream()
+            .filter(column -> !changes.typeOf(column, typeOf(column)).equals(typeOf(column)))
+            .toList(),
+        column -> retype(column, changes.typeOf(column, typeOf(column))));
+    var unused = addColumns(exact, room, isOfDatabase);
+    return exact;
+  }
+
+  /// @return the number columns whose types the points may change
+  private Set<Column> addColumns(List<Point> points, CardinalityBudget room, boolean isOfDatabase)
       throws SQLException {
     int before = all.size();
-    Set<Column> fractional = new HashSet<>();
-    Set<Column> numeric = new HashSet<>(); // boolean columns that now get other values
+    Set<Column> unsettled = new HashSet<>();
     for (Point point : points) {
       // Skip the tags of an existing series, because they already have columns. Look up the series
       // only for `KeyedTags`, whose series key is already known, so that the lookup is fast.
@@ -103,27 +159,26 @@ public final class Columns {
       }
       for (Point.Field field : point.fields()) {
         Column column = add(kind(field), field.name(), field, room, isOfDatabase);
-        if (column != null && isBoolean(column) && !field.isBoolean()) {
-          numeric.add(column);
-        }
-        if (column != null
-            && field.integer() == null
-            && isInteger(column)
-            && (isOfDatabase || field.number() != (double) (long) field.number())) {
-          fractional.add(column);
+        if (column != null && field.text() == null && !typeOf(column).isOnly(field)) {
+          unsettled.add(column);
         }
       }
     }
     alter(
         all.subList(before, all.size()),
         column -> measurement.tables.add(database, column, isInteger(column), isOfDatabase));
-    alter(numeric, column -> booleans.clear(column.slot()));
-    alter(
-        fractional,
-        column -> {
-          integers.clear(column.slot());
-          measurement.tables.allowFractions(database, column);
-        });
+    return unsettled;
+  }
+
+  private void retype(Column column, ColumnType next) throws SQLException {
+    boolean wasInteger = isInteger(column);
+    setType(column.slot(), next);
+    if (wasInteger && !isInteger(column)) {
+      measurement.tables.allowFractions(database, column);
+    }
+    if (next.needsExactCopies()) {
+      measurement.tables.addMaps(database);
+    }
   }
 
   /// Returns the column, and creates it if necessary.
@@ -141,7 +196,7 @@ public final class Columns {
       return known;
     }
 
-    if (!hasRoom(kind, room, isOfDatabase)) {
+    if (!hasRoom(kind, name, room, isOfDatabase)) {
       return null;
     }
     var slots = new BitSet();
@@ -158,30 +213,36 @@ public final class Columns {
     var added = new Column(slots.nextClearBit(0), kind, name, label(kind, name));
     remember(added);
     yielding.set(added.slot(), kind == Column.Kind.TEXT);
-    integers.set(added.slot(), first != null && first.integer() != null);
-    booleans.set(added.slot(), first != null && first.isBoolean());
+    setType(added.slot(), ColumnType.of(first == null ? NumberType.FLOAT : NumberType.of(first)));
     room.columns--;
     return added;
   }
 
-  private boolean hasRoom(Column.Kind kind, CardinalityBudget room, boolean isOfDatabase) {
+  private boolean hasRoom(
+      Column.Kind kind, String name, CardinalityBudget room, boolean isOfDatabase) {
     boolean isTag = kind == Column.Kind.TAG;
     int count = isTag ? tags.size() : all.size() - tags.size();
     if (isOfDatabase && !measurement.tables.isShared) {
       return count < (isTag ? DATABASE_TAGS_MAX : DATABASE_FIELDS_MAX);
     }
-    return room.columns > 0 && count < (isTag ? TAGS_MAX : FIELDS_MAX);
+    // A first word like `unavailable` must not take the place of its field's numbers.
+    boolean followsStrings = kind == Column.Kind.NUMBER && strings.containsKey(name);
+    return room.columns > 0 && (followsStrings || count < (isTag ? TAGS_MAX : FIELDS_MAX));
   }
 
   /// Returns an unused label, such as `state`, or if that is taken, `state_text`, `state_text_2`
   /// and so on.
   private String label(Column.Kind kind, String name) {
+    return label(kind.name().toLowerCase(Locale.ROOT), name);
+  }
+
+  private String label(String suffix, String name) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     taken.add("time");
     all.forEach(column -> taken.add(column.label()));
     String label = name;
     for (int i = 1; taken.contains(label); i++) {
-      label = name + "_" + kind.name().toLowerCase(Locale.ROOT) + (i == 1 ? "" : "_" + i);
+      label = name + "_" + suffix + (i == 1 ? "" : "_" + i);
     }
     return label;
   }
@@ -229,7 +290,7 @@ public final class Columns {
           }
           store();
         });
-    measurement.setColumns(all, this::isInteger, this::isBoolean);
+    measurement.setColumns(all, this::typeOf);
   }
 
   private void store() throws SQLException {
@@ -238,23 +299,24 @@ public final class Columns {
         JsonMapper.shared()
             .writeValueAsString(
                 all.stream()
-                    .map(
-                        column ->
-                            new Stored(
-                                column.slot(),
-                                column.kind(),
-                                column.name(),
-                                column.label(),
-                                yielding.get(column.slot()),
-                                isInteger(column),
-                                isBoolean(column)))
+                    .map(column -> Stored.of(column, yielding.get(column.slot()), typeOf(column)))
                     .toList()),
         measurement.id);
     database.run(
         "CREATE OR REPLACE VIEW "
             + Database.name(measurement.name())
             + " AS "
-            + measurement.select(all, measurement.points(all, this::isInteger)));
+            + measurement.select(all, measurement.points(all, this::typeOf), this::inView));
+  }
+
+  /// A column of floats cannot hold the large integers of another measurement of a database, so the
+  /// view has them in a second column.
+  private String inView(Column column) {
+    return measurement.hasExactCopies(typeOf(column))
+        ? "%s, %s AS %s"
+            .formatted(
+                labeled(column), exactCopy(column), Database.name(label("exact", column.label())))
+        : labeled(column);
   }
 
   private void remember(Column column) {
@@ -287,6 +349,11 @@ public final class Columns {
             + Database.text("/" + column.name().replace("~", "~0").replace("/", "~1"))
             + ")"
         : "c" + column.slot();
+  }
+
+  /// Returns the name of the column that has the integers which the floats of a field round.
+  static String exactCopy(Column field) {
+    return "x" + field.slot();
   }
 
   public static String labeled(Column column) {

@@ -48,6 +48,12 @@ public final class DatabaseMeasurement implements Measurement {
         : (StoredMeasurement) measurement;
   }
 
+  /// Returns the type of a field's numbers in a measurement, which may be part of a database.
+  public static NumberType numberType(Measurement measurement, Column field) {
+    ColumnType types = stored(measurement).numberTypes(field);
+    return measurement instanceof DatabaseMeasurement part ? types.in(part.name) : types.widest();
+  }
+
   @Override
   public String name() {
     return name;

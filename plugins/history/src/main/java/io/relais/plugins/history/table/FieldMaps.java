@@ -1,5 +1,6 @@
 package io.relais.plugins.history.table;
 
+import static io.relais.rules.rule.PlainValue.EXACT_MAX;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.plugins.history.duckdb.Database;
@@ -21,8 +22,9 @@ import org.duckdb.DuckDBAppender;
 /// DuckDB would process and log every missing value, which costs kilobytes per point.
 ///
 /// `numbers` contains every number, so a field can change from integer to float without a rewrite.
-/// `integers` contains only the integers that a double cannot hold exactly. `texts` contains the
-/// strings. An empty map is stored as NULL.
+/// `integers` contains only the integers that a double cannot hold exactly, including those of a
+/// field whose own column holds doubles. `texts` contains the strings. An empty map is stored as
+/// NULL.
 ///
 /// Owner: an instance collects the values of one row, and belongs to the history's writer.
 public final class FieldMaps {
@@ -34,8 +36,6 @@ public final class FieldMaps {
   static final String VALUE_BYTES =
       "coalesce(%1$s * cardinality(numbers)::BIGINT, 0) + coalesce(list_sum(list_transform(map_values(texts), lambda v: %1$s + strlen(v)))::BIGINT, 0)"
           .formatted(PointSize.OBJECT_BYTES);
-
-  private static final long EXACT_MAX = 1L << 53;
 
   private final Map<Short, Double> numbers = new LinkedHashMap<>();
   private final Map<Short, Long> integers = new LinkedHashMap<>();
@@ -49,8 +49,15 @@ public final class FieldMaps {
       return;
     }
     numbers.put(slot, field.number());
-    if (isInteger && Math.abs(field.number()) >= (double) EXACT_MAX) {
-      integers.put(slot, Columns.integer(field));
+    if (isInteger || field.integer() != null) {
+      putExact(column, field);
+    }
+  }
+
+  /// Adds an integer to the current row if its double may differ from it.
+  public void putExact(Column column, Point.Field field) {
+    if (Math.abs(field.number()) >= (double) EXACT_MAX) {
+      integers.put((short) column.slot(), Columns.integer(field));
     }
   }
 
@@ -95,6 +102,25 @@ public final class FieldMaps {
     return isInteger
         ? "coalesce(integers%1$s, try_cast(numbers%1$s AS BIGINT))".formatted(key)
         : NUMBERS + key;
+  }
+
+  static String exactInteger(Column field) {
+    return "integers[" + field.slot() + "::SMALLINT]";
+  }
+
+  /// Returns an SQL condition for the integers that a double may not hold.
+  static String isLarge(String column) {
+    return "%1$s NOT BETWEEN -%2$s AND %2$s".formatted(column, EXACT_MAX);
+  }
+
+  /// Returns the end of an ALTER TABLE statement that copies the large integers of a column into
+  /// `integers`. Unlike an UPDATE, it leaves the rows in their places. It builds the map as text,
+  /// because DuckDB has no map functions while it replays the statement from its write-ahead log.
+  static String copyIntegers(Column field, String column) {
+    String others =
+        "CASE WHEN integers::VARCHAR <> '{}' THEN ', ' || substring(integers::VARCHAR, 2) ELSE '}' END";
+    return " ALTER integers TYPE MAP(SMALLINT, BIGINT) USING CASE WHEN %s THEN ('{%s=' || %s::VARCHAR || %s)::MAP(SMALLINT, BIGINT) ELSE integers END"
+        .formatted(isLarge(column), field.slot(), column, others);
   }
 
   /// Returns the column expressions `slot` and `v`, which produce one row per map entry.

@@ -56,20 +56,20 @@ public final class RowFields {
   /// @param first the index of the first column of [#sql]
   public List<Point.Field> read(ResultSet row, int first) throws SQLException {
     List<Point.Field> values = new ArrayList<>();
+    Map<Integer, Object> inMaps =
+        hasMaps ? FieldMaps.read(row, first + inColumns.size()) : new HashMap<>();
     for (int i = 0; i < inColumns.size(); i++) {
-      add(values, inColumns.get(i), row.getObject(first + i));
+      Object exact = inMaps.isEmpty() ? null : inMaps.remove(inColumns.get(i).slot());
+      add(values, inColumns.get(i), exact == null ? row.getObject(first + i) : exact);
     }
-    if (hasMaps) {
-      FieldMaps.read(row, first + inColumns.size())
-          .forEach((slot, value) -> add(values, requireNonNull(bySlot.get(slot)), value));
-    }
+    inMaps.forEach((slot, value) -> add(values, requireNonNull(bySlot.get(slot)), value));
     return values;
   }
 
   private void add(List<Point.Field> values, Column field, @Nullable Object value) {
     if (value instanceof Number number) {
       values.add(
-          integerSlots.get(field.slot())
+          number instanceof Long || integerSlots.get(field.slot())
               ? Point.Field.ofInteger(field.name(), number.longValue())
               : Point.Field.of(field.name(), number.doubleValue()));
     } else if (value != null) {

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +51,9 @@ public final class StoredMeasurement implements Measurement {
   /// Whether a query has read a few of the series over a long time range. Any thread may set this.
   public volatile boolean needsSorting;
 
+  /// Whether a point has been older than its message, as with SenML or an import.
+  public volatile boolean hasOwnTimes;
+
   /// A hash index of the series. Keys share long prefixes, which makes lookups in the sorted map
   /// slow.
   private final Map<String, StoredSeries> seriesByKey = new ConcurrentHashMap<>();
@@ -61,8 +64,7 @@ public final class StoredMeasurement implements Measurement {
   private final String name;
   private volatile List<Column> columns = List.of();
 
-  private volatile Set<Column> integers = Set.of();
-  private volatile Set<Column> booleans = Set.of();
+  private volatile Map<Column, ColumnType> types = Map.of();
   private volatile Map<String, Column> numbers = Map.of();
   private volatile Map<String, Column> strings = Map.of();
   private final AtomicReference<@Nullable Boolean> hasQuarters =
@@ -148,51 +150,91 @@ public final class StoredMeasurement implements Measurement {
     return tables.hasMaps() ? tables.fieldColumns() : columns.size();
   }
 
-  void setColumns(List<Column> all, Predicate<Column> isInteger, Predicate<Column> isBoolean) {
-    booleans = all.stream().filter(isBoolean).collect(Collectors.toUnmodifiableSet());
+  void setColumns(List<Column> all, Function<Column, ColumnType> typeOf) {
     numbers = byName(all, Column.Kind.NUMBER);
     strings = byName(all, Column.Kind.TEXT);
-    integers = all.stream().filter(isInteger).collect(Collectors.toUnmodifiableSet());
+    types = numbers.values().stream().collect(Collectors.toMap(column -> column, typeOf));
     columns = List.copyOf(all);
   }
 
-  public boolean hasOnlyBooleans(Column field) {
-    return booleans.contains(field);
+  /// Returns the types of a number field. Any other field has `FLOAT`.
+  public ColumnType numberTypes(Column field) {
+    return types.getOrDefault(field, ColumnType.FLOATS);
   }
 
+  private boolean isInteger(Column field) {
+    return numberTypes(field).widest() != NumberType.FLOAT;
+  }
+
+  /// Returns the type in which a field is stored.
   public ValueType typeOf(Column field) {
-    if (field.kind() != Column.Kind.NUMBER) {
-      return ValueType.STRING;
-    }
-    return integers.contains(field) ? ValueType.INTEGER : ValueType.FLOAT;
+    return numberTypes(field).widest().valueType(field);
   }
 
   /// Returns the SQL expression for a field's value in the points table.
   public String value(Column field) {
-    return tables.column(field, integers.contains(field));
+    return tables.column(field, isInteger(field));
+  }
+
+  /// Like [#value(Column)], for the rows of a measurement in which the field has the given type.
+  public String value(Column field, NumberType type) {
+    return type == NumberType.FLOAT || isInteger(field)
+        ? value(field)
+        : tables.integersAmongFloats(field);
   }
 
   /// Returns a table expression for reading the points. It has the columns `time`, `series` and
   /// `chunk`, and a column named by [Columns#sql] for at least each of the given fields.
   public String points(Collection<Column> fields) {
-    return points(fields, integers::contains);
+    return points(fields, this::numberTypes);
   }
 
-  String points(Collection<Column> fields, Predicate<Column> isInteger) {
+  /// Whether [#pointsWithExactIntegers] applies to a number field.
+  public boolean hasExactIntegers(Column number) {
+    return isInteger(number) || (tables.hasMaps() && numberTypes(number).hasLargeIntegers());
+  }
+
+  /// Like [#points(Collection)], with a further column `exact`: the digits of an integer that a
+  /// double may not hold, and otherwise NULL.
+  public String pointsWithExactIntegers(Column number, @Nullable Column text) {
+    String integer = isInteger(number) ? value(number) : FieldMaps.exactInteger(number);
+    return "(SELECT time, series, %s AS %s, %sif(%s, %s::VARCHAR, NULL) AS exact FROM %s WHERE %s)"
+        .formatted(
+            value(number),
+            Columns.sql(number),
+            text == null ? "" : value(text) + " AS " + Columns.sql(text) + ", ",
+            FieldMaps.isLarge(integer),
+            integer,
+            tables.points(),
+            isOwn());
+  }
+
+  String points(Collection<Column> fields, Function<Column, ColumnType> typeOf) {
     if (!tables.isShared && !tables.hasMaps()) {
       return tables.points();
     }
     return fields.stream()
         .filter(field -> field.kind() != Column.Kind.TAG)
         .distinct()
-        .map(
-            field ->
-                ", " + tables.column(field, isInteger.test(field)) + " AS " + Columns.sql(field))
+        .map(field -> columnsOf(field, typeOf.apply(field)))
         .collect(
             joining(
                 "",
                 "(SELECT time, series, chunk",
                 " FROM %s WHERE %s)".formatted(tables.points(), isOwn())));
+  }
+
+  private String columnsOf(Column field, ColumnType type) {
+    String value = tables.column(field, type.widest() != NumberType.FLOAT);
+    return ", %s AS %s".formatted(value, Columns.sql(field))
+        + (hasExactCopies(type)
+            ? ", %s AS %s".formatted(FieldMaps.exactInteger(field), Columns.exactCopy(field))
+            : "");
+  }
+
+  /// Whether [#points] has the column [Columns#exactCopy] for a field of this type.
+  boolean hasExactCopies(ColumnType type) {
+    return tables.hasMaps() && type.needsExactCopies();
   }
 
   /// Returns table expressions with the columns `slot` (the field's number), `series`, `time` and
@@ -291,12 +333,28 @@ public final class StoredMeasurement implements Measurement {
     return " JOIN relais.series s ON s.measurement = " + id + " AND s.id = series";
   }
 
+  /// Returns a statement that selects the points for an export. A field with both floats and large
+  /// integers is exported as text, because no type of number holds both.
+  public String selectForExport() {
+    return select(
+        columns,
+        points(fields()),
+        column ->
+            hasExactCopies(numberTypes(column))
+                ? "coalesce(%s::VARCHAR, %s::VARCHAR) AS %s"
+                    .formatted(
+                        Columns.exactCopy(column),
+                        Columns.sql(column),
+                        Database.name(column.label()))
+                : Columns.labeled(column));
+  }
+
   /// Returns a statement that selects the points as users see them: time, tags and fields.
-  public String select(List<Column> shown, String from) {
+  String select(List<Column> shown, String from, Function<Column, String> expression) {
     String list =
         shown.stream()
             .sorted(Comparator.comparing(column -> column.kind() != Column.Kind.TAG))
-            .map(column -> ", " + Columns.labeled(column))
+            .map(column -> ", " + expression.apply(column))
             .collect(Collectors.joining());
     return "SELECT time" + list + " FROM " + from + withTags();
   }

@@ -4,6 +4,7 @@ import io.relais.node.loader.Value;
 import io.relais.plugins.history.duckdb.TimeRange;
 import io.relais.rules.history.Column;
 import io.relais.rules.history.Series;
+import io.relais.rules.rule.PlainValue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,30 @@ public final class StoredSeries implements Series {
       all[slot] = new Value(column, timeNanos, number, text == null ? null : beginning(text));
     }
     return before == null ? 4 * added + heapBytes(column.kind()) : 0;
+  }
+
+  /// Moves the latest values of a field back before a point's time, so that the point replaces
+  /// them, whether they are numbers or strings.
+  ///
+  /// @return by how many nanoseconds the latest of them was ahead
+  public long backdateLatest(String field, long timeNanos) {
+    long aheadNanos = 0;
+    for (Value value : latest) {
+      if (value != null && value.timeNanos() >= timeNanos && value.column().name().equals(field)) {
+        aheadNanos = Math.max(aheadNanos, value.timeNanos() - timeNanos);
+        latest[value.column().slot()] =
+            new Value(value.column(), timeNanos - 1, value.number(), value.text());
+      }
+    }
+    return aheadNanos;
+  }
+
+  /// Whether a latest value may be only the beginning of a string, or a rounded integer.
+  public static boolean mayBeApproximate(Value value) {
+    String text = value.text();
+    return text == null
+        ? Math.abs(value.number()) >= (double) PlainValue.EXACT_MAX
+        : text.length() >= TEXT_CHARS_MAX - 1;
   }
 
   private static String beginning(String text) {

@@ -150,9 +150,8 @@ public final class Tables {
 
   void add(Database database, Column field, boolean isInteger, boolean isOfDatabase)
       throws SQLException {
-    if (isOfDatabase && !isShared && !hasMaps && fieldColumns() >= DATABASE_COLUMNS) {
-      FieldMaps.addTo(database, points());
-      hasMaps = true;
+    if (isOfDatabase && fieldColumns() >= DATABASE_COLUMNS) {
+      addMaps(database);
     }
     if (hasMaps) {
       return;
@@ -177,10 +176,34 @@ public final class Tables {
                 field.kind() == Column.Kind.TEXT ? "VARCHAR" : isInteger ? "BIGINT" : "DOUBLE"));
   }
 
-  void allowFractions(Database database, Column field) throws SQLException {
-    if (!isShared && !isMapped(field)) {
-      database.run("ALTER TABLE " + points() + " ALTER " + column(field, false) + " TYPE DOUBLE");
+  void addMaps(Database database) throws SQLException {
+    if (!isShared && !hasMaps) {
+      FieldMaps.addTo(database, points());
+      hasMaps = true;
     }
+  }
+
+  /// Converts a column of integers to doubles. The [FieldMaps] keep the integers that this rounds.
+  void allowFractions(Database database, Column field) throws SQLException {
+    if (isShared || isMapped(field)) {
+      return;
+    }
+    String column = column(field, false);
+    String isLarge = FieldMaps.isLarge(column);
+    if (database.number("SELECT 1 FROM %s WHERE %s LIMIT 1".formatted(points(), isLarge), 0) > 0) {
+      addMaps(database);
+      database.run("ALTER TABLE " + points() + FieldMaps.copyIntegers(field, column));
+    }
+    database.run("ALTER TABLE " + points() + " ALTER " + column + " TYPE DOUBLE");
+  }
+
+  /// Returns the SQL expression for the integers in a column that has become floating point.
+  String integersAmongFloats(Column field) {
+    if (isMapped(field)) {
+      return column(field, true);
+    }
+    String cast = "try_cast(%s AS BIGINT)".formatted(column(field, false));
+    return hasMaps ? "coalesce(%s, %s)".formatted(FieldMaps.exactInteger(field), cast) : cast;
   }
 
   /// Removes a field that no longer has any values.
@@ -214,7 +237,11 @@ public final class Tables {
 
   /// Returns the assignments for an UPDATE that removes the values of the fields.
   public String clear(List<Column> fields) {
-    return byPlace(fields, this::clearColumn, FieldMaps::clear).collect(joining(", "));
+    // The maps can also have exact integers of the fields that have their own columns.
+    return Stream.concat(
+            fields.stream().filter(field -> !isMapped(field)).map(this::clearColumn),
+            hasMaps ? Stream.of(FieldMaps.clear(fields)) : Stream.empty())
+        .collect(joining(", "));
   }
 
   /// Returns one SQL fragment for each field that has its own column, and a single fragment for all

@@ -52,6 +52,7 @@ public final class Catalog implements AutoCloseable {
      CREATE TABLE IF NOT EXISTS relais.retention_holds (measurement INTEGER, point_millis BIGINT, summary_millis BIGINT,
        until_millis BIGINT);
      CREATE TABLE IF NOT EXISTS relais.chosen_retentions (measurement INTEGER);
+     CREATE TABLE IF NOT EXISTS relais.own_times (measurement INTEGER);
      CREATE TABLE IF NOT EXISTS relais.sizes (at_millis BIGINT, bytes BIGINT);
      CREATE TABLE IF NOT EXISTS relais.clock (trusted_millis BIGINT, doubted_jump_millis BIGINT, doubted_since_millis BIGINT)
      """;
@@ -83,7 +84,8 @@ public final class Catalog implements AutoCloseable {
   ///   is migrated
   public static Catalog open(Database database, boolean keepsOldFormat) throws SQLException {
     try {
-      database.inTransaction(() -> database.run(keepsOldFormat ? SCHEMA : SCHEMA + ";" + SPANS));
+      String schema = SCHEMA + ";" + Marks.TABLE;
+      database.inTransaction(() -> database.run(keepsOldFormat ? schema : schema + ";" + SPANS));
       long spanTables =
           database.number(
               "SELECT count(*) FROM duckdb_tables() WHERE schema_name = 'relais' AND table_name = 'spans'",
@@ -100,7 +102,7 @@ public final class Catalog implements AutoCloseable {
 
   private void read(String condition) throws SQLException {
     database.each(
-        "SELECT *, id IN (FROM relais.chosen_retentions) AS is_chosen FROM relais.measurements LEFT JOIN relais.summary_retentions s ON s.measurement = id LEFT JOIN relais.retention_holds h ON h.measurement = id WHERE "
+        "SELECT *, id IN (FROM relais.chosen_retentions) AS is_chosen, id IN (FROM relais.own_times) AS has_own_times FROM relais.measurements LEFT JOIN relais.summary_retentions s ON s.measurement = id LEFT JOIN relais.retention_holds h ON h.measurement = id WHERE "
             + condition,
         row ->
             writers.put(
@@ -181,7 +183,7 @@ public final class Catalog implements AutoCloseable {
         row ->
             gaps.computeIfAbsent(row.getInt(1), unused -> new ArrayList<>())
                 .add(new Curves.Gap(row.getLong(2), row.getLong(3))));
-    Map<String, Coverage.Part> parts = new TreeMap<>();
+    Map<String, Coverage.Part> parts = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     database.each(
         "SELECT id, name, stream, stream_offset FROM relais.measurements",
         row ->
@@ -189,7 +191,7 @@ public final class Catalog implements AutoCloseable {
                 row.getString(2),
                 new Coverage.Part(
                     row.getLong(3), row.getLong(4), gaps.getOrDefault(row.getInt(1), List.of()))));
-    return new Coverage(parts);
+    return new Coverage(parts, Marks.all(database));
   }
 
   /// Returns the writers by measurement name.
@@ -199,6 +201,13 @@ public final class Catalog implements AutoCloseable {
 
   public @Nullable MeasurementWriter find(String name) {
     return writers.get(name);
+  }
+
+  /// Returns how far a measurement has processed a stream, even if it was dropped since.
+  public long offset(String name, long stream) throws SQLException {
+    MeasurementWriter writer = find(name);
+    long offset = writer == null ? 0 : writer.offset(stream);
+    return offset > 0 ? offset : Marks.offsetOf(database, name, stream);
   }
 
   public MeasurementWriter findOrCreate(String name, long retentionMillis, boolean isSmall)
@@ -231,10 +240,16 @@ public final class Catalog implements AutoCloseable {
     return room;
   }
 
+  /// Keeps a measurement that has gaps, because another node may have the missing points.
   void drop(StoredMeasurement empty) throws SQLException {
+    if (database.number("SELECT count(*) FROM relais.gaps WHERE measurement = " + empty.id, 0)
+        > 0) {
+      return;
+    }
     writers.remove(empty.name());
     database.inTransaction(
         () -> {
+          Marks.onDropped(database, empty.id);
           database.run("DROP VIEW IF EXISTS " + Database.name(empty.name()));
           if (empty.tables.isShared) {
             empty.delete(database, empty.tables.cache(), "true");
@@ -244,7 +259,7 @@ public final class Catalog implements AutoCloseable {
             tables.remove(Tables.suffix(empty.id));
           }
           for (String table :
-              List.of("summary_retentions", "retention_holds", "chosen_retentions", "gaps")) {
+              List.of("summary_retentions", "retention_holds", "chosen_retentions", "own_times")) {
             database.run("DELETE FROM relais." + table + " WHERE measurement = ?", empty.id);
           }
           if (!hasOldFormat) {

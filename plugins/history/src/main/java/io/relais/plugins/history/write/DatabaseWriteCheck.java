@@ -14,7 +14,6 @@ import io.relais.spi.Point;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -32,6 +31,7 @@ public final class DatabaseWriteCheck implements WriteCheck {
   private final @Nullable StoredMeasurement stored;
   private final Supplier<CardinalityBudget> budget;
   private final boolean allowsMixedTypes;
+  private final NumberConflicts numbers;
   private @Nullable Growth growth;
 
   /// @param stored the stored data of the data rule that the InfluxDB client writes to, or null if
@@ -43,6 +43,7 @@ public final class DatabaseWriteCheck implements WriteCheck {
       Supplier<CardinalityBudget> budget,
       boolean allowsMixedTypes) {
     this.stored = stored;
+    numbers = new NumberConflicts(stored);
     this.budget = budget;
     this.allowsMixedTypes = allowsMixedTypes;
   }
@@ -51,6 +52,10 @@ public final class DatabaseWriteCheck implements WriteCheck {
   public @Nullable String check(Point point) {
     String key = Series.key(point.tags());
     StoredSeries series = stored == null ? null : stored.find(key);
+    String conflict = allowsMixedTypes ? null : numbers.check(key, point);
+    if (conflict != null) {
+      return conflict;
+    }
     for (Point.Field field : point.fields()) {
       if (!has(series, field)) {
         if (growth == null) {
@@ -129,7 +134,7 @@ public final class DatabaseWriteCheck implements WriteCheck {
         fields.add(nameOf(field));
         addedTypes
             .computeIfAbsent(measurement, unused -> new HashMap<>())
-            .putIfAbsent(nameOf(field), typeOf(field));
+            .putIfAbsent(nameOf(field), NumberConflicts.typeName(field));
         addedToSeries.computeIfAbsent(key, unused -> new HashSet<>()).add(nameOf(field));
       }
       return null;
@@ -166,8 +171,7 @@ public final class DatabaseWriteCheck implements WriteCheck {
                 new Name(
                     field.text() == null ? Column.Kind.TEXT : Column.Kind.NUMBER, field.name()));
         if (other != null && typeIn(measurement, nameOf(field)) == null) {
-          return "field type conflict: input field \"%s\" on measurement \"%s\" is type %s, already exists as type %s"
-              .formatted(field.name(), measurement, typeOf(field), other);
+          return NumberConflicts.describe(field, measurement, other);
         }
       }
       return null;
@@ -177,21 +181,10 @@ public final class DatabaseWriteCheck implements WriteCheck {
     private @Nullable String typeIn(String measurement, Name field) {
       Column column = stored == null ? null : stored.column(field.kind, field.name);
       return stored != null && column != null && stored.fieldsInUse.has(measurement, column)
-          ? typeOf(stored, column)
+          ? (column.kind() == Column.Kind.TEXT
+              ? "string"
+              : stored.numberTypes(column).in(measurement).influxName())
           : addedTypes.getOrDefault(measurement, Map.of()).get(field);
     }
-  }
-
-  private static String typeOf(Point.Field field) {
-    if (field.integer() != null) {
-      return field.isBoolean() ? "boolean" : "integer";
-    }
-    return field.text() == null ? "float" : "string";
-  }
-
-  private static String typeOf(StoredMeasurement database, Column field) {
-    return database.hasOnlyBooleans(field)
-        ? "boolean"
-        : database.typeOf(field).name().toLowerCase(Locale.ROOT);
   }
 }

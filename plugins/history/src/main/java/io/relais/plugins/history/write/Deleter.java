@@ -64,13 +64,23 @@ public final class Deleter {
                         TimeRange.ceil(row.getLong(3), TimeRange.QUARTER))));
   }
 
+  /// Deletes series for a request that no stream records, and leaves a mark for the nodes that miss
+  /// the request.
+  ///
   /// @return the number of deleted series
   public int deleteSeries(TagFilter tags) throws SQLException {
+    return deleteSeries(tags, () -> Marks.onDeleted(database, measurement.id, tags));
+  }
+
+  private int deleteSeries(TagFilter tags, Database.Work mark) throws SQLException {
     List<StoredSeries> chosen = measurement.series(tags);
     database.inTransaction(
         () -> {
+          mark.run();
           if (tags.tags().isEmpty()) {
             deleteRows("true");
+            // The missed points would have been deleted too.
+            database.run("DELETE FROM relais.gaps WHERE measurement = ?", measurement.id);
           }
           for (List<StoredSeries> group : StoredMeasurement.inGroups(chosen)) {
             deleteRows("abs(series) IN " + StoredMeasurement.ids(group));
@@ -92,7 +102,7 @@ public final class Deleter {
   /// in memory until it commits.
   public void delete(Deletion deletion) throws SQLException {
     if (deletion.isOfWholeSeries()) {
-      var unused = deleteSeries(deletion.tags());
+      var unused = deleteSeries(deletion.tags(), () -> {});
       return;
     }
     List<Column> fields = fields(deletion);

@@ -21,6 +21,7 @@ import io.relais.plugins.history.table.StoredSeries;
 import io.relais.plugins.history.table.Tables;
 import io.relais.rules.history.Column;
 import io.relais.rules.history.Series;
+import io.relais.rules.rule.Arrival;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
@@ -51,6 +52,10 @@ import tools.jackson.databind.json.JsonMapper;
 public final class MeasurementWriter {
   public static final int CHUNK_ROWS = 200_000;
 
+  /// Arrival times can be out of order by this much without a clock step, because event loops and
+  /// nodes stamp them independently.
+  private static final long DISORDER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private static final TypeReference<TreeMap<String, String>> TAGS = new TypeReference<>() {};
 
   public final StoredMeasurement measurement;
@@ -67,6 +72,7 @@ public final class MeasurementWriter {
   private int chunk;
   private long chunkRows;
   private int lastSeries;
+  private boolean hasEarlierLatest; // a latest value has replaced one with a clearly later time
 
   /// @param row a row of `relais.measurements`
   MeasurementWriter(Database database, ResultSet row, Tables tables) throws SQLException {
@@ -78,6 +84,7 @@ public final class MeasurementWriter {
     cache = new SummaryCache(database, measurement);
     sorter = new ChunkSorter(database, measurement);
     expiry = new Expiry(database, measurement, retention, latest, cache, this::removeEmptySeries);
+    measurement.hasOwnTimes = row.getBoolean("has_own_times");
     stream = row.getLong("stream");
     offset = row.getLong("stream_offset");
     lastMillis = row.getLong("last_millis");
@@ -125,7 +132,8 @@ public final class MeasurementWriter {
           batch.points().size() - points.size(), "A point is older than the retention period");
     }
     boolean isDatabase = retention.configured().isDatabase();
-    columns.widen(points, room, isDatabase);
+    points = isDatabase ? points : new NumericFields(measurement).withoutWords(points);
+    points = columns.widen(points, room, isDatabase);
     // For a data rule that InfluxDB clients write to, never treat a future timestamp as a clock
     // error. The latest value must be the one with the newest timestamp, even if it is a forecast.
     // Otherwise, a repeated point would look new after a restart, and would not be merged with the
@@ -134,14 +142,23 @@ public final class MeasurementWriter {
         isDatabase ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000);
     List<StoredSeries> added = new ArrayList<>();
     List<Row> admitted = new ArrayList<>(points.size());
+    long[] arrivals = isDatabase ? new long[0] : arrivalNanos(batch);
     for (Point point : points) {
-      String problem = admitPoint(point, futureNanos, room, added, admitted);
+      String problem = admitPoint(point, futureNanos, arrivals, room, added, admitted);
       if (problem != null) {
         rejections.add(1, problem);
       }
     }
     expiry.onWriting(admitted, clock);
     return new Admitted(this, batch, added, admitted);
+  }
+
+  /// Returns the sorted times that the batch's messages give to points without their own.
+  private static long[] arrivalNanos(Batch batch) {
+    return batch.entries().stream()
+        .mapToLong(entry -> Arrival.nanosOf(entry.arrivalMillis(), entry.offset()))
+        .sorted()
+        .toArray();
   }
 
   /// Removes the values that the database already has, either as points or within the 15-minute
@@ -207,6 +224,11 @@ public final class MeasurementWriter {
     for (Admitted admitted : all) {
       admitted.writer.appendSeries(admitted.added);
       admitted.writer.cache.onWritten(admitted.rows);
+      if (admitted.writer.hasEarlierLatest) {
+        // At startup, the highest time in the newest chunk would count as the latest.
+        admitted.writer.closeChunk();
+      }
+      admitted.writer.noteOwnTimes(admitted);
       progress.add(admitted.writer.advance(admitted));
     }
     database.run(
@@ -215,8 +237,21 @@ public final class MeasurementWriter {
             + ") v(m, s, o, l, r) WHERE id = m");
   }
 
+  private void noteOwnTimes(Admitted by) throws SQLException {
+    long earliestNanos = TimeUnit.MILLISECONDS.toNanos(by.batch.firstMillis()) - DISORDER_NANOS;
+    if (!measurement.hasOwnTimes
+        && by.rows.stream().anyMatch(row -> row.point().timeNanos() < earliestNanos)) {
+      database.run("INSERT INTO relais.own_times VALUES (?)", measurement.id);
+      measurement.hasOwnTimes = true;
+    }
+  }
+
   private String advance(Admitted by) throws SQLException {
-    if (by.batch.firstOffset() > offset(by.batch.stream())) {
+    if (by.batch.stream() != stream) {
+      Marks.onEnded(database, measurement.name(), stream, offset);
+      offset = Marks.offsetOf(database, measurement.name(), by.batch.stream());
+    }
+    if (by.batch.firstOffset() > offset) {
       noteGap(by.batch.firstMillis());
     }
     stream = by.batch.stream();
@@ -227,11 +262,13 @@ public final class MeasurementWriter {
 
   /// Finds or creates the series of a point, and updates its latest values.
   ///
+  /// @param arrivals see [#arrivalNanos]
   /// @return why the point or one of its fields was rejected, or null if the whole point was
   ///   accepted
   private @Nullable String admitPoint(
       Point point,
       long futureNanos,
+      long[] arrivals,
       CardinalityBudget room,
       List<StoredSeries> added,
       List<Row> rows) {
@@ -256,6 +293,11 @@ public final class MeasurementWriter {
       } else if (room.heapBytes <= 0 && !series.has(column)) {
         problem = "The heap is too small for more series (-Xmx in RELAIS_JVM_OPTIONS)";
       } else {
+        // A point without a time of its own is newer than all that came before, whatever the clock.
+        if (isLate && Arrays.binarySearch(arrivals, point.timeNanos()) >= 0) {
+          hasEarlierLatest |=
+              series.backdateLatest(column.name(), point.timeNanos()) > DISORDER_NANOS;
+        }
         grown +=
             series.updateLatest(
                 column, point.timeNanos(), field.number(), field.text(), futureNanos);
@@ -303,7 +345,7 @@ public final class MeasurementWriter {
     // Make room for every possible field number, because a shared table also has columns for the
     // fields of other measurements.
     Point.@Nullable Field[] bySlot =
-        new Point.Field[Math.max(slots, Columns.FIELDS_MAX + Columns.TAGS_MAX)];
+        new Point.Field[Math.max(slots, 2 * Columns.FIELDS_MAX + Columns.TAGS_MAX)];
     var inColumns = new BitSet();
     fields.forEach(field -> inColumns.set(field.slot()));
     var maps = new FieldMaps();
@@ -315,6 +357,9 @@ public final class MeasurementWriter {
         }
         if (inColumns.get(column.slot())) {
           bySlot[column.slot()] = field;
+          if (field.integer() != null && tables.hasMaps() && !columns.isInteger(column)) {
+            maps.putExact(column, field);
+          }
         } else {
           maps.put(column, field, columns.isInteger(column));
         }
@@ -377,20 +422,23 @@ public final class MeasurementWriter {
     if (chunkRows < (measurement.tables.isShared ? CHUNK_ROWS / 10 : CHUNK_ROWS)) {
       return false;
     }
-    database.inTransaction(
-        () -> {
-          if (measurement.tables.hasOldFormat) {
-            MinuteSummaries.add(database, measurement, chunk);
-          }
-          latest.store();
-          database.run(
-              "UPDATE relais.measurements SET chunk = ?, chunk_rows = 0 WHERE id = ?",
-              chunk + 1,
-              measurement.id);
-        });
+    database.inTransaction(this::closeChunk);
+    return true;
+  }
+
+  /// Must be called in a transaction.
+  private void closeChunk() throws SQLException {
+    if (measurement.tables.hasOldFormat) {
+      MinuteSummaries.add(database, measurement, chunk);
+    }
+    latest.store();
     chunk++;
     chunkRows = 0;
-    return true;
+    hasEarlierLatest = false;
+    database.run(
+        "UPDATE relais.measurements SET chunk = ?, chunk_rows = 0 WHERE id = ?",
+        chunk,
+        measurement.id);
   }
 
   private static long oldestMillis(long nowMillis, long retentionMillis) {

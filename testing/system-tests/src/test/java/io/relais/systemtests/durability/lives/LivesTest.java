@@ -31,6 +31,7 @@ class LivesTest {
   @TempDir private Path home;
 
   @Test
+  @Tag("release")
   void guarantees_to_clients_are_kept_however_often_the_broker_dies() throws Exception {
     long begin = System.nanoTime();
     int left = ROUNDS;

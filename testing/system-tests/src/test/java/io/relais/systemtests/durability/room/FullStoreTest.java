@@ -48,11 +48,13 @@ class FullStoreTest {
   }
 
   @Test
+  @Tag("release")
   void a_small_disk_loses_nothing_for_a_session() throws IOException {
     fillDisk(1, 192, List.of(SESSION));
   }
 
   @Test
+  @Tag("release")
   void a_small_store_on_three_nodes_loses_nothing_for_a_session() {
     fillStore(3, List.of(SESSION), STOP);
   }

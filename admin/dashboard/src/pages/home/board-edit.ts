@@ -1,0 +1,48 @@
+import { call } from "../../api/call";
+import type { Board, BoardTile } from "../../api/types";
+import { isSame } from "../../api/same";
+import { changedMeanwhile, ifExists } from "../../api/versions";
+
+type Edit = (tiles: readonly BoardTile[]) => Board;
+
+/** The edits of this page run one after another, so that each begins with the result of the last. */
+let lastEdit: Promise<unknown> = Promise.resolve();
+
+/** Applies an edit to the tiles that a board has now. Fails if the board was removed. */
+export function editBoard(name: string, edit: Edit): Promise<void> {
+  return enqueue(name, edit, false);
+}
+
+/** Like {@link editBoard}, but creates a missing board. */
+export function editOrCreateBoard(name: string, edit: Edit): Promise<void> {
+  return enqueue(name, edit, true);
+}
+
+function enqueue(name: string, edit: Edit, mayCreate: boolean): Promise<void> {
+  const path = { name };
+  const save = async (): Promise<void> => {
+    const isNew = mayCreate && !(await call("GET /boards")).items.some((board) => board.name === name);
+    const current = isNew ? null : await ifExists(call("GET /boards/{name}", { path, query: { curves: false } }));
+    if (!current && !mayCreate) {
+      throw changedMeanwhile();
+    }
+    await call("PUT /boards/{name}", { path, body: edit(current?.board.tiles ?? []), basedOn: current });
+  };
+  const saved = lastEdit.then(save, save);
+  lastEdit = saved;
+  return saved;
+}
+
+/** Finds a tile that was read earlier. Fails if somebody has changed or removed it. */
+export function positionOf(tile: BoardTile | undefined, tiles: readonly BoardTile[]): number {
+  const position = tiles.findIndex((other) => isSame(other, tile));
+  if (position < 0) {
+    throw changedMeanwhile();
+  }
+  return position;
+}
+
+/** Removes one occurrence of each tile. */
+export function withoutTiles(tiles: readonly BoardTile[], removed: readonly BoardTile[]): BoardTile[] {
+  return removed.reduce<BoardTile[]>((left, tile) => left.toSpliced(positionOf(tile, left), 1), [...tiles]);
+}

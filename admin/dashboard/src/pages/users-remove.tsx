@@ -1,0 +1,43 @@
+import type { JSX } from "preact";
+import { Trash2 } from "lucide";
+import { call } from "../api/call";
+import { all, useAction } from "../api/use";
+import { ifExists } from "../api/versions";
+import { t } from "../text";
+import { num } from "../text/format";
+import { Button, confirm, cut, Problem } from "../ui";
+import { DeclaredWarning } from "./declared";
+
+const NAMES_CHARS_MAX = 600;
+
+type Props = { query: { filter: string; group: string }; onChanged: () => void };
+
+/** Removes the stored users that match a search, also those that the list has not loaded. */
+export function RemoveUsers({ query, onChanged }: Props): JSX.Element {
+  const words = t().access.users;
+  const removing = useAction(async () => {
+    const { signal } = new AbortController();
+    const { items } = await all((page) => call("GET /users", { query: { ...query, ...page } }), Infinity, signal);
+    const names = items.filter((user) => user.source !== "file").map((user) => user.username);
+    await confirm({
+      title: words.removeListed,
+      text: <p>{words.removeListedText(num(names.length), cut(names.join(", "), NAMES_CHARS_MAX))}</p>,
+      warning: <DeclaredWarning kind="users" name={names} />,
+      verb: t().common.remove,
+      async act() {
+        for (const username of names) {
+          await ifExists(call("DELETE /users/{username}", { path: { username } }));
+        }
+      },
+    });
+    onChanged();
+  });
+  return (
+    <>
+      <Button kind="danger" icon={Trash2} busy={removing.busy} onClick={() => void removing.run()}>
+        {words.removeListed}
+      </Button>
+      {removing.failure && <Problem of={removing.failure} />}
+    </>
+  );
+}

@@ -1,0 +1,28 @@
+import type { imports as English } from "../en/imports";
+
+export const imports: typeof English = {
+  open: "Importar",
+  title: "Importar un archivo al historial",
+  noRules: "Un archivo se importa para una regla de datos que escribe en el historial. Añada primero una regla así.",
+  rule: "Regla de datos",
+  ruleHint: "Su retención debe llegar hasta el punto más antiguo del archivo.",
+  file: "Archivo",
+  fileHint: "CSV, JSON, Parquet o line protocol, también comprimido con gzip",
+  timeZoneHint: "Para las horas sin desfase. Por defecto: la zona del archivo, de la regla o de este navegador.",
+  timeColumn: "Columna de tiempo",
+  timeColumnHint: "Una columna, o dos como Fecha+Hora. Por defecto: se detecta.",
+  tagColumns: "Etiquetas",
+  tagColumnsHint: "Separadas por comas: una columna, room=COLUMNA, o room:hall para todas las filas",
+  textColumns: "Columnas de texto",
+  textColumnsHint: "Columnas que se guardan tal cual, separadas por comas",
+  update: "Actualizar la vista previa",
+  start: "Importar los puntos",
+  checking: "Enviando y comprobando el archivo…",
+  progress: (done, all) => `Se han escrito unos ${done} de ${all} puntos.`,
+  found: (count) => `Puntos en el archivo: ${count}. Aún no se ha importado nada.`,
+  done: (count) => `La importación ha terminado. Puntos en el archivo: ${count}.`,
+  expired: (count) => `Omitidos por ser más antiguos que la retención: ${count}`,
+  summarized: (count) => `Guardados solo como resúmenes de 15 minutos: ${count}`,
+  skipped: (count) => `Saltados porque el historial solo tiene un resumen de su periodo: ${count}`,
+  rejected: (count) => `Rechazados por un límite del historial: ${count}`,
+};

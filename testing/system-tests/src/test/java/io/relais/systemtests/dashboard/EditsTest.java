@@ -1,0 +1,140 @@
+package io.relais.systemtests.dashboard;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.api.Api.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.ZoneOffset.UTC;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions;
+import com.microsoft.playwright.options.FilePayload;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.MqttSocket;
+import java.time.LocalDate;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Checks that a page changes what it announces, and nothing that somebody else has changed.
+@ExtendWith(Chromium.class)
+@Tag("browser")
+class EditsTest {
+  private static final String API = "/api/v1/";
+  private static final String CONFLICT = "Someone else changed this entry";
+
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
+  private final Api api = Api.ready(relais);
+
+  @Test
+  void forms_keep_what_somebody_else_has_saved_meanwhile() {
+    api.post(
+            API + "users",
+            json("{'username': 'ann', 'password': 'a long password', 'groups': ['a']}"))
+        .is(201);
+    api.put(API + "rules/plant", json("{'filter': 'plant/#'}")).is(204);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/users").button("Edit ann").click();
+      api.put(API + "users/ann", json("{'groups': []}")).is(204);
+      visitor.dialog().getByLabel("Groups").fill("a\nb");
+      visitor.button("Save").click();
+      assertThat(visitor.dialog()).containsText(CONFLICT);
+      visitor.button("Cancel").click();
+
+      visitor.switchTo("/rules/plant").button("Edit").click();
+      api.put(API + "rules/plant", json("{'filter': 'theirs/#'}")).is(204);
+      visitor.button("Save").click();
+      assertThat(visitor.dialog()).containsText(CONFLICT);
+    }
+    Assertions.assertThat(api.get(API + "users/ann").get("groups")).isEmpty();
+    Assertions.assertThat(api.get(API + "rules/plant").text("filter")).isEqualTo("theirs/#");
+  }
+
+  @Test
+  void two_quick_removals_remove_both_tiles() {
+    String tile = "{'kind': 'value', 'title': '?', 'measurement': 'm', 'field': 'f'}";
+    String tiles =
+        String.join(",", tile.replace("?", "A"), tile.replace("?", "B"), tile.replace("?", "C"));
+    api.put(API + "boards/b", json("{'tiles': [" + tiles + "]}")).is(204);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/boards/b").button("Edit").click();
+      Locator bins = visitor.button("Remove tile");
+      assertThat(bins).hasCount(3);
+
+      bins.evaluateAll("bins => bins.slice(0, 2).forEach((bin) => bin.click())");
+
+      assertThat(bins).hasCount(1);
+    }
+    Assertions.assertThat(api.get(API + "boards/b").content().at("/board/tiles/0/title").asString())
+        .isEqualTo("C");
+  }
+
+  @Test
+  void a_series_is_deleted_without_those_that_have_more_tags() {
+    api.put(API + "rules/home", json("{'database': true}")).is(204);
+    api.post("/write?db=home", "cpu,host=a load=1\ncpu,host=a,core=0 load=2").is(204);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator rows = visitor.switchTo("/history?tab=latest").page().locator("tbody tr");
+      assertThat(rows).hasCount(2);
+
+      rows.filter(new Locator.FilterOptions().setHasNotText("core")).locator("button").click();
+      visitor.dialog().locator("[type=submit]").click();
+
+      assertThat(rows).hasCount(1);
+      assertThat(rows).containsText("core");
+    }
+  }
+
+  @Test
+  void a_file_is_imported_after_its_preview() {
+    api.put(API + "rules/air", json("{'filter': 'air/{room}'}")).is(204);
+    String csv =
+        "Zeit;Raum;t\n%1$s 08:00;hall;21,5\n%1$s 09:00;hall;22"
+            .formatted(LocalDate.now(UTC).minusDays(2));
+    try (Visitor visitor =
+        Visitor.of(relais).signedIn().expecting(fault -> fault.contains("400"))) {
+      visitor.switchTo("/history").button("Import").click();
+      visitor
+          .dialog()
+          .locator("[type=file]")
+          .setInputFiles(new FilePayload("air.csv", "text/csv", csv.getBytes(UTF_8)));
+      assertThat(visitor.button("Import points")).isDisabled();
+      visitor.dialog().getByLabel("Tags").fill("room=Raum");
+      visitor.button("Update preview").click();
+      assertThat(visitor.dialog()).containsText("Points in the file: 2. Nothing has been imported");
+      assertThat(visitor.dialog().locator("tbody")).containsText("21.5");
+
+      visitor.button("Import points").click();
+
+      assertThat(visitor.dialog()).containsText("The import is finished");
+    }
+    Assertions.assertThat(
+            api.get(API + "history/latest").content().at("/items/0/tags/room").asString())
+        .isEqualTo("hall");
+  }
+
+  @Test
+  void the_topics_page_has_all_retained_topics_and_catches_up_after_a_pause() {
+    MqttSocket device = relais.clients().connected(MQTT_5);
+    for (int i = 0; i < 1_200; i++) {
+      device.publishRetained("t/" + i, "1", 0);
+    }
+    device.publishRetained("door", "old", 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.switchTo("/topics?topic=door").page().locator("main");
+      assertThat(main).containsText("1,201 topics");
+      device.publishRetained("door", "closed", 1);
+      assertThat(main).containsText("closed");
+
+      visitor.button("Pause").click();
+      assertThat(main).containsText("paused", new ContainsTextOptions().setIgnoreCase(true));
+      device.publishRetained("door", "OPEN", 1);
+      visitor.button("Resume").click();
+
+      assertThat(main).containsText("OPEN");
+    }
+  }
+}
