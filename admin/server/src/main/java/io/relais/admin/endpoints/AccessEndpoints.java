@@ -14,6 +14,7 @@ import io.relais.api.Key;
 import io.relais.api.Role;
 import io.relais.api.Rule;
 import io.relais.api.RulesTried;
+import io.relais.broker.access.IneffectiveRules;
 import io.relais.broker.access.Rules;
 import io.relais.broker.administration.Administration;
 import io.relais.broker.control.AccessRules;
@@ -135,7 +136,7 @@ public final class AccessEndpoints {
             "List the access rules for publishing and subscribing")
         .givesArrayOf(Rule.class)
         .versioned(this::rulesState)
-        .handler(call -> rules.list());
+        .handler(this::listRules);
     operations
         .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all access rules")
         .takes(Rule[].class)
@@ -383,6 +384,18 @@ public final class AccessEndpoints {
     return List.of(rules.list(), rules.inStore());
   }
 
+  private List<Rule> listRules(Call call) {
+    warnOfIneffectiveRules(call);
+    return rules.list();
+  }
+
+  private void warnOfIneffectiveRules(Call call) {
+    List<String> warnings = IneffectiveRules.warnings(rules.asWritten().rules());
+    if (!warnings.isEmpty()) {
+      call.warn(String.join(". ", warnings));
+    }
+  }
+
   private void setRules(Call call) {
     List<Rule> before = rules.list();
     List<Rule> newRules = Arrays.asList(call.body(Rule[].class));
@@ -391,6 +404,7 @@ public final class AccessEndpoints {
         rules.asWritten().rules(), configuration, AccessRules.parse(newRules), configuration);
     rules.set(newRules);
     audit.note(call, before, rules.list());
+    warnOfIneffectiveRules(call);
   }
 
   private List<Rule> copyRules(Call call) {

@@ -66,6 +66,7 @@ public final class BanEndpoints {
     check.throwIfAny();
     Ban created = bans.add(given, call.caller().name());
     audit.note(call, null, created);
+    call.warnOfOuterSpace("value", created.value());
     return created;
   }
 

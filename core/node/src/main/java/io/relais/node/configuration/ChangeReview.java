@@ -2,6 +2,7 @@ package io.relais.node.configuration;
 
 import static java.util.stream.Collectors.toMap;
 
+import io.relais.broker.access.IneffectiveRules;
 import io.relais.broker.access.Rule;
 import io.relais.broker.administration.AccessControl;
 import io.relais.broker.control.AccessRules;
@@ -140,6 +141,7 @@ public record ChangeReview(
 
   private static List<String> ruleWarnings(List<Rule> rules, Configuration configuration) {
     List<String> warnings = new ArrayList<>(MissingListeners.warnings(rules, configuration));
+    warnings.addAll(IneffectiveRules.warnings(rules));
     if (!configuration.tenants().isEmpty()) {
       warnings.addAll(
           UnprefixedRules.warnings(rules, TenancySettings.tenants(configuration, false)).values());

@@ -285,4 +285,25 @@ class AccessApiTest {
     assertThat(log.get("items").get(1).get("after")).hasSize(1);
     assertThat(log.get("items").get(0).get("who").stringValue()).isEqualTo("admin");
   }
+
+  @Test
+  void what_cannot_match_is_saved_with_a_warning() {
+    String rules = "[{'effect': 'allow', 'filter': '#'}, {'effect': 'deny', 'filter': 'secret'}]";
+
+    List<Api.Answer> responses =
+        List.of(
+            api.put("/api/v1/authorization/rules", json(rules)),
+            api.get("/api/v1/authorization/rules"),
+            api.post("/api/v1/bans", json("{'kind': 'client', 'value': 'pump '}")),
+            api.put("/api/v1/rules/plant", json("{'filter': 'plant/a '}")));
+
+    assertThat(responses)
+        .map(response -> response.headers().firstValue("Relais-Warning").orElseThrow())
+        .satisfiesExactly(
+            text -> assertThat(text).startsWith("Access rule 2 of 2 never applies"),
+            text -> assertThat(text).startsWith("Access rule 2 of 2 never applies"),
+            text -> assertThat(text).contains("'pump ' has a space"),
+            text -> assertThat(text).contains("'plant/a ' has a space"));
+    assertThat(api.get("/api/v1/configuration/warnings").body()).contains("never applies");
+  }
 }

@@ -232,6 +232,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
       }
     }
     put(call, name, RuleDefinitions.setting(definition));
+    call.warnOfOuterSpace("filter", definition.filter());
   }
 
   /// Creates or replaces a rule. The caller must already be authorized.

@@ -1,0 +1,69 @@
+package io.relais.broker.access;
+
+import static io.relais.broker.access.Rule.Action.ALL;
+import static io.relais.broker.access.Rule.Action.PUBLISH;
+import static io.relais.broker.access.Rule.Action.SUBSCRIBE;
+import static io.relais.broker.access.Rule.Effect.ALLOW;
+import static io.relais.broker.access.Rule.Effect.DENY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class IneffectiveRulesTest {
+  private static List<String> warnings(Rule... rules) {
+    return IneffectiveRules.warnings(List.of(rules));
+  }
+
+  private static Rule ofUser(Rule.Effect effect, String username) {
+    return new Rule(effect, ALL, "a/#", username, null, null, null, null, 2, null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "#, a/secret, true",
+    "a/+, a/%u, true",
+    "a/%u/#, a/%u/+, true",
+    "a/#, a/#, true",
+    "a/+, a/#, false",
+    "a/%u, a/ann, false",
+    "+/#, $SYS/#, false"
+  })
+  void a_deny_rule_below_an_allow_rule_that_covers_it_never_applies(
+      String allowed, String denied, boolean isCovered) {
+    List<String> found = warnings(Rule.of(ALLOW, ALL, allowed), Rule.of(DENY, PUBLISH, denied));
+
+    assertThat(found)
+        .hasSize(isCovered ? 1 : 0)
+        .allMatch(text -> text.startsWith("Access rule 2 of 2 never applies, because rule 1"));
+  }
+
+  @Test
+  void a_rule_covers_only_the_clients_and_actions_that_it_applies_to() {
+    assertThat(warnings(ofUser(ALLOW, "ann"), ofUser(DENY, "ann"))).hasSize(1);
+    assertThat(warnings(Rule.of(ALLOW, ALL, "#"), ofUser(DENY, "ann"))).hasSize(1);
+
+    assertThat(warnings(ofUser(ALLOW, "ann"), ofUser(DENY, "bob"))).isEmpty();
+    assertThat(warnings(ofUser(ALLOW, "ann"), Rule.of(DENY, ALL, "a/#"))).isEmpty();
+    assertThat(warnings(Rule.of(ALLOW, SUBSCRIBE, "#"), Rule.of(DENY, ALL, "a"))).isEmpty();
+    assertThat(warnings(Rule.of(ALLOW, ALL, "#"), Rule.of(DENY, Rule.Action.CONNECT, "")))
+        .isEmpty();
+  }
+
+  @Test
+  void a_rule_that_only_repeats_the_first_match_is_harmless() {
+    Rule deny = Rule.of(DENY, ALL, "a");
+
+    assertThat(warnings(deny, Rule.of(ALLOW, ALL, "#"), deny)).isEmpty();
+  }
+
+  @Test
+  void foreign_placeholders_and_pasted_spaces_are_named() {
+    assertThat(warnings(Rule.of(ALLOW, ALL, "class/${username}/#"), ofUser(ALLOW, "ann ")))
+        .satisfiesExactly(
+            text -> assertThat(text).contains("rule 1 of 2 contains ${username}", "Write %u"),
+            text -> assertThat(text).contains("rule 2 of 2 has a space", "'ann '"));
+  }
+}
