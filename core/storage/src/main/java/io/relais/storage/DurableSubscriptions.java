@@ -96,6 +96,7 @@ public final class DurableSubscriptions {
   private final Map<String, List<Leaf>> cached = new HashMap<>();
   private long cachedVersion;
   private final AtomicInteger streamCount = new AtomicInteger();
+  private final AtomicInteger queueCount = new AtomicInteger();
   private final Set<SubscriptionFilter> paused = ConcurrentHashMap.newKeySet();
 
   /// Returns a number that changes whenever the result of [#qosMax] or [#hasStream] may have
@@ -148,6 +149,16 @@ public final class DurableSubscriptions {
     return queue(shared) != null;
   }
 
+  /// Returns the matching shared subscriptions that have a queue. May be called from any thread.
+  public List<SubscriptionFilter> withQueue(String topic) {
+    if (queueCount.get() == 0) {
+      return List.of();
+    }
+    List<SubscriptionFilter> found = new ArrayList<>();
+    tree.match(topic, leaf -> leaf.queues.values().forEach(queue -> found.add(queue.filter)));
+    return found;
+  }
+
   /// Whether a queue collects no messages, see [Command.PauseQueue]. May be called from any thread.
   public boolean isPaused(SubscriptionFilter named) {
     return paused.contains(named);
@@ -195,7 +206,9 @@ public final class DurableSubscriptions {
     if (leaf.queues.isEmpty()) {
       leaf.queues = new ConcurrentHashMap<>(1);
     }
-    leaf.queues.put(key(queue.filter), queue);
+    if (leaf.queues.put(key(queue.filter), queue) == null) {
+      queueCount.incrementAndGet();
+    }
     leaf.qosMax = qosMax(leaf);
     // Put the leaf even if it is already in the tree, so that `version()` changes.
     tree.put(filter, leaf);
@@ -208,7 +221,9 @@ public final class DurableSubscriptions {
     if (leaf == null) {
       return;
     }
-    leaf.queues.remove(key(queue.filter));
+    if (leaf.queues.remove(key(queue.filter)) != null) {
+      queueCount.decrementAndGet();
+    }
     if (leaf.isEmpty()) {
       tree.remove(filter);
     } else {

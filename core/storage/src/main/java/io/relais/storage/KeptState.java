@@ -3,6 +3,7 @@ package io.relais.storage;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,11 @@ public interface KeptState {
 
   /// @param sessions the matching subscriptions by client ID
   /// @param groups the matching shared subscriptions that have a stored queue
+  /// @param deniedSessions the sessions whose [SessionRights] deny the topic
+  /// @param readableGroups the groups that keep the message for a member that may read it
   record Matching(
-      Map<String, List<StoredSubscription>> sessions, List<SubscriptionFilter> groups) {}
+      Map<String, List<StoredSubscription>> sessions,
+      List<SubscriptionFilter> groups,
+      Set<String> deniedSessions,
+      List<SubscriptionFilter> readableGroups) {}
 }

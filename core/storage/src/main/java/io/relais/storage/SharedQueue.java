@@ -2,6 +2,7 @@ package io.relais.storage;
 
 import io.relais.protocol.Mount;
 import io.relais.protocol.SubscriptionFilter;
+import java.util.function.Predicate;
 
 /// The queue of a shared subscription that has subscribers with persistent sessions. Its entries
 /// are assigned to the subscribers one by one, and are returned to the queue if the subscriber
@@ -41,6 +42,15 @@ public final class SharedQueue implements QueueOwner {
     tenantMembers -= clientId.startsWith(Mount.RESERVED) && members.get(clientId) != null ? 1 : 0;
     members.remove(clientId);
     refresh();
+  }
+
+  boolean anyMember(Predicate<String> condition) {
+    for (String clientId : members.clientIds()) {
+      if (condition.test(clientId)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean isNamed() {

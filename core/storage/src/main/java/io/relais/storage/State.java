@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// All data that survives a restart. Only commands change this state, one after the other. The
@@ -780,9 +782,17 @@ public final class State implements KeptState, AutoCloseable {
 
   @Override
   public Matching matching(String topic) {
+    Map<String, List<StoredSubscription>> found = durable.matching(topic);
+    List<SharedQueue> groups = durable.queues(topic);
+    Predicate<String> mayRead = clientId -> sessions.rightsOf(clientId).mayRead(topic);
     return new Matching(
-        durable.matching(topic),
-        durable.queues(topic).stream().map(group -> group.filter).toList());
+        found,
+        groups.stream().map(group -> group.filter).toList(),
+        found.keySet().stream().filter(mayRead.negate()).collect(Collectors.toSet()),
+        groups.stream()
+            .filter(group -> group.isNamed() || group.isOrphaned() || group.anyMember(mayRead))
+            .map(group -> group.filter)
+            .toList());
   }
 
   /// Closes the tables. Uncommitted changes are lost.

@@ -66,12 +66,7 @@ final class UnreadableMessages {
       return limits.lacksRoom(queue)
           || (usage.limits().rejectWhenFull() && limits.isAtLimit(queue, 0, message));
     }
-    for (String member : group.members.clientIds()) {
-      if (sessions.rightsOf(member).mayRead(message.topic())) {
-        return false;
-      }
-    }
-    return true;
+    return !group.anyMember(member -> sessions.rightsOf(member).mayRead(message.topic()));
   }
 
   /// At least half of a configured limit is left to readable messages.

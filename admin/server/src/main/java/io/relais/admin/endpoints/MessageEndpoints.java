@@ -140,9 +140,7 @@ public final class MessageEndpoints {
     }
     Audience found = audience.of(topic);
     String outcome =
-        isDelayed
-            ? "delayed"
-            : new Deliveries(broker, topic, qos, null).predict(found, new ArrayList<>());
+        isDelayed ? "delayed" : Deliveries.of(broker, found, topic, qos, null).outcome();
     AckLevel level = BrokerAnswers.await(broker.messages().publish(message));
     return new PublishResult(
         isDelayed ? 0 : found.count(), level.label(), found.missing(), outcome);

@@ -393,13 +393,20 @@ public final class Subscriptions {
                           new Recipients.Recipient(
                               entry.getKey(),
                               entry.getValue(),
-                              connected.containsKey(entry.getKey())))
+                              connected.containsKey(entry.getKey()),
+                              !connected.containsKey(entry.getKey())
+                                  && stored.deniedSessions().contains(entry.getKey())))
                   .toList();
           return new Recipients(
               first,
               sessions.size(),
               groups.stream().sorted(Comparator.comparing(SubscriptionFilter::text)).toList());
         });
+  }
+
+  /// Returns the shared subscriptions whose queue keeps a message for a member that may read it.
+  public CompletableFuture<List<SubscriptionFilter>> readableQueues(String topic) {
+    return adminExecutor.queryState(state -> state.matching(topic).readableGroups());
   }
 
   /// Returns the subset of these clients that have a subscription that matches the topic, but may

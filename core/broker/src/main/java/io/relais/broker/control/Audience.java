@@ -52,7 +52,7 @@ public record Audience(
               recipient.clientId(),
               matches,
               recipient.connected(),
-              heldBack.contains(recipient.clientId()),
+              recipient.deniedOffline() || heldBack.contains(recipient.clientId()),
               stalled.contains(recipient.clientId())));
     }
     return new Audience(

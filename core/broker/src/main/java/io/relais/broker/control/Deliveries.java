@@ -1,115 +1,188 @@
 package io.relais.broker.control;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
 import io.relais.api.Explanation.Step;
 import io.relais.broker.administration.Administration;
+import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Records;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Predicts what each subscriber would get of a message that the broker has accepted.
 ///
+/// @param groups the state of each shared group in `recipients`
 /// @param publisher the publisher's client ID, or null if no client publishes the message
-public record Deliveries(Administration broker, String topic, int qos, @Nullable String publisher) {
-  private static String counted(long count, String noun) {
-    return count + " " + noun + (count == 1 ? "" : "s");
+public record Deliveries(
+    Audience recipients,
+    Map<String, Group> groups,
+    String topic,
+    int qos,
+    @Nullable String publisher) {
+
+  /// @param hasReader whether a connected member may read the topic
+  /// @param queues whether the group keeps the message for a member that may read it
+  public record Group(boolean hasMember, boolean hasReader, boolean queues) {}
+
+  private enum Fate {
+    SENT("delivered"),
+    QUEUED("queued"),
+    OFFLINE("dropped"),
+    NO_LOCAL("dropped"),
+    DENIED("denied");
+
+    final String outcome;
+
+    Fate(String outcome) {
+      this.outcome = outcome;
+    }
   }
 
-  /// Adds a step to the explanation for each recipient, and returns the overall outcome.
-  public String predict(Audience recipients, List<Step> steps) {
+  public static Deliveries of(
+      Administration broker, Audience recipients, String topic, int qos, @Nullable String by) {
+    Map<String, Group> groups = new HashMap<>();
+    if (!recipients.groups().isEmpty()) {
+      List<SubscriptionFilter> queues =
+          BrokerAnswers.await(broker.subscriptions().readableQueues(topic));
+      for (String text : recipients.groups()) {
+        SubscriptionFilter group = Records.filter(text);
+        int members = broker.queues().consumers(group);
+        // The members on other nodes are assumed to be allowed to read the topic.
+        List<String> local = broker.queues().localConsumers(group);
+        int denied =
+            BrokerAnswers.await(broker.subscriptions().withoutPermission(local, topic)).size();
+        groups.put(text, new Group(members > 0, members > denied, queues.contains(group)));
+      }
+    }
+    return new Deliveries(recipients, groups, topic, qos, by);
+  }
+
+  /// Returns `delivered`, `queued`, `dropped` or `no-subscriber`.
+  public String outcome() {
     if (recipients.count() == 0) {
-      steps.add(new Step("match", "no-subscriber", "no subscription matches '" + topic + "'"));
       return "no-subscriber";
     }
+    List<Fate> fates =
+        Stream.concat(
+                recipients.sessions().stream().map(this::fate),
+                recipients.groups().stream().map(this::fate))
+            .toList();
+    return fates.contains(Fate.SENT)
+        ? "delivered"
+        : fates.contains(Fate.QUEUED) ? "queued" : "dropped";
+  }
+
+  /// Returns a step of an explanation for each recipient.
+  public List<Step> steps() {
+    if (recipients.count() == 0) {
+      return List.of(new Step("match", "no-subscriber", "no subscription matches '" + topic + "'"));
+    }
+    List<Step> steps = new ArrayList<>();
     steps.add(
         new Step(
             "match",
             "matched",
-            "%s and %s"
-                .formatted(
-                    counted(recipients.sessionCount(), "session"),
-                    counted(recipients.groups().size(), "shared group"))));
-    boolean delivered = false;
-    boolean queued = false;
-    for (Audience.Subscriber subscriber : recipients.sessions()) {
-      boolean isPublisher = subscriber.clientId().equals(publisher);
-      List<Audience.Match> effectiveMatches =
-          subscriber.matches().stream().filter(s -> !(isPublisher && s.noLocal())).toList();
-      int maxQos = effectiveMatches.stream().mapToInt(Audience.Match::qos).max().orElse(0);
-      int given = Math.min(qos, maxQos);
-      String filterList = filters(subscriber.matches());
-      if (effectiveMatches.isEmpty()) {
-        steps.add(
-            new Step(
-                "deliver",
-                "dropped",
-                "not sent to '%s', subscription %s: the client published it, and does not want its own messages (No Local)"
-                    .formatted(subscriber.clientId(), filterList)));
-      } else if (subscriber.heldBack()) {
-        steps.add(
-            new Step(
-                "deliver",
-                "denied",
-                "not sent to '%s', subscription %s: a rule or a plugin does not allow the client to receive this topic"
-                    .formatted(subscriber.clientId(), filterList)));
-      } else if (subscriber.connected() && !(subscriber.stalled() && given > 0)) {
-        delivered = true;
-        steps.add(
-            new Step(
-                "deliver",
-                "delivered",
-                "sent to '%s', subscription %s, with QoS %d"
-                    .formatted(subscriber.clientId(), filterList, given)));
-      } else if (given > 0) {
-        queued = true;
-        steps.add(
-            new Step(
-                "deliver",
-                "queued",
-                "queued for '%s', subscription %s, with QoS %d: the client %s"
-                    .formatted(
-                        subscriber.clientId(),
-                        filterList,
-                        given,
-                        subscriber.connected()
-                            ? "is not acknowledging its in-flight messages"
-                            : "is offline")));
-      } else {
-        steps.add(
-            new Step(
-                "deliver",
-                "dropped",
-                "not queued for '%s', subscription %s: the client is offline, and QoS 0 messages are not stored"
-                    .formatted(subscriber.clientId(), filterList)));
-      }
-    }
-    if (recipients.sessionCount() > recipients.sessions().size()) {
-      int more = recipients.sessionCount() - recipients.sessions().size();
+            counted(recipients.sessionCount(), "session")
+                + " and "
+                + counted(recipients.groups().size(), "shared group")));
+    recipients.sessions().forEach(subscriber -> steps.add(step(subscriber)));
+    int more = recipients.sessionCount() - recipients.sessions().size();
+    if (more > 0) {
       steps.add(new Step("deliver", "more", more + " more sessions"));
     }
-    for (String group : recipients.groups()) {
-      Step step = ofGroup(group);
-      delivered |= step.outcome().equals("delivered");
-      queued |= step.outcome().equals("queued");
-      steps.add(step);
-    }
-    return delivered ? "delivered" : queued ? "queued" : "dropped";
+    recipients.groups().forEach(group -> steps.add(step(group)));
+    return steps;
   }
 
-  private Step ofGroup(String group) {
-    if (broker.queues().consumers(Records.filter(group)) > 0) {
-      return new Step("shared-group", "delivered", "sent to one member of '" + group + "'");
-    }
-    return qos > 0
-        ? new Step("shared-group", "queued", "queued for '" + group + "': no member is connected")
-        : new Step(
-            "shared-group",
-            "dropped",
-            "not queued for '%s': no member is connected, and QoS 0 messages are not stored"
-                .formatted(group));
+  private static String counted(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
   }
 
-  private static String filters(List<Audience.Match> subscriptions) {
-    return String.join(
-        ", ", subscriptions.stream().map(match -> "'" + match.filter() + "'").toList());
+  /// @return -1 if No Local excludes all subscriptions
+  private int qosFor(Audience.Subscriber subscriber) {
+    boolean isPublisher = subscriber.clientId().equals(publisher);
+    return subscriber.matches().stream()
+        .filter(match -> !(isPublisher && match.noLocal()))
+        .mapToInt(match -> Math.min(qos, match.qos()))
+        .max()
+        .orElse(-1);
+  }
+
+  private Fate fate(Audience.Subscriber subscriber) {
+    int given = qosFor(subscriber);
+    if (given < 0) {
+      return Fate.NO_LOCAL;
+    }
+    if (subscriber.heldBack()) {
+      return Fate.DENIED;
+    }
+    if (subscriber.connected() && !(subscriber.stalled() && given > 0)) {
+      return Fate.SENT;
+    }
+    return given > 0 ? Fate.QUEUED : Fate.OFFLINE;
+  }
+
+  private Fate fate(String filter) {
+    Group group = requireNonNull(groups.get(filter));
+    if (group.hasReader) {
+      return Fate.SENT;
+    }
+    if (qos > 0 && group.queues) {
+      return Fate.QUEUED;
+    }
+    return group.queues && !group.hasMember ? Fate.OFFLINE : Fate.DENIED;
+  }
+
+  private Step step(Audience.Subscriber subscriber) {
+    String receiver =
+        subscriber.matches().stream()
+            .map(match -> "'" + match.filter() + "'")
+            .collect(joining(", ", "'" + subscriber.clientId() + "', subscription ", ""));
+    Fate fate = fate(subscriber);
+    String detail =
+        switch (fate) {
+          case SENT -> "sent to " + receiver + ", with QoS " + qosFor(subscriber);
+          case QUEUED ->
+              "queued for %s, with QoS %d: the client %s"
+                  .formatted(
+                      receiver,
+                      qosFor(subscriber),
+                      subscriber.connected()
+                          ? "is not acknowledging its in-flight messages"
+                          : "is offline");
+          case OFFLINE ->
+              "not queued for %s: the client is offline, and QoS 0 messages are not stored"
+                  .formatted(receiver);
+          case NO_LOCAL ->
+              "not sent to %s: the client published it, and does not want its own messages (No Local)"
+                  .formatted(receiver);
+          case DENIED ->
+              "not sent to %s: a rule or a plugin does not allow the client to receive this topic"
+                  .formatted(receiver);
+        };
+    return new Step("deliver", fate.outcome, detail);
+  }
+
+  private Step step(String group) {
+    Fate fate = fate(group);
+    String reason =
+        requireNonNull(groups.get(group)).hasMember
+            ? "no connected member may read this topic"
+            : "no member is connected";
+    String detail =
+        switch (fate) {
+          case SENT -> "sent to one member of '" + group + "'";
+          case QUEUED -> "queued for '" + group + "': " + reason;
+          case OFFLINE ->
+              "not queued for '" + group + "': " + reason + ", and QoS 0 messages are not stored";
+          case NO_LOCAL, DENIED ->
+              "not sent to '" + group + "': no member that could get it may read this topic";
+        };
+    return new Step("shared-group", fate.outcome, detail);
   }
 }

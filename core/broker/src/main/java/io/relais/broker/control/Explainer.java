@@ -394,9 +394,10 @@ public final class Explainer {
       Function<String, List<Step>> extraSteps,
       List<Step> steps) {
     Audience recipients = audience.apply(topic);
-    String outcome = new Deliveries(broker, topic, qos, publisher).predict(recipients, steps);
+    var deliveries = Deliveries.of(broker, recipients, topic, qos, publisher);
+    steps.addAll(deliveries.steps());
     steps.addAll(extraSteps.apply(topic));
-    return new Explanation(outcome, steps, recipients.missing());
+    return new Explanation(deliveries.outcome(), steps, recipients.missing());
   }
 
   private static @Nullable String problemWith(String topic) {

@@ -380,6 +380,7 @@ public final class Distributor implements Loop.HandOffs {
   /// the member is chosen later.
   public ChosenMembers choose(Route route) {
     if (route.groups().length == 0 && route.remoteGroups().length == 0) {
+      countUnattended(route);
       return ChosenMembers.NOBODY;
     }
     // Use the list of shared subscriptions with a queue that `route` has cached, and do not look
@@ -398,6 +399,7 @@ public final class Distributor implements Loop.HandOffs {
   }
 
   private ChosenMembers choose(Route route, List<SubscriptionFilter> withQueue) {
+    countUnattended(route);
     List<SubscriptionFilter> queued = delivery.qos() > 0 ? withQueue : List.of();
     List<ChosenMembers.Elsewhere> elsewhere = List.of();
     Set<SubscriptionFilter> done = Set.of();
@@ -431,6 +433,16 @@ public final class Distributor implements Loop.HandOffs {
       }
     }
     return new ChosenMembers(here, elsewhere, queued);
+  }
+
+  /// A queue stores no QoS 0 messages, so it loses them while no member is connected.
+  private void countUnattended(Route route) {
+    List<SubscriptionFilter> queues = route.unattended();
+    for (int i = 0; i < queues.size() && delivery.qos() == 0; i++) {
+      if (!router.isPaused(queues.get(i))) {
+        noMember(queues.get(i));
+      }
+    }
   }
 
   /// @return the chosen member, or null if the shared subscription has no members left, in which

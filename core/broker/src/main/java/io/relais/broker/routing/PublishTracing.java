@@ -11,6 +11,7 @@ import io.relais.broker.trace.TracedPublish;
 import io.relais.broker.trace.Watch;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;
+import io.relais.storage.KeptState;
 import io.relais.storage.Outcome;
 import io.relais.storage.StoredSubscription;
 import java.util.ArrayList;
@@ -241,16 +242,15 @@ public final class PublishTracing {
   /// submitted to the store, so a query for the matching sessions finds the same queues.
   public void queues(Route route, @Nullable MessageTrace trace) {
     if (trace != null && route.durableQosMax() >= 0) {
-      loop.lane()
-          .look(
-              state -> state.matching(trace.topic()).sessions(),
-              sessions -> queues(sessions, trace));
+      loop.lane().look(state -> state.matching(trace.topic()), matching -> queues(matching, trace));
     }
   }
 
-  private void queues(Map<String, List<StoredSubscription>> sessions, MessageTrace trace) {
+  private void queues(KeptState.Matching matching, MessageTrace trace) {
     int queuedCount = 0;
-    for (Map.Entry<String, List<StoredSubscription>> entry : sessions.entrySet()) {
+    boolean isDenied = matching.readableGroups().size() < matching.groups().size();
+    boolean isReadable = trace.qos() > 0 && !matching.readableGroups().isEmpty();
+    for (Map.Entry<String, List<StoredSubscription>> entry : matching.sessions().entrySet()) {
       boolean isPublisher = entry.getKey().equals(trace.clientId());
       List<StoredSubscription> subscriptions = new ArrayList<>(entry.getValue());
       if (isPublisher && subscriptions.removeIf(StoredSubscription::noLocal)) {
@@ -262,11 +262,17 @@ public final class PublishTracing {
       if (subscriptions.isEmpty()) {
         continue;
       }
+      if (matching.deniedSessions().contains(entry.getKey())) {
+        isDenied = true;
+        trace.add("queue", "denied", "'" + entry.getKey() + "' may not read this topic");
+        continue;
+      }
       boolean connected = isConnected.test(entry.getKey());
       int qos = 0;
       for (StoredSubscription subscription : subscriptions) {
         qos = Math.max(qos, Math.min(subscription.qos(), trace.qos()));
       }
+      isReadable |= qos > 0 || connected;
       if (qos == 0 && connected) {
         // a QoS 0 message also counts as queued, because the store delivers it after the session's
         // queued messages
@@ -276,6 +282,9 @@ public final class PublishTracing {
         continue;
       }
       trace.add("queue", "queued", describeQueued(entry.getKey(), subscriptions, qos, connected));
+    }
+    if (isDenied && !isReadable) {
+      trace.unreadable();
     }
     if (queuedCount > MessageTrace.TOLD_MAX) {
       trace.add("queue", "more", (queuedCount - MessageTrace.TOLD_MAX) + " more sessions");

@@ -86,6 +86,10 @@ public final class Router {
     return durable.hasQueue(shared);
   }
 
+  boolean isPaused(SubscriptionFilter queue) {
+    return durable.isPaused(queue);
+  }
+
   public Route route(String topic, byte[] topicBytes) {
     return route(topic, topicBytes, ackLevel(topic), Topics.isPortable(topic));
   }
@@ -130,6 +134,7 @@ public final class Router {
         transientByLoop,
         groups.isEmpty() ? NO_GROUPS : groups.toArray(NO_GROUPS),
         queued,
+        durableQosMax < 0 ? List.of() : unattended(topic, queued),
         taps(leaves),
         meters(leaves),
         watches(leaves),
@@ -209,6 +214,14 @@ public final class Router {
         .distinct()
         .filter(this::hasQueue)
         .toList();
+  }
+
+  /// The broker's own topics are left out, because a dropped message causes another event.
+  private List<SubscriptionFilter> unattended(String topic, List<SubscriptionFilter> attended) {
+    List<SubscriptionFilter> all = durable.withQueue(topic);
+    return all.size() == attended.size() || Topics.isReserved(topic)
+        ? List.of()
+        : all.stream().filter(queue -> !attended.contains(queue)).toList();
   }
 
   private static Tap[] taps(List<SubscriptionTree.Leaf> leaves) {

@@ -51,6 +51,7 @@ public final class MessageTrace {
   private volatile boolean delivered;
   private volatile boolean dropped;
   private volatile boolean queued;
+  private volatile boolean unreadable;
   private volatile @Nullable Ending refused;
 
   MessageTrace(Timeline timeline, TracedPublish publish, Watch[] watches) {
@@ -120,10 +121,10 @@ public final class MessageTrace {
     if (delivered) {
       return Ending.DELIVERED;
     }
-    if (queued) {
+    if (queued && !unreadable) {
       return Ending.QUEUED;
     }
-    return dropped ? Ending.DROPPED : Ending.NO_SUBSCRIBER;
+    return dropped || unreadable ? Ending.DROPPED : Ending.NO_SUBSCRIBER;
   }
 
   // ---- steps
@@ -163,6 +164,11 @@ public final class MessageTrace {
   /// Records that a subscriber gets the message from its queue, now or later.
   public void queued() {
     queued = true;
+  }
+
+  /// Records that the message is only in the queues of clients that may not read it.
+  public void unreadable() {
+    unreadable = true;
   }
 
   public void acknowledged(ReasonCode reason) {

@@ -14,6 +14,10 @@ public record Recipients(
   public static final int SESSIONS_MAX = 100;
 
   /// @param connected whether the client is connected now
+  /// @param deniedOffline whether the client is offline, and its last login may not read the topic
   public record Recipient(
-      String clientId, List<StoredSubscription> subscriptions, boolean connected) {}
+      String clientId,
+      List<StoredSubscription> subscriptions,
+      boolean connected,
+      boolean deniedOffline) {}
 }
