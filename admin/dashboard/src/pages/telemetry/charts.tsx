@@ -13,7 +13,7 @@ import { save } from "../save";
 import { fieldsOf, measurementOptions, nameOf } from "./candidates";
 import { CompareDialog } from "./compare";
 import { Curve, fittingRange, mostTelling } from "./curve";
-import { aggregateName } from "./panel";
+import { aggregateName, exportLabel } from "./panel";
 import { DeleteRange } from "./deletions";
 import { SeriesDialog } from "./series";
 import { DownloadMenu } from "./shared";
@@ -239,7 +239,8 @@ function ChartCard({
   const change = (part: Partial<Choice>) => setChoices([{ ...choices[0]!, ...part }]);
   const download = useAction(async (format: string, localTime: boolean) => {
     for (const choice of choices) {
-      const drawn = loadedOf(choice)?.now.aggregate ?? "none";
+      const curves = loadedOf(choice);
+      const drawn = curves?.now.aggregate ?? "none";
       const form = drawn === "changes" ? { aggregate: "none", previous: true } : aggregating(drawn, range);
       const response = await send("GET /history/export", {
         query: {
@@ -247,6 +248,7 @@ function ChartCard({
           ...bounds(range),
           ...form,
           format,
+          label: curves && format === "csv" && form.aggregate !== "none" ? exportLabel(curves) : undefined,
           ...(localTime && { localTime, timeZone: localZone() }),
         },
       });

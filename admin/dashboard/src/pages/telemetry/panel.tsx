@@ -11,6 +11,7 @@ import { amountsOf, BAR_SECONDS, periodsOf } from "./periods";
 import { rowOf } from "./segments";
 import type { Trace } from "./traces";
 import { barUnit } from "./view";
+import type { Loaded } from "./stored-curves";
 
 type Props = {
   /** For screen readers. */
@@ -36,6 +37,13 @@ export function aggregateName(aggregate: string): string {
 
 export function stepText(stepMillis: number): string {
   return stepMillis < 1_000 ? millis(stepMillis) : duration(stepMillis / 1_000);
+}
+
+/** Names the value column of a download, like "energy (increase over 1 day, kWh)". */
+export function exportLabel({ choice, subject, now }: Loaded): string {
+  const aggregate = t().telemetry.perStep(aggregateName(now.aggregate).toLowerCase(), stepText(now.stepMillis));
+  const unit = now.aggregate !== "count" && subject.unit;
+  return `${choice.field} (${unit ? `${aggregate}, ${unit}` : aggregate})`;
 }
 
 function rangeOf([first]: readonly Trace[]): Zoom {

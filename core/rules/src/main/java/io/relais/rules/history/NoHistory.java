@@ -85,17 +85,13 @@ public record NoHistory() implements History, History.Settings, Queries {
   }
 
   @Override
-  public Export export(Query query, ExportFormat format) {
+  public Export export(
+      Query query, ExportFormat format, boolean hasLocalTimes, @Nullable String label) {
     throw new QueryException(MISSING);
   }
 
   @Override
   public Export export(String sql, ExportFormat format) {
-    throw new QueryException(MISSING);
-  }
-
-  @Override
-  public Export exportWithLocalTimes(Query query, ExportFormat format) {
     throw new QueryException(MISSING);
   }
 

@@ -47,14 +47,13 @@ public interface Queries {
 
   Rows sql(String sql) throws IOException;
 
-  Export export(Query query, ExportFormat format) throws IOException;
+  /// @param hasLocalTimes whether CSV has times like `2027-01-31 13:00:00.000` in the query's time
+  ///   zone
+  /// @param label the name of the value column, or null for the name of the field
+  Export export(Query query, ExportFormat format, boolean hasLocalTimes, @Nullable String label)
+      throws IOException;
 
   Export export(String sql, ExportFormat format) throws IOException;
-
-  /// Exports CSV with times like `2027-01-31 13:00:00.000` in the query's time zone.
-  default Export exportWithLocalTimes(Query query, ExportFormat format) throws IOException {
-    throw new QueryException("This history cannot export local times");
-  }
 
   /// Exports the points of a database (a data rule that InfluxDB clients write to) as line
   /// protocol.

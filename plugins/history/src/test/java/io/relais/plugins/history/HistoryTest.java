@@ -407,10 +407,11 @@ class HistoryTest {
     history.expectSmall(isSmall ? Set.of("plant") : Set.of());
     write(point(1, "a,b", "t", 1), point(2, "a,b", "t", 2));
 
-    try (var csv = history.queries().export(query("t", "mean"), ExportFormat.CSV)) {
+    try (var csv = history.queries().export(query("t", "mean"), ExportFormat.CSV, false, null)) {
       assertThat(csv.file()).hasContent("time,site,t\n2027-01-01T00:00:00Z,\"a,b\",1.5");
     }
-    try (var parquet = history.queries().export(query(null, "none"), ExportFormat.PARQUET);
+    try (var parquet =
+            history.queries().export(query(null, "none"), ExportFormat.PARQUET, false, null);
         Database other = Database.open(null, List.of(folder), 64 << 20)) {
       List<Double> found = new ArrayList<>();
       other.each(

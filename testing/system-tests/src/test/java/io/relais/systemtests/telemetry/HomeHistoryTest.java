@@ -357,6 +357,18 @@ class HomeHistoryTest {
   }
 
   @Test
+  void an_export_can_name_its_value_column() {
+    rule(API, "named", "{'filter': 'named'}");
+    upload("named", "time,e\n2025-07-01T12:00:00Z,1\n").is(200);
+
+    String file =
+        exportLocal("named&field=e&from=2025-01-01&label=e%20(sum,%20kWh)").is(200).body();
+
+    assertThat(file).startsWith("time,\"e (sum, kWh)\"\n");
+    assertThat(exportLocal("named&label=e").is(400).body()).contains("needs a field");
+  }
+
+  @Test
   void local_times_are_refused_for_parquet() {
     assertThat(exportLocal("any&format=parquet").is(400).body()).contains("applies only to CSV");
   }

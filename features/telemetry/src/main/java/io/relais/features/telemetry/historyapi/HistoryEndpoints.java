@@ -106,6 +106,10 @@ public final class HistoryEndpoints {
             "localTime",
             boolean.class,
             "Whether CSV has fixed-width times in `timeZone`, like `2027-01-31 13:00:00.000`, for spreadsheets and pandas")
+        .query(
+            "label",
+            String.class,
+            "The name of the value column, like `energy (kWh per day)`; default: the field")
         .givesOther("application/octet-stream")
         .acceptsBasic()
         .does(this::export);
@@ -268,7 +272,7 @@ public final class HistoryEndpoints {
 
   private SeriesPage page(Call call) {
     flush(call, Objects.requireNonNullElse(call.query("measurement"), ""));
-    return new SeriesPage(call, byName());
+    return new SeriesPage(SeriesPage.Request.of(call), byName());
   }
 
   private Items<io.relais.api.Series> series(Call call) {
@@ -276,7 +280,8 @@ public final class HistoryEndpoints {
   }
 
   private Items<LatestValues> latest(Call call) {
-    return runQuery(page(call)::latest);
+    SeriesPage page = page(call);
+    return runQuery(queries -> page.latest(queries::exactLatest, call::warn));
   }
 
   /// Returns the latest values of the measurements. It first reads the points that are waiting to
@@ -429,6 +434,12 @@ public final class HistoryEndpoints {
     if (hasLocalTimes && format == ExportFormat.PARQUET) {
       throw ApiException.invalid("localTime", "applies only to CSV; Parquet has timestamps in UTC");
     }
+    String label = call.query("label");
+    if (label != null) {
+      var check = new FieldCheck().require(query.field() != null, "label", "needs a field");
+      check.name("label", label);
+      check.throwIfAny();
+    }
     String lag = flush(call, query.measurement());
     call.warn(
         joined(
@@ -437,11 +448,7 @@ public final class HistoryEndpoints {
     send(
         call,
         query.measurement().replaceAll("[^\\w-]", "_"),
-        runQuery(
-            queries ->
-                hasLocalTimes
-                    ? queries.exportWithLocalTimes(query, format)
-                    : queries.export(query, format)));
+        runQuery(queries -> queries.export(query, format, hasLocalTimes, label)));
   }
 
   private void exportSql(Call call) throws IOException {

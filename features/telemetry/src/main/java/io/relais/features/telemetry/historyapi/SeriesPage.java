@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,16 +40,38 @@ final class SeriesPage {
     }
   }
 
-  private final Call call;
+  /// @param cursor the cursor of the previous page, or empty
+  /// @param measurement empty for all measurements
+  /// @param containsText tests the names of measurements and the keys of series
+  record Request(
+      String cursor,
+      int limit,
+      String measurement,
+      Predicate<String> containsText,
+      TagFilter tags) {
+    static Request of(Call call) {
+      return new Request(
+          requireNonNullElse(call.cursor(), ""),
+          call.limit(),
+          requireNonNullElse(call.query("measurement"), ""),
+          call.substringFilter("filter"),
+          HistoryEndpoints.tags(call.repeated("tag")));
+    }
+  }
+
+  /// See [Queries#exactLatest].
+  interface ExactReader {
+    @Nullable List<List<Series.Exact>> read(
+        Measurement measurement, List<Series> series, long charsMax) throws IOException;
+  }
+
   private final List<Found> found; // has more than `size` items if there is a next page
   private int size;
 
-  SeriesPage(Call call, NavigableMap<String, Measurement> byName) {
-    this.call = call;
-    String[] after = requireNonNullElse(call.cursor(), "").split("/", 2);
-    String requested = requireNonNullElse(call.query("measurement"), "");
-    Predicate<String> containsText = call.substringFilter("filter");
-    TagFilter tags = HistoryEndpoints.tags(call.repeated("tag"));
+  SeriesPage(Request request, NavigableMap<String, Measurement> byName) {
+    String[] after = request.cursor.split("/", 2);
+    String requested = request.measurement;
+    Predicate<String> containsText = request.containsText;
     found =
         byName.tailMap(after[0]).values().stream()
             .filter(
@@ -64,10 +87,10 @@ final class SeriesPage {
                 item ->
                     (containsText.test(item.measurement.name())
                             || containsText.test(item.series.key()))
-                        && tags.matches(item.series))
-            .limit(call.limit() + 1L)
+                        && request.tags.matches(item.series))
+            .limit(request.limit + 1L)
             .toList();
-    for (long bytes = 0; size < Math.min(found.size(), call.limit()) && bytes < PAGE_BYTES; ) {
+    for (long bytes = 0; size < Math.min(found.size(), request.limit) && bytes < PAGE_BYTES; ) {
       Series series = found.get(size++).series;
       bytes += series.key().length() + (long) READING_BYTES * series.latest().size();
     }
@@ -85,20 +108,20 @@ final class SeriesPage {
                 item.series.latest().stream().map(value -> value.column().name()).toList()));
   }
 
-  Items<LatestValues> latest(Queries queries) throws IOException {
+  Items<LatestValues> latest(ExactReader reader, Consumer<String> warn) throws IOException {
     Map<Series, List<Series.Exact>> exact;
-    while ((exact = exactValues(queries)) == null && size > 1) {
+    while ((exact = exactValues(reader)) == null && size > 1) {
       size /= 2;
     }
     if (exact == null) {
-      call.warn("the strings of this series are too long for one response, and are shortened");
+      warn.accept("the strings of this series are too long for one response, and are shortened");
     }
     Map<Series, List<Series.Exact>> values = requireNonNullElse(exact, Map.of());
     return Pages.first(found, size, Found::id, item -> latest(item, values.get(item.series)));
   }
 
   /// @return null if the strings are too long for one page
-  private @Nullable Map<Series, List<Series.Exact>> exactValues(Queries queries)
+  private @Nullable Map<Series, List<Series.Exact>> exactValues(ExactReader reader)
       throws IOException {
     Map<Series, List<Series.Exact>> values = new HashMap<>();
     long charsLeft = PAGE_BYTES;
@@ -106,8 +129,7 @@ final class SeriesPage {
         found.subList(0, size).stream()
             .collect(groupingBy(Found::measurement, mapping(Found::series, toList())));
     for (Map.Entry<Measurement, List<Series>> part : byMeasurement.entrySet()) {
-      List<List<Series.Exact>> read =
-          queries.exactLatest(part.getKey(), part.getValue(), charsLeft);
+      List<List<Series.Exact>> read = reader.read(part.getKey(), part.getValue(), charsLeft);
       if (read == null) {
         return null;
       }

@@ -187,17 +187,11 @@ public final class DuckQueries implements Queries {
   }
 
   @Override
-  public Export export(Query query, ExportFormat format) throws IOException {
-    return exportQuery(query, format, UserSql.Described::value);
-  }
-
-  @Override
-  public Export exportWithLocalTimes(Query query, ExportFormat format) throws IOException {
-    return exportQuery(query, format, column -> LocalTimes.sql(query, column.place()));
-  }
-
-  private Export exportQuery(Query query, ExportFormat format, CsvLines.TimeFormat times)
+  public Export export(
+      Query query, ExportFormat format, boolean hasLocalTimes, @Nullable String label)
       throws IOException {
+    CsvLines.TimeFormat times =
+        hasLocalTimes ? column -> LocalTimes.sql(query, column.place()) : UserSql.Described::value;
     return copy(
         threads,
         (catalog, database) -> {
@@ -206,7 +200,8 @@ public final class DuckQueries implements Queries {
             throw new QueryException(
                 "The history has no measurement '" + query.measurement() + "'");
           }
-          return new QueryPlan(database, found.measurement, query, nowMillis.getAsLong()).table();
+          return new QueryPlan(database, found.measurement, query, nowMillis.getAsLong())
+              .table(label);
         },
         format,
         times,

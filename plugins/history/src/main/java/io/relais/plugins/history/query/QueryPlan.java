@@ -140,7 +140,7 @@ final class QueryPlan {
   }
 
   /// Returns a statement with the columns of an export: time, tags and fields.
-  String table() throws SQLException {
+  String table(@Nullable String label) throws SQLException {
     List<StoredSeries> chosen = matching().toList();
     String series = query.tags().tags().isEmpty() ? "true" : StoredMeasurement.isOneOf(chosen);
     if (query.field() == null) {
@@ -165,7 +165,7 @@ final class QueryPlan {
             (text == null && !roundsIntegers(field)) || query.aggregate().equals("count")
                 ? "number"
                 : "coalesce(text, number::VARCHAR)",
-            Database.name(field.label()),
+            Database.name(label == null ? field.label() : label),
             values(chosen, series),
             measurement.withTags());
   }
