@@ -11,16 +11,12 @@ export function changedMeanwhile(): Failure {
   return conflict(t().entries.changedMeanwhile);
 }
 
-/** The result of a request, or null if the resource does not exist. */
-export async function ifExists<T>(request: Promise<T>): Promise<T | null> {
-  try {
-    return await request;
-  } catch (error) {
-    if (error instanceof Failure && error.status === 404) {
-      return null;
-    }
-    throw error;
+/** For `catch`: makes a missing resource a result, and so a deletion safe to repeat. */
+export function nullIfNotFound(error: unknown): null {
+  if (error instanceof Failure && error.status === 404) {
+    return null;
   }
+  throw error;
 }
 
 /**
@@ -33,7 +29,7 @@ export async function unchanged<T extends object>(
   opened: unknown,
   partOf: (current: T) => unknown = (current): T => current,
 ): Promise<T> {
-  const current = await ifExists(request);
+  const current = await request.catch(nullIfNotFound);
   if (!current || !isSame(partOf(current), opened)) {
     throw changedMeanwhile();
   }

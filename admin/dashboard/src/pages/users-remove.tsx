@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { Trash2 } from "lucide";
 import { call } from "../api/call";
 import { all, useAction } from "../api/use";
-import { ifExists } from "../api/versions";
+import { nullIfNotFound } from "../api/versions";
 import { t } from "../text";
 import { num } from "../text/format";
 import { Button, confirm, cut, Problem } from "../ui";
@@ -26,7 +26,7 @@ export function RemoveUsers({ query, onChanged }: Props): JSX.Element {
       verb: t().common.remove,
       async act() {
         for (const username of names) {
-          await ifExists(call("DELETE /users/{username}", { path: { username } }));
+          await call("DELETE /users/{username}", { path: { username } }).catch(nullIfNotFound);
         }
       },
     });

@@ -11,7 +11,7 @@ import { DurationField, NumberField } from "../telemetry/form-parts";
 import { ChannelChoice } from "./channels";
 import { entityName, statesOf, reading } from "./readings";
 import { submitting } from "./submitting";
-import { conflict, ifExists } from "../../api/versions";
+import { conflict, nullIfNotFound } from "../../api/versions";
 
 /** When an alarm is raised. */
 export function ConditionFields({ of: one, set }: { of: AlarmDraft; set: (part: Partial<AlarmDraft>) => void }): JSX.Element {
@@ -120,7 +120,7 @@ function proposedName(device: string, entity: AlarmValue, kind: AlarmDraft["kind
 }
 
 async function addAlarm({ measurement, field, tags }: StoredField, alarm: RuleDefinitionCondition): Promise<void> {
-  const rule = await ifExists(call("GET /rules/{name}", { path: { name: measurement } }));
+  const rule = await call("GET /rules/{name}", { path: { name: measurement } }).catch(nullIfNotFound);
   if (!rule || rule.alarms?.some((one) => one.name === alarm.name)) {
     throw conflict(rule ? t().notifications.taken : t().home.notStored);
   }

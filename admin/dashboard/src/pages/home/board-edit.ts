@@ -1,7 +1,7 @@
 import { call } from "../../api/call";
 import type { Board, BoardTile } from "../../api/types";
 import { isSame } from "../../api/same";
-import { changedMeanwhile, ifExists } from "../../api/versions";
+import { changedMeanwhile, nullIfNotFound } from "../../api/versions";
 
 type Edit = (tiles: readonly BoardTile[]) => Board;
 
@@ -22,7 +22,9 @@ function enqueue(name: string, edit: Edit, mayCreate: boolean): Promise<void> {
   const path = { name };
   const save = async (): Promise<void> => {
     const isNew = mayCreate && !(await call("GET /boards")).items.some((board) => board.name === name);
-    const current = isNew ? null : await ifExists(call("GET /boards/{name}", { path, query: { curves: false } }));
+    const current = isNew
+      ? null
+      : await call("GET /boards/{name}", { path, query: { curves: false } }).catch(nullIfNotFound);
     if (!current && !mayCreate) {
       throw changedMeanwhile();
     }
@@ -45,4 +47,17 @@ export function positionOf(tile: BoardTile | undefined, tiles: readonly BoardTil
 /** Removes one occurrence of each tile. */
 export function withoutTiles(tiles: readonly BoardTile[], removed: readonly BoardTile[]): BoardTile[] {
   return removed.reduce<BoardTile[]>((left, tile) => left.toSpliced(positionOf(tile, left), 1), [...tiles]);
+}
+
+/** The tiles of one removal, each with its position, from first to last. */
+export type Removal = readonly { tile: BoardTile; position: number }[];
+
+export function removalOf(tiles: readonly BoardTile[], removed: readonly BoardTile[]): Removal {
+  return removed
+    .map((tile) => ({ tile, position: positionOf(tile, tiles) }))
+    .toSorted((a, b) => a.position - b.position);
+}
+
+export function withRemovalUndone(tiles: readonly BoardTile[], removal: Removal): BoardTile[] {
+  return removal.reduce<BoardTile[]>((all, { tile, position }) => all.toSpliced(position, 0, tile), [...tiles]);
 }

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { Link, Pencil, Plus, Trash2 } from "lucide";
+import { Link, Pencil, Plus, Trash2, Undo2 } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
 import type { Board, BoardTile, BoardValuesTile } from "../../api/types";
@@ -17,7 +17,7 @@ import { cardsOf, moved } from "./layout";
 import { QrCode } from "./qr-code";
 import { NewTile, TileDialog } from "./tile-form";
 import { type Actions, CURVES_MILLIS, Tiles, VALUES_MILLIS } from "./tiles";
-import { editBoard, positionOf, withoutTiles } from "./board-edit";
+import { editBoard, positionOf, type Removal, removalOf, withoutTiles, withRemovalUndone } from "./board-edit";
 import { localZone } from "../telemetry/view";
 import "./home.css";
 
@@ -29,6 +29,7 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
   const [isAdding, setAdding] = useState(false);
   const [isEditing, setEditing] = useState(false);
   const [open, setOpen] = useState<{ tile: BoardTile; values: BoardValuesTile } | null>(null);
+  const [removals, setRemovals] = useState<readonly Removal[]>([]);
   const board = asked.data?.board;
   const tiles = board?.tiles ?? [];
   // A tile that was added or changed should not wait for the next regular request.
@@ -74,11 +75,25 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
       });
     }
   };
-  const removeTiles = (removed: readonly BoardTile[]): void => void change.run((current) => ({ tiles: withoutTiles(current, removed) }));
+  const removeTiles = async (removed: readonly BoardTile[]): Promise<void> => {
+    let removal: Removal = [];
+    const isRemoved = await change.run((current) => {
+      removal = removalOf(current, removed);
+      return { tiles: withoutTiles(current, removed) };
+    });
+    if (isRemoved) {
+      setRemovals((earlier) => [...earlier, removal]);
+    }
+  };
+  const undoRemoval = async (last: Removal): Promise<void> => {
+    if (await change.run((current) => ({ tiles: withRemovalUndone(current, last) }))) {
+      setRemovals((all) => all.filter((removal) => removal !== last));
+    }
+  };
   const tileButtons = (of: BoardTile): JSX.Element => (
     <>
       <Button small icon={Pencil} label={words.editTile} onClick={() => setOpen({ tile: of, values: asked.data!.tiles[tiles.indexOf(of)]! })} />
-      <Button small icon={Trash2} label={words.removeTile} onClick={() => removeTiles([of])} />
+      <Button small icon={Trash2} label={words.removeTile} onClick={() => void removeTiles([of])} />
     </>
   );
   const actions: Actions = {
@@ -92,7 +107,7 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
           {first && first.size !== "compact" ? (
             tileButtons(first)
           ) : (
-            <Button small once onClick={() => removeTiles(card)}>
+            <Button small once onClick={() => void removeTiles(card)}>
               {words.removeCard}
             </Button>
           )}
@@ -142,6 +157,9 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
           <div class="stack">
             <div class="home-line">
               <CheckField label={words.startPage} checked={!!board.start} onChange={(start) => void change.run((current) => ({ tiles: [...current], start }))} />
+              <Button small icon={Undo2} disabled={removals.length === 0 || change.busy} onClick={() => void undoRemoval(removals.at(-1)!)}>
+                {words.undoRemoval}
+              </Button>
               <Button small kind="danger" onClick={() => void remove()}>
                 {words.removeBoard}
               </Button>

@@ -1,8 +1,9 @@
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { call } from "../../api/call";
 import type { DeviceChange, DiscoveredDevice } from "../../api/types";
 import { useAction, usePaged } from "../../api/use";
+import { changedMeanwhile } from "../../api/versions";
 import { t } from "../../text";
 import { Button, CheckField, cut, Dialog, FormActions, Problem, TextField, Unanswered } from "../../ui";
 import { submitting } from "./submitting";
@@ -15,16 +16,28 @@ export function NamesDialog({ only, filter, onClose }: Props): JSX.Element {
   const words = t().home;
   const devices = usePaged((page, signal) => call("GET /discovery/devices", { query: { ...page, filter }, signal }), []);
   const [changes, setChanges] = useState<ReadonlyMap<string, DeviceChange>>(new Map());
+  const firstSeen = useRef(new Map<string, DiscoveredDevice>());
   const saving = useAction(async () => {
     for (const [device, body] of changes) {
-      await call("PATCH /discovery/devices/{device}", { path: { device }, body });
+      const current = await call("GET /discovery/devices/{device}", { path: { device } });
+      const opened = firstSeen.current.get(device);
+      // A value that equals the new one is from an earlier attempt that failed at another device.
+      const isTheirs = (key: keyof DeviceChange): boolean =>
+        key in body && current[key] !== opened?.[key] && (current[key] || "") !== (body[key] || "");
+      if ((["name", "room", "hidden"] as const).some(isTheirs)) {
+        throw changedMeanwhile();
+      }
+      await call("PATCH /discovery/devices/{device}", { path: { device }, body, basedOn: current });
     }
     onClose();
   });
   const rooms = [...new Set(devices.items.flatMap((one) => changes.get(one.id)?.room ?? one.room ?? []))].toSorted();
   const row = (of: DiscoveredDevice): JSX.Element => {
     const now = { ...of, ...changes.get(of.id) };
-    const set = (part: DeviceChange): void => setChanges(new Map(changes).set(of.id, { ...changes.get(of.id), ...part }));
+    const set = (part: DeviceChange): void => {
+      firstSeen.current.set(of.id, firstSeen.current.get(of.id) ?? of);
+      setChanges(new Map(changes).set(of.id, { ...changes.get(of.id), ...part }));
+    };
     return (
       <div class="home-names" role="group" aria-label={cut(of.name)} key={of.id}>
         <TextField label={words.deviceName} placeholder={cut(of.announcedName ?? of.name)} value={now.name ?? ""} onInput={(name) => set({ name })} />

@@ -3,6 +3,7 @@ import { type Signal, signal } from "@preact/signals";
 import { call, Failure } from "../../api/call";
 import { may } from "../../api/session";
 import type { DeviceBelongings } from "../../api/types";
+import { nullIfNotFound } from "../../api/versions";
 import { t } from "../../text";
 import { num } from "../../text/format";
 import { CheckField, confirm, cut, Notice, said, toast } from "../../ui";
@@ -15,14 +16,6 @@ export type RemovalChoice = { tiles: boolean; rules: boolean; history: boolean }
 /** Resolves to null if the device and all its belongings are gone. */
 export function belongingsOf(device: string): Promise<DeviceBelongings | null> {
   return call("GET /discovery/devices/{device}/belongings", { path: { device } }).catch(nullIfNotFound);
-}
-
-/** Makes a deletion safe to repeat. */
-export function nullIfNotFound(error: unknown): null {
-  if (error instanceof Failure && error.status === 404) {
-    return null;
-  }
-  throw error;
 }
 
 /** Can be repeated after a failure. The history goes last, when no rule writes to it any more. */

@@ -19,7 +19,7 @@ import { reading } from "./readings";
 import { cardClass, Flags } from "./status";
 import { submitting } from "./submitting";
 import { isSame } from "../../api/same";
-import { changedMeanwhile, conflict, ifExists } from "../../api/versions";
+import { changedMeanwhile, conflict, nullIfNotFound } from "../../api/versions";
 import "./home.css";
 
 /** `states` has the words for off and on, if its field is binary. */
@@ -37,7 +37,7 @@ function alarmsOf(rule: TelemetryRule): SetAlarm[] {
 
 /** Reads the rule again, so that it keeps what has changed since the list was read. */
 async function replace({ rule: name, draft }: SetAlarm, by: RuleDefinitionCondition[]): Promise<void> {
-  const rule = await ifExists(call("GET /rules/{name}", { path: { name } }));
+  const rule = await call("GET /rules/{name}", { path: { name } }).catch(nullIfNotFound);
   if (!rule?.alarms?.some((one) => one.name === draft.name)) {
     throw conflict(t().notifications.alarmGone);
   }

@@ -3,7 +3,8 @@ import { isAnyDeclared } from "../../api/declared";
 import { may } from "../../api/session";
 import type { DeviceBelongings } from "../../api/types";
 import { all } from "../../api/use";
-import { belongingsOf, nullIfNotFound, removeWith } from "../home/remove-device";
+import { nullIfNotFound } from "../../api/versions";
+import { belongingsOf, removeWith } from "../home/remove-device";
 import { allRules } from "../telemetry/shared";
 import { editBoard } from "../home/board-edit";
 

@@ -5,7 +5,7 @@ import { sample, setSampleStarted } from "../../frame/SampleNotice";
 import { go } from "../../route";
 import { t } from "../../text";
 import { toast } from "../../ui";
-import { nullIfNotFound } from "../home/remove-device";
+import { nullIfNotFound } from "../../api/versions";
 import { accessTo } from "./access";
 import { type Access, Device, Trouble, troubleOf } from "./device";
 import type { Message } from "./packets";

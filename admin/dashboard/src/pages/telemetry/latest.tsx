@@ -1,5 +1,5 @@
 import { SearchX, Trash2 } from "lucide";
-import { call } from "../../api/call";
+import { call, Failure } from "../../api/call";
 import { may } from "../../api/session";
 import type { LatestValues, Measurement } from "../../api/types";
 import { useAction, usePaged } from "../../api/use";
@@ -14,6 +14,18 @@ import { addressOf, tagList } from "./view";
 import { num } from "../../text/format";
 
 const SEARCHED_PER_REQUEST = 1_000;
+
+/** Resolves to null if a cluster cannot count them, which is the case after their rule was removed. */
+async function countPoints(measurement: string, tag: string[]): Promise<number | null> {
+  try {
+    return (await call("DELETE /history/points", { query: { measurement, tag, from: "0", to: "2199-12-31", dryRun: true } })).points;
+  } catch (error) {
+    if (error instanceof Failure && error.status === 409) {
+      return null;
+    }
+    throw error;
+  }
+}
 
 /** The newest value of each field of each series. */
 export function Latest({
@@ -54,12 +66,20 @@ export function Latest({
   type Row = (typeof rows)[number];
   const href = (row: Row) => addressOf({ charts: [row.choice] });
   const removing = useAction(async (name: string, tags?: Record<string, string>) => {
-    const measurement = tags ? undefined : (await allMeasurements(new AbortController().signal)).find((one) => one.name === name);
+    const measurement = (await allMeasurements(new AbortController().signal)).find((one) => one.name === name);
     const shown = cut(tagList(tags ?? {}).join(", "), 200);
     const text = tags ? words.deleteSeriesText(name, shown || words.withoutTags) : words.deleteMeasurementText(name);
+    // An empty value selects the series that lack a tag.
+    const tag = tags ? (measurement?.tags ?? []).map((key) => `${key}:${tags[key] ?? ""}`) : [];
+    const points = await countPoints(name, tag);
+    const sentences = [
+      measurement && !tags && words.seriesCount(num(measurement.series)),
+      points !== null && words.pointCount(num(points)),
+      text,
+    ];
     await confirm({
       title: tags ? words.deleteSeries : words.deleteMeasurement,
-      text: measurement ? `${words.seriesCount(num(measurement.series))} ${text}` : text,
+      text: sentences.filter(Boolean).join(" "),
       verb: words.delete,
       done: words.deleted,
       async act() {

@@ -26,6 +26,7 @@ export const boards = {
   sources: { devices: "Devices", series: "Stored series" },
   editTile: "Edit tile",
   removeTile: "Remove tile",
+  undoRemoval: "Undo removal",
   removeBoard: "Remove board",
   removeBoardText: "The board’s read-only link is revoked. Recorded history is kept.",
   startPage: "Start page",

@@ -141,6 +141,7 @@ export const telemetry = {
   morePending: (count: number) => `Other measurements affected: ${count}.`,
   deleteSeries: "Delete this series",
   withoutTags: "(no tags)",
+  pointCount: (count: string) => `Number of points: ${count}.`,
   seriesCount: (count: string) => `Number of series: ${count}.`,
   deleteSeriesText: (name: string, tags: string) =>
     `This deletes all points of ${name} that have the tags ${tags}, with all their fields. You cannot undo this.`,

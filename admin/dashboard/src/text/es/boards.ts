@@ -27,6 +27,7 @@ export const boards: Text["boards"] = {
   sources: { devices: "Dispositivos", series: "Series guardadas" },
   editTile: "Editar el mosaico",
   removeTile: "Quitar el mosaico",
+  undoRemoval: "Deshacer la eliminación",
   removeBoard: "Eliminar el tablero",
   removeBoardText: "Se revoca el enlace de solo lectura del tablero. El historial se conserva.",
   startPage: "Página de inicio",

@@ -142,6 +142,7 @@ export const telemetry: Text["telemetry"] = {
   morePending: (count) => `Otras mediciones afectadas: ${count}.`,
   deleteSeries: "Eliminar esta serie",
   withoutTags: "(sin etiquetas)",
+  pointCount: (count) => `Número de puntos: ${count}.`,
   seriesCount: (count) => `Número de series: ${count}.`,
   deleteSeriesText: (name, tags) =>
     `Se eliminarán todos los puntos de ${name} con las etiquetas ${tags}, con todos sus campos. No se puede deshacer.`,

@@ -28,6 +28,7 @@ export const boards: Text["boards"] = {
   sources: { devices: "Appareils", series: "Séries enregistrées" },
   editTile: "Modifier la tuile",
   removeTile: "Retirer la tuile",
+  undoRemoval: "Annuler le retrait",
   removeBoard: "Supprimer le tableau",
   removeBoardText: "Le lien en lecture seule du tableau est révoqué. L’historique est conservé.",
   startPage: "Page d’accueil",

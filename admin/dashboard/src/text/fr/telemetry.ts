@@ -143,6 +143,7 @@ export const telemetry: Text["telemetry"] = {
   morePending: (count) => `Autres mesures concernées : ${count}.`,
   deleteSeries: "Supprimer cette série",
   withoutTags: "(sans tags)",
+  pointCount: (count) => `Nombre de points : ${count}.`,
   seriesCount: (count) => `Nombre de séries : ${count}.`,
   deleteSeriesText: (name, tags) =>
     `Tous les points de ${name} portant les étiquettes ${tags} seront supprimés, avec tous leurs champs. C’est irréversible.`,

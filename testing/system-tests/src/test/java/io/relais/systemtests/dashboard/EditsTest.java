@@ -13,6 +13,7 @@ import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.MqttSocket;
 import java.time.LocalDate;
+import java.util.List;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class EditsTest {
   }
 
   @Test
-  void two_quick_removals_remove_both_tiles() {
+  void two_quick_removals_remove_both_tiles_and_can_be_undone() {
     String tile = "{'kind': 'value', 'title': '?', 'measurement': 'm', 'field': 'f'}";
     String tiles =
         String.join(",", tile.replace("?", "A"), tile.replace("?", "B"), tile.replace("?", "C"));
@@ -67,9 +68,17 @@ class EditsTest {
       bins.evaluateAll("bins => bins.slice(0, 2).forEach((bin) => bin.click())");
 
       assertThat(bins).hasCount(1);
+      Assertions.assertThat(tileTitles()).containsExactly("C");
+      for (int count = 2; count <= 3; count++) {
+        visitor.button("Undo removal").click();
+        assertThat(bins).hasCount(count);
+      }
     }
-    Assertions.assertThat(api.get(API + "boards/b").content().at("/board/tiles/0/title").asString())
-        .isEqualTo("C");
+    Assertions.assertThat(tileTitles()).containsExactly("A", "B", "C");
+  }
+
+  private List<String> tileTitles() {
+    return api.get(API + "boards/b").content().at("/board/tiles").findValuesAsString("title");
   }
 
   @Test
@@ -81,6 +90,7 @@ class EditsTest {
       assertThat(rows).hasCount(2);
 
       rows.filter(new Locator.FilterOptions().setHasNotText("core")).locator("button").click();
+      assertThat(visitor.dialog()).containsText("Number of points: 1.");
       visitor.dialog().locator("[type=submit]").click();
 
       assertThat(rows).hasCount(1);
