@@ -16,18 +16,16 @@ export function NamesDialog({ only, filter, onClose }: Props): JSX.Element {
   const words = t().home;
   const devices = usePaged((page, signal) => call("GET /discovery/devices", { query: { ...page, filter }, signal }), []);
   const [changes, setChanges] = useState<ReadonlyMap<string, DeviceChange>>(new Map());
-  const firstSeen = useRef(new Map<string, DiscoveredDevice>());
+  const known = useRef(new Map<string, DiscoveredDevice>());
   const saving = useAction(async () => {
     for (const [device, body] of changes) {
       const current = await call("GET /discovery/devices/{device}", { path: { device } });
-      const opened = firstSeen.current.get(device);
-      // A value that equals the new one is from an earlier attempt that failed at another device.
-      const isTheirs = (key: keyof DeviceChange): boolean =>
-        key in body && current[key] !== opened?.[key] && (current[key] || "") !== (body[key] || "");
+      const opened = known.current.get(device);
+      const isTheirs = (key: keyof DeviceChange): boolean => key in body && current[key] !== opened?.[key];
       if ((["name", "room", "hidden"] as const).some(isTheirs)) {
         throw changedMeanwhile();
       }
-      await call("PATCH /discovery/devices/{device}", { path: { device }, body, basedOn: current });
+      known.current.set(device, await call("PATCH /discovery/devices/{device}", { path: { device }, body, basedOn: current }));
     }
     onClose();
   });
@@ -35,7 +33,7 @@ export function NamesDialog({ only, filter, onClose }: Props): JSX.Element {
   const row = (of: DiscoveredDevice): JSX.Element => {
     const now = { ...of, ...changes.get(of.id) };
     const set = (part: DeviceChange): void => {
-      firstSeen.current.set(of.id, firstSeen.current.get(of.id) ?? of);
+      known.current.set(of.id, known.current.get(of.id) ?? of);
       setChanges(new Map(changes).set(of.id, { ...changes.get(of.id), ...part }));
     };
     return (

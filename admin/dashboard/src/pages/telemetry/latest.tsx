@@ -15,13 +15,15 @@ import { num } from "../../text/format";
 
 const SEARCHED_PER_REQUEST = 1_000;
 
-/** Resolves to null if a cluster cannot count them, which is the case after their rule was removed. */
-async function countPoints(measurement: string, tag: string[]): Promise<number | null> {
+/** Says how much a deletion removes. A deletion must also work if the history is too busy or too large to count it. */
+async function describeAmount(measurement: string, tag: string[]): Promise<string> {
+  const words = t().telemetry;
   try {
-    return (await call("DELETE /history/points", { query: { measurement, tag, from: "0", to: "2199-12-31", dryRun: true } })).points;
+    const { points, summaries } = await call("DELETE /history/points", { query: { measurement, tag, from: "0", to: "2199-12-31", dryRun: true } });
+    return `${words.pointCount(num(points))}${summaries > 0 ? ` ${words.wholeSummaries(num(summaries))}` : ""}`;
   } catch (error) {
-    if (error instanceof Failure && error.status === 409) {
-      return null;
+    if (error instanceof Failure) {
+      return words.pointsUncounted;
     }
     throw error;
   }
@@ -71,13 +73,12 @@ export function Latest({
     const text = tags ? words.deleteSeriesText(name, shown || words.withoutTags) : words.deleteMeasurementText(name);
     // An empty value selects the series that lack a tag.
     const tag = tags ? (measurement?.tags ?? []).map((key) => `${key}:${tags[key] ?? ""}`) : [];
-    const points = await countPoints(name, tag);
     const sentences = [
       measurement && !tags && words.seriesCount(num(measurement.series)),
-      points !== null && words.pointCount(num(points)),
+      await describeAmount(name, tag),
       text,
     ];
-    await confirm({
+    void confirm({
       title: tags ? words.deleteSeries : words.deleteMeasurement,
       text: sentences.filter(Boolean).join(" "),
       verb: words.delete,
@@ -148,7 +149,7 @@ export function Latest({
             small
             icon={Trash2}
             label={words.deleteSeries}
-            onClick={() => void removing.run(row.measurement, row.tags)}
+            onClick={() => void (removing.busy || removing.run(row.measurement, row.tags))}
           />
         ),
     });
@@ -167,7 +168,7 @@ export function Latest({
         </div>
         {only && may("administrator") && (
           <span class="row-end">
-            <Button kind="danger" icon={Trash2} onClick={() => void removing.run(only)}>
+            <Button kind="danger" icon={Trash2} busy={removing.busy} onClick={() => void removing.run(only)}>
               {words.deleteMeasurement}
             </Button>
           </span>

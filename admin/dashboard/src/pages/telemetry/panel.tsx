@@ -39,9 +39,13 @@ export function stepText(stepMillis: number): string {
   return stepMillis < 1_000 ? millis(stepMillis) : duration(stepMillis / 1_000);
 }
 
-/** Names the value column of a download, like "energy (increase over 1 day, kWh)". */
+/** Names the value column of a download, like "energy (consumption per day, kWh)". */
 export function exportLabel({ choice, subject, now }: Loaded): string {
-  const aggregate = t().telemetry.perStep(aggregateName(now.aggregate).toLowerCase(), stepText(now.stepMillis));
+  const words = t().telemetry;
+  const aggregate =
+    now.aggregate === "increase"
+      ? words.consumption[barUnit(Date.parse(now.to) - Date.parse(now.from))].toLowerCase()
+      : words.perStep(aggregateName(now.aggregate).toLowerCase(), stepText(now.stepMillis));
   const unit = now.aggregate !== "count" && subject.unit;
   return `${choice.field} (${unit ? `${aggregate}, ${unit}` : aggregate})`;
 }

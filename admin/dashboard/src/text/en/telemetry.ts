@@ -142,6 +142,7 @@ export const telemetry = {
   deleteSeries: "Delete this series",
   withoutTags: "(no tags)",
   pointCount: (count: string) => `Number of points: ${count}.`,
+  pointsUncounted: "The points could not be counted.",
   seriesCount: (count: string) => `Number of series: ${count}.`,
   deleteSeriesText: (name: string, tags: string) =>
     `This deletes all points of ${name} that have the tags ${tags}, with all their fields. You cannot undo this.`,

@@ -143,6 +143,7 @@ export const telemetry: Text["telemetry"] = {
   deleteSeries: "Eliminar esta serie",
   withoutTags: "(sin etiquetas)",
   pointCount: (count) => `Número de puntos: ${count}.`,
+  pointsUncounted: "No se pudieron contar los puntos.",
   seriesCount: (count) => `Número de series: ${count}.`,
   deleteSeriesText: (name, tags) =>
     `Se eliminarán todos los puntos de ${name} con las etiquetas ${tags}, con todos sus campos. No se puede deshacer.`,

@@ -144,6 +144,7 @@ export const telemetry: Text["telemetry"] = {
   deleteSeries: "Supprimer cette série",
   withoutTags: "(sans tags)",
   pointCount: (count) => `Nombre de points : ${count}.`,
+  pointsUncounted: "Les points n’ont pas pu être comptés.",
   seriesCount: (count) => `Nombre de séries : ${count}.`,
   deleteSeriesText: (name, tags) =>
     `Tous les points de ${name} portant les étiquettes ${tags} seront supprimés, avec tous leurs champs. C’est irréversible.`,

@@ -292,19 +292,6 @@ public final class Call {
     }
   }
 
-  /// Warns if a name or a topic has a space at either end. That is valid, but usually comes from
-  /// pasting, and then nothing matches.
-  public void warnOfOuterSpace(String field, @Nullable String value) {
-    if (value != null && !value.equals(value.strip())) {
-      warn(
-          "The "
-              + field
-              + " '"
-              + value
-              + "' has a space at its start or end, which must match too");
-    }
-  }
-
   /// Records the names of the objects, such as users, that this request has changed. The response
   /// then tells the caller which of them are managed from files by `relais ctl apply`. See
   /// [Operations.Draft#editsEntries].

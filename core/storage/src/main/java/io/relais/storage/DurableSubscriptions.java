@@ -96,7 +96,7 @@ public final class DurableSubscriptions {
   private final Map<String, List<Leaf>> cached = new HashMap<>();
   private long cachedVersion;
   private final AtomicInteger streamCount = new AtomicInteger();
-  private final AtomicInteger queueCount = new AtomicInteger();
+  private final AtomicInteger namedQueueCount = new AtomicInteger();
   private final Set<SubscriptionFilter> paused = ConcurrentHashMap.newKeySet();
 
   /// Returns a number that changes whenever the result of [#qosMax] or [#hasStream] may have
@@ -149,14 +149,14 @@ public final class DurableSubscriptions {
     return queue(shared) != null;
   }
 
-  /// Returns the matching shared subscriptions that have a queue. May be called from any thread.
-  public List<SubscriptionFilter> withQueue(String topic) {
-    if (queueCount.get() == 0) {
+  /// Returns the matching `$queue` filters. May be called from any thread.
+  public List<SubscriptionFilter> namedQueues(String topic) {
+    if (namedQueueCount.get() == 0) {
       return List.of();
     }
-    List<SubscriptionFilter> found = new ArrayList<>();
-    tree.match(topic, leaf -> leaf.queues.values().forEach(queue -> found.add(queue.filter)));
-    return found;
+    List<SharedQueue> found = new ArrayList<>();
+    tree.match(topic, leaf -> found.addAll(leaf.queues.values()));
+    return found.stream().filter(SharedQueue::isNamed).map(queue -> queue.filter).toList();
   }
 
   /// Whether a queue collects no messages, see [Command.PauseQueue]. May be called from any thread.
@@ -206,8 +206,8 @@ public final class DurableSubscriptions {
     if (leaf.queues.isEmpty()) {
       leaf.queues = new ConcurrentHashMap<>(1);
     }
-    if (leaf.queues.put(key(queue.filter), queue) == null) {
-      queueCount.incrementAndGet();
+    if (leaf.queues.put(key(queue.filter), queue) == null && queue.isNamed()) {
+      namedQueueCount.incrementAndGet();
     }
     leaf.qosMax = qosMax(leaf);
     // Put the leaf even if it is already in the tree, so that `version()` changes.
@@ -221,8 +221,8 @@ public final class DurableSubscriptions {
     if (leaf == null) {
       return;
     }
-    if (leaf.queues.remove(key(queue.filter)) != null) {
-      queueCount.decrementAndGet();
+    if (leaf.queues.remove(key(queue.filter)) != null && queue.isNamed()) {
+      namedQueueCount.decrementAndGet();
     }
     if (leaf.isEmpty()) {
       tree.remove(filter);

@@ -90,7 +90,8 @@ public interface KeptState {
 
   /// @param sessions the matching subscriptions by client ID
   /// @param groups the matching shared subscriptions that have a stored queue
-  /// @param deniedSessions the sessions whose [SessionRights] deny the topic
+  /// @param deniedSessions the sessions whose [SessionRights] deny the topic, and are not
+  ///   provisional
   /// @param readableGroups the groups that keep the message for a member that may read it
   record Matching(
       Map<String, List<StoredSubscription>> sessions,

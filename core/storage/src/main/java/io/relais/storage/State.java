@@ -784,7 +784,11 @@ public final class State implements KeptState, AutoCloseable {
   public Matching matching(String topic) {
     Map<String, List<StoredSubscription>> found = durable.matching(topic);
     List<SharedQueue> groups = durable.queues(topic);
-    Predicate<String> mayRead = clientId -> sessions.rightsOf(clientId).mayRead(topic);
+    Predicate<String> mayRead =
+        clientId -> {
+          SessionRights rights = sessions.rightsOf(clientId);
+          return rights.isProvisional() || rights.mayRead(topic);
+        };
     return new Matching(
         found,
         groups.stream().map(group -> group.filter).toList(),

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The endpoints for accounts, API keys, access rules and the audit log.
 public final class AccessEndpoints {
+  private static final int WARNINGS_MAX = 4;
   private static final int NAMED_KEYS_MAX = 100;
   private static final String REVOKE = "revokeKeys";
   private static final String REVOKE_DESCRIPTION =
@@ -392,7 +393,8 @@ public final class AccessEndpoints {
   private void warnOfIneffectiveRules(Call call) {
     List<String> warnings = IneffectiveRules.warnings(rules.asWritten().rules());
     if (!warnings.isEmpty()) {
-      call.warn(String.join(". ", warnings));
+      String more = warnings.size() > WARNINGS_MAX ? ". The Overview page lists more" : "";
+      call.warn(String.join(". ", warnings.stream().limit(WARNINGS_MAX).toList()) + more);
     }
   }
 

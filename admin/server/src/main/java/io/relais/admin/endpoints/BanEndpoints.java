@@ -3,6 +3,7 @@ package io.relais.admin.endpoints;
 import io.relais.api.Ban;
 import io.relais.api.BanKind;
 import io.relais.api.Role;
+import io.relais.broker.access.OuterSpace;
 import io.relais.broker.administration.Administration;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.FieldCheck;
@@ -66,7 +67,7 @@ public final class BanEndpoints {
     check.throwIfAny();
     Ban created = bans.add(given, call.caller().name());
     audit.note(call, null, created);
-    call.warnOfOuterSpace("value", created.value());
+    call.warn(OuterSpace.warning(created.value()));
     return created;
   }
 

@@ -4,11 +4,14 @@ import io.relais.protocol.TopicTree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +23,10 @@ public final class IneffectiveRules {
   private static final Pattern FOREIGN_PLACEHOLDER = Pattern.compile("\\$\\{\\w+}");
 
   private final List<Rule> rules;
-  // The indexes of the rules that were checked, by their first name and by filter. Lists of 10,000
-  // rules
-  // are allowed, so a rule cannot be compared with all earlier ones.
-  private final Map<String, TopicTree<List<Integer>>> earlier = new HashMap<>();
+
+  /// The indexes of the rules that were checked, by [#conditions] and by filter. A list can have
+  /// 10,000 rules, which is too many to compare each rule with all earlier ones.
+  private final Map<Set<String>, TopicTree<List<Integer>>> earlier = new HashMap<>();
 
   private IneffectiveRules(List<Rule> rules) {
     this.rules = rules;
@@ -33,45 +36,60 @@ public final class IneffectiveRules {
     var search = new IneffectiveRules(rules);
     List<String> warnings = new ArrayList<>();
     for (int i = 0; i < rules.size() && warnings.size() < FOUND_MAX; i++) {
-      String problem = search.problemWith(rules.get(i));
+      String problem = search.check(i);
       if (problem != null) {
         warnings.add("Access rule " + (i + 1) + " of " + rules.size() + " " + problem);
       }
-      search.remember(i);
     }
     return warnings;
   }
 
-  private @Nullable String problemWith(Rule rule) {
-    for (String value : Stream.concat(Stream.of(rule.filter()), names(rule)).toList()) {
-      Matcher placeholder = FOREIGN_PLACEHOLDER.matcher(value);
-      if (placeholder.find()) {
-        return "contains "
-            + placeholder.group()
-            + ", which Relais compares literally. Write %u for the user name, and %c for the client ID";
-      }
-      if (!value.equals(value.strip())) {
-        return "has a space at the start or end of '" + value + "', which must match too";
-      }
-    }
+  private @Nullable String check(int index) {
+    Rule rule = rules.get(index);
     int first = firstCovering(rule);
-    return first < 0 || rules.get(first).effect() == rule.effect()
-        ? null
-        : "never applies, because rule %d covers it and the first match decides. Move it above that rule"
-            .formatted(first + 1);
+    if (first < 0) {
+      remember(index);
+    } else if (rules.get(first).effect() != rule.effect()) {
+      return "never applies, because rule %d covers it and the first match decides. Remove it, or move it above that rule"
+          .formatted(first + 1);
+    }
+    return typoIn(rule);
+  }
+
+  private static @Nullable String typoIn(Rule rule) {
+    Matcher placeholder = FOREIGN_PLACEHOLDER.matcher(rule.filter());
+    if (placeholder.find()) {
+      return "contains "
+          + placeholder.group()
+          + ", which Relais compares literally. Write %u for the user name, and %c for the client ID";
+    }
+    return Stream.<@Nullable String>of(
+            rule.filter(), rule.username(), rule.clientId(), rule.certificateName())
+        .flatMap(value -> Stream.ofNullable(OuterSpace.warning(value)))
+        .map(warning -> "may be wrong: " + warning)
+        .findFirst()
+        .orElse(null);
   }
 
   /// @return the index of the first rule that decides all that `rule` could decide, or -1
   private int firstCovering(Rule rule) {
+    List<String> conditions = conditions(rule);
     List<Integer> candidates = new ArrayList<>();
-    Stream.concat(Stream.of(""), names(rule))
-        .distinct()
-        .map(earlier::get)
-        .filter(Objects::nonNull)
-        .forEach(tree -> tree.match(filterOf(rule), candidates::addAll));
+    for (int subset = 0; subset < 1 << conditions.size(); subset++) {
+      Set<String> key = new HashSet<>();
+      for (int i = 0; i < conditions.size(); i++) {
+        if ((subset >> i & 1) == 1) {
+          key.add(conditions.get(i));
+        }
+      }
+      TopicTree<List<Integer>> tree = earlier.get(key);
+      if (tree != null) {
+        tree.match(filterOf(rule), candidates::addAll);
+      }
+    }
     return candidates.stream()
         .sorted()
-        .filter(index -> covers(rules.get(index), rule))
+        .filter(index -> coversMessages(rules.get(index), rule))
         .findFirst()
         .orElse(-1);
   }
@@ -79,37 +97,37 @@ public final class IneffectiveRules {
   private void remember(int index) {
     Rule rule = rules.get(index);
     TopicTree<List<Integer>> tree =
-        earlier.computeIfAbsent(names(rule).findFirst().orElse(""), unused -> new TopicTree<>());
+        earlier.computeIfAbsent(Set.copyOf(conditions(rule)), unused -> new TopicTree<>());
     List<Integer> indexes = Objects.requireNonNullElseGet(tree.get(filterOf(rule)), ArrayList::new);
     indexes.add(index);
     tree.put(filterOf(rule), indexes);
   }
 
-  private static Stream<String> names(Rule rule) {
-    return Arrays.asList(rule.username(), rule.clientId(), rule.certificateName(), rule.group())
-        .stream()
-        .flatMap(Stream::ofNullable);
+  /// Returns the conditions on the client, each with a prefix for its kind.
+  private static List<String> conditions(Rule rule) {
+    List<@Nullable Object> values =
+        Arrays.asList(
+            rule.username(),
+            rule.clientId(),
+            rule.certificateName(),
+            rule.group(),
+            rule.address(),
+            rule.listener());
+    return IntStream.range(0, values.size())
+        .filter(kind -> values.get(kind) != null)
+        .mapToObj(kind -> kind + ":" + values.get(kind))
+        .toList();
   }
 
   private static String filterOf(Rule rule) {
     return rule.isConnectRule() ? "#" : rule.filter();
   }
 
-  private static boolean covers(Rule wide, Rule narrow) {
+  private static boolean coversMessages(Rule wide, Rule narrow) {
     return (wide.action() == narrow.action()
             || (wide.action() == Rule.Action.ALL && !narrow.isConnectRule()))
         && wide.qosMax() >= narrow.qosMax()
-        && covers(wide.retain(), narrow.retain())
-        && covers(wide.username(), narrow.username())
-        && covers(wide.clientId(), narrow.clientId())
-        && covers(wide.certificateName(), narrow.certificateName())
-        && covers(wide.group(), narrow.group())
-        && covers(Objects.toString(wide.address(), null), Objects.toString(narrow.address(), null))
-        && covers(wide.listener(), narrow.listener())
+        && (wide.retain() == null || wide.retain().equals(narrow.retain()))
         && FilterPattern.of(filterOf(wide)).coversFilter(filterOf(narrow));
-  }
-
-  private static boolean covers(@Nullable Object wide, @Nullable Object narrow) {
-    return wide == null || wide.equals(narrow);
   }
 }

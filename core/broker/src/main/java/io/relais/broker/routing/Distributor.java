@@ -435,7 +435,7 @@ public final class Distributor implements Loop.HandOffs {
     return new ChosenMembers(here, elsewhere, queued);
   }
 
-  /// A queue stores no QoS 0 messages, so it loses them while no member is connected.
+  /// A queue stores no QoS 0 messages, so it loses them while no consumer is connected.
   private void countUnattended(Route route) {
     List<SubscriptionFilter> queues = route.unattended();
     for (int i = 0; i < queues.size() && delivery.qos() == 0; i++) {

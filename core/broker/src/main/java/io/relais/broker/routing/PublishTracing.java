@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Records readable descriptions of what happens to a message, for operators. Only a few messages
@@ -214,7 +216,7 @@ public final class PublishTracing {
       @Nullable DropReason dropReason) {
     switch (outcome) {
       case SENT -> trace.delivered();
-      case QUEUED -> trace.queued();
+      case QUEUED -> trace.held();
       case DROPPED -> trace.dropped();
     }
     if (filters == null) {
@@ -242,14 +244,21 @@ public final class PublishTracing {
   /// submitted to the store, so a query for the matching sessions finds the same queues.
   public void queues(Route route, @Nullable MessageTrace trace) {
     if (trace != null && route.durableQosMax() >= 0) {
-      loop.lane().look(state -> state.matching(trace.topic()), matching -> queues(matching, trace));
+      // The store does not know what the members of a group with clean sessions may read.
+      boolean hasOtherReaders =
+          route.remoteGroups().length > 0
+              || Stream.of(route.groups()).anyMatch(group -> group.transientMembers() > 0);
+      loop.lane()
+          .look(
+              state -> state.matching(trace.topic()),
+              matching -> queues(matching, hasOtherReaders, trace));
     }
   }
 
-  private void queues(KeptState.Matching matching, MessageTrace trace) {
+  private void queues(KeptState.Matching matching, boolean hasOtherReaders, MessageTrace trace) {
     int queuedCount = 0;
-    boolean isDenied = matching.readableGroups().size() < matching.groups().size();
-    boolean isReadable = trace.qos() > 0 && !matching.readableGroups().isEmpty();
+    boolean isReadable =
+        trace.qos() > 0 && (hasOtherReaders || !matching.readableGroups().isEmpty());
     for (Map.Entry<String, List<StoredSubscription>> entry : matching.sessions().entrySet()) {
       boolean isPublisher = entry.getKey().equals(trace.clientId());
       List<StoredSubscription> subscriptions = new ArrayList<>(entry.getValue());
@@ -259,12 +268,7 @@ public final class PublishTracing {
             "skipped",
             "the publisher does not want its own messages (No Local)"); // [MQTT-3.8.3-3]
       }
-      if (subscriptions.isEmpty()) {
-        continue;
-      }
-      if (matching.deniedSessions().contains(entry.getKey())) {
-        isDenied = true;
-        trace.add("queue", "denied", "'" + entry.getKey() + "' may not read this topic");
+      if (subscriptions.isEmpty() || matching.deniedSessions().contains(entry.getKey())) {
         continue;
       }
       boolean connected = isConnected.test(entry.getKey());
@@ -283,7 +287,16 @@ public final class PublishTracing {
       }
       trace.add("queue", "queued", describeQueued(entry.getKey(), subscriptions, qos, connected));
     }
-    if (isDenied && !isReadable) {
+    Set<String> denied = matching.deniedSessions();
+    if (!denied.isEmpty()) {
+      String others = denied.size() == 1 ? "" : " and " + (denied.size() - 1) + " more sessions";
+      trace.add(
+          "queue",
+          "denied",
+          "'" + denied.iterator().next() + "'" + others + " may not read this topic");
+    }
+    if (!isReadable
+        && (!denied.isEmpty() || matching.readableGroups().size() < matching.groups().size())) {
       trace.unreadable();
     }
     if (queuedCount > MessageTrace.TOLD_MAX) {

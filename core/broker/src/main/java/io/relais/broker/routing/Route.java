@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param groups the matching shared subscriptions with connected members
 /// @param queued the matching shared subscriptions, with members on any node, that have a queue for
 ///   QoS 1 and 2
-/// @param unattended the matching shared subscriptions that have a queue, but no connected member
+/// @param unattended the matching `$queue` filters without a connected consumer
 /// @param taps the parts of the broker that listen to this topic
 /// @param meters the counters for this topic, or null if there are none
 /// @param watches the operators' requests to trace messages on this topic

@@ -218,8 +218,8 @@ public final class Router {
 
   /// The broker's own topics are left out, because a dropped message causes another event.
   private List<SubscriptionFilter> unattended(String topic, List<SubscriptionFilter> attended) {
-    List<SubscriptionFilter> all = durable.withQueue(topic);
-    return all.size() == attended.size() || Topics.isReserved(topic)
+    List<SubscriptionFilter> all = durable.namedQueues(topic);
+    return all.isEmpty() || Topics.isReserved(topic)
         ? List.of()
         : all.stream().filter(queue -> !attended.contains(queue)).toList();
   }

@@ -52,6 +52,7 @@ public final class MessageTrace {
   private volatile boolean dropped;
   private volatile boolean queued;
   private volatile boolean unreadable;
+  private volatile boolean held;
   private volatile @Nullable Ending refused;
 
   MessageTrace(Timeline timeline, TracedPublish publish, Watch[] watches) {
@@ -121,7 +122,7 @@ public final class MessageTrace {
     if (delivered) {
       return Ending.DELIVERED;
     }
-    if (queued && !unreadable) {
+    if (held || (queued && !unreadable)) {
       return Ending.QUEUED;
     }
     return dropped || unreadable ? Ending.DROPPED : Ending.NO_SUBSCRIBER;
@@ -166,7 +167,12 @@ public final class MessageTrace {
     queued = true;
   }
 
-  /// Records that the message is only in the queues of clients that may not read it.
+  /// Records that the message waits in memory for a connected subscriber.
+  public void held() {
+    held = true;
+  }
+
+  /// Records that the only stored queues with the message belong to clients that may not read it.
   public void unreadable() {
     unreadable = true;
   }

@@ -61,9 +61,9 @@ class IneffectiveRulesTest {
 
   @Test
   void foreign_placeholders_and_pasted_spaces_are_named() {
-    assertThat(warnings(Rule.of(ALLOW, ALL, "class/${username}/#"), ofUser(ALLOW, "ann ")))
+    assertThat(warnings(Rule.of(ALLOW, ALL, "class/${username}/#"), ofUser(ALLOW, "ann\u00a0")))
         .satisfiesExactly(
             text -> assertThat(text).contains("rule 1 of 2 contains ${username}", "Write %u"),
-            text -> assertThat(text).contains("rule 2 of 2 has a space", "'ann '"));
+            text -> assertThat(text).contains("rule 2 of 2", "'ann\u00a0' begins or ends with"));
   }
 }

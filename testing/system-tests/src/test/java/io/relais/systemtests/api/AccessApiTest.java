@@ -302,8 +302,8 @@ class AccessApiTest {
         .satisfiesExactly(
             text -> assertThat(text).startsWith("Access rule 2 of 2 never applies"),
             text -> assertThat(text).startsWith("Access rule 2 of 2 never applies"),
-            text -> assertThat(text).contains("'pump ' has a space"),
-            text -> assertThat(text).contains("'plant/a ' has a space"));
+            text -> assertThat(text).contains("'pump ' begins or ends with a space"),
+            text -> assertThat(text).contains("'plant/a ' begins or ends with a space"));
     assertThat(api.get("/api/v1/configuration/warnings").body()).contains("never applies");
   }
 }

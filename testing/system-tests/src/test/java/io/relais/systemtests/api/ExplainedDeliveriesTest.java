@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -89,6 +90,22 @@ class ExplainedDeliveriesTest {
         .containsExactly("no-member 0");
   }
 
+  @Test
+  void a_message_for_a_clean_member_is_not_recorded_as_dropped_for_a_denied_one() {
+    api.put(
+            API + "authorization/rules",
+            json(
+                "[{'effect': 'deny', 'filter': 'a/x', 'clientId': 'denied'}, {'effect': 'allow', 'filter': '#'}]"))
+        .is(204);
+    connect("denied", false).subscribe("$share/g/a/+", 1).disconnect();
+    MqttSocket member = relais.clients().connected(MQTT_5).subscribe("$share/g/a/+", 1);
+
+    relais.clients().connected(MQTT_5).publish("a/x", "job", 1);
+
+    assertThat(MqttSocket.text(member.receive())).isEqualTo("job");
+    assertThat(recordedOutcome("a/x")).isIn("delivered", "queued");
+  }
+
   private MqttSocket connect(String clientId, boolean resumes) {
     MqttSocket client = relais.clients().open(MQTT_5);
     client.connect(
@@ -158,9 +175,9 @@ class ExplainedDeliveriesTest {
     publisher.publish("end", "end", 1);
     List<String> payloads = new ArrayList<>();
     for (MqttSocket client : connected.values()) {
-      for (String text; !(text = MqttSocket.text(client.receive())).equals("end"); ) {
-        payloads.add(text);
-      }
+      Stream.generate(() -> MqttSocket.text(client.receive()))
+          .takeWhile(text -> !text.equals("end"))
+          .forEach(payloads::add);
     }
     return payloads;
   }

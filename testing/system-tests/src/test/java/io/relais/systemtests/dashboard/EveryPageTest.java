@@ -168,6 +168,25 @@ class EveryPageTest {
     }
   }
 
+  /// A pause of this length ends just as a search field has passed on its text.
+  @Test
+  void no_search_field_loses_characters() {
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      int typed = 0;
+      for (String path : PAGES) {
+        settle(visitor.switchTo(path).page());
+        for (Locator field : visitor.page().locator("main input[type=search]:visible").all()) {
+          field.fill("");
+          field.pressSequentially("a/hu", new Locator.PressSequentiallyOptions().setDelay(260));
+          assertThat(field).hasValue("a/hu");
+          typed++;
+        }
+      }
+
+      assertThat(typed).isGreaterThan(5);
+    }
+  }
+
   private static List<String> tablesThatScrollSideways(Page page) {
     Object found =
         page.evaluate(

@@ -113,12 +113,16 @@ final class Access {
     return known;
   }
 
-  /// Appends rules that deny subscriptions to `$SYS` and `$events`. Without such rules, Relais lets
-  /// clients on its own machine read these topics.
+  /// Appends rules that deny subscriptions to `$SYS` and `$events`, unless everybody may read them.
+  /// Without such rules, Relais lets clients on its own machine read these topics.
   private static List<AccessRule> withSystemTopicsDenied(List<AccessRule> rules) {
     List<AccessRule> all = new ArrayList<>(rules);
-    all.add(AccessRule.deny("subscribe", "$SYS/#"));
-    all.add(AccessRule.deny("subscribe", "$events/#"));
+    for (String filter : List.of("$SYS/#", "$events/#")) {
+      if (!rules.contains(AccessRule.allow("subscribe", filter))
+          && !rules.contains(AccessRule.allow("all", filter))) {
+        all.add(AccessRule.deny("subscribe", filter));
+      }
+    }
     return all;
   }
 

@@ -8,6 +8,7 @@ import io.relais.api.Role;
 import io.relais.api.RuleDefinition;
 import io.relais.api.RulePreview;
 import io.relais.api.RuleSamples;
+import io.relais.broker.access.OuterSpace;
 import io.relais.broker.administration.AccessControl;
 import io.relais.broker.administration.Administration;
 import io.relais.broker.control.DocumentStore;
@@ -232,7 +233,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
       }
     }
     put(call, name, RuleDefinitions.setting(definition));
-    call.warnOfOuterSpace("filter", definition.filter());
+    call.warn(OuterSpace.warning(definition.filter()));
   }
 
   /// Creates or replaces a rule. The caller must already be authorized.
