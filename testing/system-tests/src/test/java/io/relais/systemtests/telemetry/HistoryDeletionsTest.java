@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.Commands;
 import io.relais.testkit.FaultyDisk;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -71,11 +72,12 @@ class HistoryDeletionsTest {
   @Test
   @Tag("cluster")
   void a_deletion_on_a_follower_removes_what_the_leader_has_just_acknowledged() throws IOException {
-    nodes.embed();
     nodes.create("n1", "n2", "n3");
     Map<String, String> roles = nodes.status("n1", "role");
     Api leader = nodes.api(nodeWith(roles, "leader"));
-    Api follower = nodes.api(nodeWith(roles, "follower"));
+    String behind = nodeWith(roles, "follower");
+    Api follower = nodes.api(behind);
+    String pid = Long.toString(nodes.node(behind).pid());
     var _ = query(leader, "CREATE DATABASE home");
     write(leader, "kept", 1);
     soon(
@@ -84,12 +86,13 @@ class HistoryDeletionsTest {
                 .contains("series")
                 .doesNotContain("messages"));
 
-    for (int i = 0; i < 10; i++) {
-      write(leader, "s" + i, 1);
-      assertThat(query(follower, "DELETE WHERE id = 's%d'".formatted(i)).has("error")).isFalse();
+    Commands.run("kill", "-STOP", pid);
+    write(leader, "earlier", 20_000);
+    write(leader, "last", 1);
+    Commands.run("kill", "-CONT", pid);
+    assertThat(query(follower, "DELETE WHERE id = 'last'").has("error")).isFalse();
 
-      assertThat(count(leader, "s" + i)).as("round %d", i).isZero();
-    }
+    assertThat(count(leader, "last")).isZero();
     assertThat(count(follower, "kept")).isOne();
   }
 
