@@ -153,11 +153,24 @@ public final class Api implements AutoCloseable {
   }
 
   public Answer send(String method, String path, @Nullable String body, String... headers) {
+    return exchange(
+        method,
+        path,
+        body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body),
+        headers);
+  }
+
+  public Answer postBytes(String path, byte[] body) {
+    return exchange("POST", path, BodyPublishers.ofByteArray(body));
+  }
+
+  private Answer exchange(
+      String method, String path, HttpRequest.BodyPublisher body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path))
             // on a busy machine, a sign-in may wait behind many other password checks
             .timeout(Duration.ofMinutes(3))
-            .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+            .method(method, body);
     if (token != null) {
       request.header("Authorization", "Bearer " + token);
     }

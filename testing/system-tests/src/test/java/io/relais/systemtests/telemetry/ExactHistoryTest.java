@@ -2,6 +2,7 @@ package io.relais.systemtests.telemetry;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.telemetry.Asking.soon;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -121,6 +122,37 @@ class ExactHistoryTest {
                 .is(200)
                 .body())
         .endsWith(",-5\n");
+  }
+
+  @Test
+  void an_export_does_not_guard_the_numbers_of_a_column_that_it_writes_as_text() {
+    api.post("/write?db=home", "a v=9007199254740993i\nb v=-1.5\nc v=\"-x\"").is(204);
+
+    for (String selection : List.of("", "&field=v&aggregate=none")) {
+      assertThat(api.get("/api/v1/history/export?measurement=home" + selection).is(200).body())
+          .contains(",-1.5", "'-x");
+    }
+  }
+
+  @Test
+  void a_write_skips_a_byte_order_mark_and_refuses_a_line_that_is_not_utf_8() {
+    api.post("/write?db=home", "\uFEFFm,room=Kuchyň v=1").is(204);
+
+    Api.Answer refused = api.postBytes("/write?db=home", "m,room=Küche v=2".getBytes(ISO_8859_1));
+
+    assertThat(refused.is(400).body()).contains("not UTF-8");
+    assertThat(influxQl("SELECT * FROM m")).endsWith(",\"Kuchyň\",1]]}]}]}\n");
+  }
+
+  @Test
+  void an_import_keeps_the_plus_sign_of_a_phone_number() {
+    api.post(
+            "/api/v1/history/import?measurement=plant",
+            "time,id,phone,change\n%s,a,+420123456789,+5".formatted(Instant.now().minusSeconds(60)))
+        .is(200);
+
+    assertThat(values("phone")).containsExactly("+420123456789");
+    assertThat(values("change")).containsExactly("5.0");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.database;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.relais.features.telemetry.history.HistoryFeed;
 import io.relais.features.telemetry.lines.InvalidLineException;
 import io.relais.features.telemetry.lines.LineParser;
@@ -10,7 +12,9 @@ import io.relais.rules.history.WriteCheck;
 import io.relais.spi.Point;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +61,7 @@ public final class DatabaseWrite {
   ///   stored, and the request can be retried
   public WriteResult run(InputStream lines, LineParser parser)
       throws IOException, InterruptedException {
-    var scanner = new LineScanner(lines);
+    var scanner = new LineScanner(withoutByteOrderMark(lines));
     var entry = new WrittenLines(feed.entryBytesMax());
     long oldestNanos =
         TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMillis - history.keptPointsMillis(database)));
@@ -85,8 +89,22 @@ public final class DatabaseWrite {
     }
   }
 
+  private static InputStream withoutByteOrderMark(InputStream lines) throws IOException {
+    byte[] mark = "\uFEFF".getBytes(UTF_8);
+    var input = new PushbackInputStream(lines, mark.length);
+    byte[] start = input.readNBytes(mark.length);
+    if (!Arrays.equals(start, mark)) {
+      input.unread(start);
+    }
+    return input;
+  }
+
   /// @return null if the line is invalid
   private @Nullable Point parse(LineScanner scanner, LineParser parser) {
+    if (!scanner.isUtf8()) {
+      result.onInvalid(scanner.text(), "the line is not UTF-8 text");
+      return null;
+    }
     try {
       Point point = parser.parse(scanner);
       result.onValid();

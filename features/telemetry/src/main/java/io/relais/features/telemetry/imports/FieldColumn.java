@@ -33,6 +33,7 @@ final class FieldColumn {
   private static final Pattern MULTIPLE = Pattern.compile("[kKM]|Mil|Bil|Tri");
 
   private static final Pattern HEXADECIMAL = Pattern.compile("\\p{XDigit}{2,}");
+  private static final Pattern PHONE_NUMBER = Pattern.compile("\\+\\d{9,}");
   private static final Set<Double> PLACEHOLDERS = Set.of(-999.0, -999.9, -9999.0, -99999.0);
 
   final Rule.Mapping field;
@@ -224,7 +225,7 @@ final class FieldColumn {
           cell instanceof PlainValue
               && Texts.isNumber(text)
               && !Texts.isQuantity(text)
-              && !text.contains("+")
+              && (!text.contains("+") || PHONE_NUMBER.matcher(text).matches())
               && !text.contains("-"); // an ID with leading zeros, like 007
       boolean isWord =
           (cell instanceof String || (hasStrings && !hasNumbers))

@@ -137,9 +137,12 @@ public final class LineScanner {
   /// Whether the current line is valid UTF-8. A truncated line counts as valid, because it can end
   /// inside a character, and is refused for its length.
   public boolean isUtf8() {
-    String text = wholeText();
-    return text == null
-        || text.indexOf('\uFFFD') < 0
+    int highBits = 0;
+    for (int i = 0; i < length; i++) {
+      highBits |= line[i];
+    }
+    return highBits >= 0
+        || length > LINE_BYTES_MAX
         || PayloadText.utf8(Arrays.copyOf(line, length)) != null;
   }
 

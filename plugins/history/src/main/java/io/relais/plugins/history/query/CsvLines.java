@@ -19,6 +19,7 @@ final class CsvLines {
   static final String OPTIONS = ", QUOTE '', ESCAPE ''";
 
   private static final String NEEDS_QUOTES = "[,\"#\\r\\n]";
+  private static final String NUMBER = "-?\\d+(\\.\\d+)?(e[-+]?\\d+)?";
   private static final String WITH_SPACE = "^$|^[\\s\\pZ\\pC]|[\\s\\pZ\\pC]$";
   private static final String LOOKS_LIKE_NON_STRING =
       WITH_SPACE
@@ -37,11 +38,19 @@ final class CsvLines {
   /// header line.
   ///
   /// @param guards whether to protect against spreadsheet formulas; see [FormulaGuard]
-  /// @param untyped the names of the string columns, such as tags, in which values that look like
-  ///   numbers need no quotes
+  /// @param tags the names of the tags, whose values need no quotes if they look like numbers
+  /// @param numeric the names of the numeric fields. Their columns are strings if they also contain
+  ///   words, or integers that a double cannot hold
   static String of(
-      Database database, String select, boolean guards, TimeFormat times, Set<String> untyped)
+      Database database,
+      String select,
+      boolean guards,
+      TimeFormat times,
+      Set<String> tags,
+      Set<String> numeric)
       throws SQLException {
+    Set<String> untyped = new HashSet<>(tags);
+    untyped.addAll(numeric);
     List<UserSql.Described> columns = UserSql.describe(database, select);
     Set<UserSql.Described> quoted =
         quoted(
@@ -60,9 +69,8 @@ final class CsvLines {
               : name);
       boolean isTime = column.type().startsWith("TIMESTAMP");
       String value = "(" + (isTime ? times.sql(column) : column.value()) + ")::VARCHAR";
-      for (String place :
-          guards && column.type().equals("VARCHAR") ? FormulaGuard.PLACES : List.<String>of()) {
-        value = "regexp_replace(%s, %s, '\\1''\\2', 'g')".formatted(value, Database.text(place));
+      if (guards && column.type().equals("VARCHAR")) {
+        value = guarded(value, numeric.contains(column.name()));
       }
       line.add(
           column.type().matches("DOUBLE|BIGINT|TIMESTAMP\\w*")
@@ -72,6 +80,17 @@ final class CsvLines {
     }
     return "SELECT concat(%s) AS %s FROM (%s)"
         .formatted(line, Database.name(header.toString()), select);
+  }
+
+  private static String guarded(String value, boolean hasNumbers) {
+    String guarded = value;
+    for (String place : FormulaGuard.PLACES) {
+      guarded = "regexp_replace(%s, %s, '\\1''\\2', 'g')".formatted(guarded, Database.text(place));
+    }
+    return hasNumbers
+        ? "if(regexp_full_match(%1$s, %2$s), %1$s, %3$s)"
+            .formatted(value, Database.text(NUMBER), guarded)
+        : guarded;
   }
 
   private static Set<UserSql.Described> quoted(

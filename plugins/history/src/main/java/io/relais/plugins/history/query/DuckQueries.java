@@ -205,7 +205,8 @@ public final class DuckQueries implements Queries {
         },
         format,
         times,
-        query.measurement());
+        query.measurement(),
+        label);
   }
 
   @Override
@@ -215,6 +216,7 @@ public final class DuckQueries implements Queries {
         (catalog, database) -> UserSql.checked(catalog, database, sql),
         format,
         UserSql.Described::value,
+        null,
         null);
   }
 
@@ -252,7 +254,8 @@ public final class DuckQueries implements Queries {
       Work<String> select,
       ExportFormat format,
       CsvLines.TimeFormat times,
-      @Nullable String measurement)
+      @Nullable String measurement,
+      @Nullable String label)
       throws IOException {
     requireHistory();
     Work<String> rows =
@@ -264,25 +267,23 @@ public final class DuckQueries implements Queries {
                     select.run(catalog, database),
                     format == ExportFormat.CSV,
                     times,
-                    untyped(catalog, measurement));
+                    labels(catalog, measurement, Column.Kind.TAG),
+                    label != null
+                        ? Set.of(label)
+                        : measurement == null
+                            ? Set.of()
+                            : labels(catalog, measurement, Column.Kind.NUMBER));
     String options = format.options + (format == ExportFormat.PARQUET ? "" : CsvLines.OPTIONS);
     return filled(export -> write(executor, rows, options, export.file()));
   }
 
-  /// Returns the names of the columns in which a CSV export need not quote strings that look like
-  /// numbers. These are the tags and the numeric fields. A numeric field's column can contain
-  /// strings, because an export of a single field puts its numbers and strings into one column.
-  ///
-  /// @param measurement the exported measurement. If null, the result contains the tags of all
-  ///   measurements and no fields
-  private static Set<String> untyped(Catalog catalog, @Nullable String measurement) {
+  /// @param measurement null for all measurements
+  private static Set<String> labels(
+      Catalog catalog, @Nullable String measurement, Column.Kind kind) {
     return catalog.measurements().stream()
         .filter(candidate -> measurement == null || candidate.name().equalsIgnoreCase(measurement))
         .flatMap(candidate -> candidate.columns().stream())
-        .filter(
-            column ->
-                column.kind() == Column.Kind.TAG
-                    || (measurement != null && column.kind() == Column.Kind.NUMBER))
+        .filter(column -> column.kind() == kind)
         .map(Column::label)
         .collect(Collectors.toSet());
   }
