@@ -303,6 +303,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
 
   @Override
   public @Nullable String describeGaps() throws IOException {
+    telemetry.awaitLossCheck();
     return telemetry.history().describeGaps(unused -> true, 0, Long.MAX_VALUE);
   }
 

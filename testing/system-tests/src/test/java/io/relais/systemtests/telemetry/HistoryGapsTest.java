@@ -36,6 +36,7 @@ class HistoryGapsTest {
     DataDirectory.delete(data.resolve(DataDirectory.HISTORY));
     nodes.startAlone("n", Map.of(), "data=" + data);
     Api api = nodes.api("n");
+    assertThat(influxWarning(api, "SELECT n FROM m")).as("the first query").contains(GAP);
     soon(() -> api.post("/write?db=home", "m n=2").is(204));
 
     assertThat(influxWarning(api, "SELECT n FROM m")).contains(GAP);

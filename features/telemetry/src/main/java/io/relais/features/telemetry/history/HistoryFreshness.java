@@ -24,14 +24,20 @@ public final class HistoryFreshness {
   private final Store store;
   private final Follower follower;
   private final @Nullable HistoryRepair repair;
+  private final HistoryLossCheck lossCheck;
   private final Clock clock;
 
   /// @param repair null if the node is not in a cluster
   public HistoryFreshness(
-      Store store, Follower follower, @Nullable HistoryRepair repair, Clock clock) {
+      Store store,
+      Follower follower,
+      @Nullable HistoryRepair repair,
+      HistoryLossCheck lossCheck,
+      Clock clock) {
     this.store = store;
     this.follower = follower;
     this.repair = repair;
+    this.lossCheck = lossCheck;
     this.clock = clock;
   }
 
@@ -86,6 +92,6 @@ public final class HistoryFreshness {
                     problem == null ? "" : ", because the history is paused: " + problem);
       }
     }
-    return null;
+    return lossCheck.isPending() ? INCOMPLETE + "this node has not checked its history yet" : null;
   }
 }

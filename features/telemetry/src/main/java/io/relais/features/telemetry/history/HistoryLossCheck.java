@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// example because the disk lost synced data. Without this check, the gap would go unnoticed until
 /// the data rule's next message.
 ///
-/// Owner: the thread that writes the history. Any thread may call [#troubles].
+/// Owner: the thread that writes the history. Any thread may call [#troubles] and [#isPending].
 public final class HistoryLossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryLossCheck.class);
 
@@ -32,7 +32,7 @@ public final class HistoryLossCheck {
   private final Clock clock;
   private final Set<String> lacking = new ConcurrentSkipListSet<>(); // rule names
   private final Map<Long, Long> endsAtStart = new HashMap<>(); // by stream ID
-  private boolean isDone;
+  private volatile boolean isDone;
 
   /// @param follower the name under which the store keeps the read offsets of this node's history
   public HistoryLossCheck(Store store, History history, String follower, Clock clock) {
@@ -58,6 +58,11 @@ public final class HistoryLossCheck {
       }
     }
     isDone = true;
+  }
+
+  /// Whether a single node has yet to find out if its history has a new gap.
+  public boolean isPending() {
+    return !isDone && !store.isShared() && !endsAtStart.isEmpty() && history.isUsed();
   }
 
   /// After a recovery, the history can be ahead of the store, which then reuses those offsets. A

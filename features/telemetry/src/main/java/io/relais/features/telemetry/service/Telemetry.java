@@ -177,7 +177,7 @@ public final class Telemetry implements AutoCloseable {
               return copyHistoryIfDue();
             });
     historyFollower.schedule.setWriteInterval(this::commitInterval);
-    freshness = new HistoryFreshness(store, historyFollower, repair, clock);
+    freshness = new HistoryFreshness(store, historyFollower, repair, lossCheck, clock);
     tails = new StreamTails(store, keeper.ownHistory());
     alarms =
         new ValueAlarms(
@@ -381,7 +381,17 @@ public final class Telemetry implements AutoCloseable {
   public @Nullable String flushHistory(Predicate<String> isChosen) {
     List<StreamState> expected = freshness.streams(isChosen);
     flush(List.of(historyFollower), isChosen, true);
+    awaitLossCheck();
     return freshness.warning(isChosen, expected);
+  }
+
+  /// Makes a query right after the start wait for the gaps that the start finds.
+  public void awaitLossCheck() {
+    try {
+      await(List.of(() -> !lossCheck.isPending() || isHistoryPaused()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /// Like [#flushHistory], for a caller that polls continuously.
@@ -616,6 +626,7 @@ public final class Telemetry implements AutoCloseable {
   public @Nullable String catchUp(String database) throws InterruptedException {
     List<StreamState> expected = Stream.ofNullable(store.streams().get(database)).toList();
     feedOf(database).catchUp(CATCH_UP_TIMEOUT);
+    awaitLossCheck();
     return freshness.warning(database::equals, expected);
   }
 
