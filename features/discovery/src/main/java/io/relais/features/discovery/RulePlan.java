@@ -128,6 +128,9 @@ final class RulePlan {
                   ? stored.get(List.of(rule.name(), name))
                   : null);
       boolean isFirst = names.add(name);
+      if (entity == null && takesAll && hasOtherUnitNow(rule, field)) {
+        continue; // the value gets a new field, so that the stored points keep their meaning
+      }
       if (entity == null || entity.recordable().isEmpty()) {
         fields.add(field); // keep the field, because an alarm may use it
         isEdited |= field.template() == null;
@@ -166,6 +169,23 @@ final class RulePlan {
     }
     unrecorded.removeAll(added);
     return Optional.of(new Wanted(rule.name(), filter, limited(fields), rule, added));
+  }
+
+  /// Whether a field reads a value that the device now announces with another unit. A field that a
+  /// user has scaled or given an alarm does not count.
+  private boolean hasOtherUnitNow(Rule rule, Field field) {
+    String name = requireNonNull(field.name());
+    return !stored.containsKey(List.of(rule.name(), name))
+        && rule.alarms().stream().noneMatch(alarm -> name.equals(alarm.field()))
+        && requireNonNullElse(field.scale(), 1.0) == 1
+        && requireNonNullElse(field.offset(), 0.0) == 0
+        && unrecorded.stream()
+            .filter(entity -> !entity.unit().equals(requireNonNullElse(field.unit(), "")))
+            .flatMap(entity -> entity.recordable().stream())
+            .anyMatch(
+                source ->
+                    source.topic().equals(field.from())
+                        && source.template().equals(field.template()));
   }
 
   /// For each field of a data rule that no longer receives a value, finds a value of the device (an

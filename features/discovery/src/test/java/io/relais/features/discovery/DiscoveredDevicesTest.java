@@ -196,6 +196,20 @@ class DiscoveredDevicesTest {
   }
 
   @Test
+  void a_field_does_not_record_values_in_another_unit() {
+    for (String unit : List.of("°C", "°F")) {
+      publish(CONFIG, "{'name': 'T', 'stat_t': 'probe/t', 'unit_of_meas': '" + unit + "'}", true);
+      home.advance(Duration.ofSeconds(1));
+      home.history.keep(null, home.announced(), List.of());
+    }
+
+    assertThat(home.rules.values())
+        .flatMap(Rule::fields)
+        .map(field -> field.name() + " " + field.unit())
+        .containsExactly("t_2 °F");
+  }
+
+  @Test
   void the_topics_of_a_device_share_one_data_rule_with_an_unused_name() {
     home.retain(
         """

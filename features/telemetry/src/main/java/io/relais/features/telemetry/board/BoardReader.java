@@ -79,7 +79,14 @@ final class BoardReader {
   /// Fills in where a device's value is recorded, and the unit that the device has now.
   private static Board.Tile completed(
       Board.Tile tile, TileDevices devices, @Nullable String timeZone) {
-    StoredField stored = tile.measurement().isEmpty() ? devices.historyOf(tile) : null;
+    StoredField current = devices.historyOf(tile);
+    // A value moves to another field of its rule when its unit changes.
+    boolean follows =
+        current != null
+            && (tile.measurement().isEmpty()
+                || (tile.measurement().equalsIgnoreCase(current.measurement())
+                    && !tile.field().equals(current.field())));
+    StoredField stored = follows ? current : null;
     String unit = devices.unitOf(tile);
     return new Board.Tile(
         tile.kind(),
