@@ -50,6 +50,16 @@ public final class AddressRange {
         "'" + text + "' is not an address range; write 10.0.0.0/8, 2001:db8::/32 or one address");
   }
 
+  /// Returns the address length and the network bits, like `4:00001010` for `10.0.0.0/8`. The
+  /// result for a range that contains this one is a prefix of it.
+  String bitString() {
+    var text = new StringBuilder(network.length + ":");
+    for (int bit = 0; bit < bits; bit++) {
+      text.append((network[bit / 8] >> (7 - bit % 8)) & 1);
+    }
+    return text.toString();
+  }
+
   public boolean contains(@Nullable SocketAddress other) {
     return other instanceof InetSocketAddress internet
         && internet.getAddress() != null

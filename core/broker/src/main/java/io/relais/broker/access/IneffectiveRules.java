@@ -1,13 +1,15 @@
 package io.relais.broker.access;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.relais.protocol.TopicTree;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Limits: reports up to [#FOUND_MAX] rules.
 public final class IneffectiveRules {
   private static final int FOUND_MAX = 20;
+  private static final String PATTERN = "pattern ";
+  private static final String RANGE = "range ";
   private static final Pattern FOREIGN_PLACEHOLDER = Pattern.compile("\\$\\{\\w+}");
 
   private final List<Rule> rules;
@@ -27,6 +31,8 @@ public final class IneffectiveRules {
   /// The indexes of the rules that were checked, by [#conditions] and by filter. A list can have
   /// 10,000 rules, which is too many to compare each rule with all earlier ones.
   private final Map<Set<String>, TopicTree<List<Integer>>> earlier = new HashMap<>();
+
+  private final Set<String> seen = new HashSet<>(); // the conditions in `earlier`
 
   private IneffectiveRules(List<Rule> rules) {
     this.rules = rules;
@@ -57,14 +63,16 @@ public final class IneffectiveRules {
   }
 
   private static @Nullable String typoIn(Rule rule) {
-    Matcher placeholder = FOREIGN_PLACEHOLDER.matcher(rule.filter());
+    Matcher placeholder =
+        FOREIGN_PLACEHOLDER.matcher(
+            rule.isConnectRule() ? String.valueOf(rule.clientId()) : rule.filter());
     if (placeholder.find()) {
       return "contains "
           + placeholder.group()
           + ", which Relais compares literally. Write %u for the user name, and %c for the client ID";
     }
     return Stream.<@Nullable String>of(
-            rule.filter(), rule.username(), rule.clientId(), rule.certificateName())
+            rule.filter(), rule.username(), rule.clientId(), rule.certificateName(), rule.group())
         .flatMap(value -> Stream.ofNullable(OuterSpace.warning(value)))
         .map(warning -> "may be wrong: " + warning)
         .findFirst()
@@ -73,20 +81,19 @@ public final class IneffectiveRules {
 
   /// @return the index of the first rule that decides all that `rule` could decide, or -1
   private int firstCovering(Rule rule) {
-    List<String> conditions = conditions(rule);
-    List<Integer> candidates = new ArrayList<>();
-    for (int subset = 0; subset < 1 << conditions.size(); subset++) {
-      Set<String> key = new HashSet<>();
-      for (int i = 0; i < conditions.size(); i++) {
-        if ((subset >> i & 1) == 1) {
-          key.add(conditions.get(i));
-        }
-      }
-      TopicTree<List<Integer>> tree = earlier.get(key);
-      if (tree != null) {
-        tree.match(filterOf(rule), candidates::addAll);
+    // Each condition may be missing in an earlier rule, or may have a wider form there.
+    List<Set<String>> keys = new ArrayList<>(List.of(Set.of()));
+    for (String condition : conditions(rule)) {
+      List<String> wider = withWiderForms(condition).filter(seen::contains).distinct().toList();
+      for (Set<String> key : List.copyOf(keys)) {
+        wider.forEach(
+            form -> keys.add(Stream.concat(key.stream(), Stream.of(form)).collect(toSet())));
       }
     }
+    List<Integer> candidates = new ArrayList<>();
+    keys.stream()
+        .flatMap(key -> Stream.ofNullable(earlier.get(key)))
+        .forEach(tree -> tree.match(filterOf(rule), candidates::addAll));
     return candidates.stream()
         .sorted()
         .filter(index -> coversMessages(rules.get(index), rule))
@@ -100,23 +107,36 @@ public final class IneffectiveRules {
         earlier.computeIfAbsent(Set.copyOf(conditions(rule)), unused -> new TopicTree<>());
     List<Integer> indexes = Objects.requireNonNullElseGet(tree.get(filterOf(rule)), ArrayList::new);
     indexes.add(index);
+    seen.addAll(conditions(rule));
     tree.put(filterOf(rule), indexes);
   }
 
   /// Returns the conditions on the client, each with a prefix for its kind.
   private static List<String> conditions(Rule rule) {
-    List<@Nullable Object> values =
-        Arrays.asList(
-            rule.username(),
-            rule.clientId(),
-            rule.certificateName(),
-            rule.group(),
-            rule.address(),
-            rule.listener());
-    return IntStream.range(0, values.size())
-        .filter(kind -> values.get(kind) != null)
-        .mapToObj(kind -> kind + ":" + values.get(kind))
+    AddressRange address = rule.address();
+    String clientId = rule.isConnectRule() && "*".equals(rule.clientId()) ? null : rule.clientId();
+    return Stream.of(
+            condition("user ", rule.username()),
+            condition(rule.isConnectRule() ? PATTERN : "client ", clientId),
+            condition("certificate ", rule.certificateName()),
+            condition("group ", rule.group()),
+            condition(RANGE, address == null ? null : address.bitString() + "*"),
+            condition("listener ", rule.listener()))
+        .flatMap(Optional::stream)
         .toList();
+  }
+
+  private static Optional<String> condition(String kind, @Nullable String value) {
+    return Optional.ofNullable(value).map(kind::concat);
+  }
+
+  /// A client ID pattern or a range is covered by each of its prefixes, followed by `*`.
+  private static Stream<String> withWiderForms(String condition) {
+    int length =
+        condition.startsWith(PATTERN) || condition.startsWith(RANGE) ? condition.length() : 0;
+    return Stream.concat(
+        Stream.of(condition),
+        IntStream.rangeClosed(1, length).mapToObj(end -> condition.substring(0, end) + "*"));
   }
 
   private static String filterOf(Rule rule) {

@@ -8,6 +8,7 @@ import static io.relais.broker.access.Rule.Effect.DENY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +51,30 @@ class IneffectiveRulesTest {
     assertThat(warnings(Rule.of(ALLOW, SUBSCRIBE, "#"), Rule.of(DENY, ALL, "a"))).isEmpty();
     assertThat(warnings(Rule.of(ALLOW, ALL, "#"), Rule.of(DENY, Rule.Action.CONNECT, "")))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "*, , bad, , 1",
+    "dev-*, , dev-7, , 1",
+    "dev-*, , dev-7*, , 1",
+    "dev-7, , dev-*, , 0",
+    "dev, , dev-7, , 0",
+    ", 10.0.0.0/8, a, 10.1.0.0/16, 1",
+    ", 10.1.0.0/16, a, 10.0.0.0/8, 0",
+    ", 0.0.0.0/0, a, ::1, 0"
+  })
+  void patterns_and_ranges_cover_the_narrower_ones(
+      String allowedId, String allowedRange, String deniedId, String deniedRange, int count) {
+    assertThat(
+            warnings(connect(ALLOW, allowedId, allowedRange), connect(DENY, deniedId, deniedRange)))
+        .hasSize(count);
+  }
+
+  private static Rule connect(
+      Rule.Effect effect, @Nullable String clientId, @Nullable String range) {
+    AddressRange address = range == null ? null : AddressRange.parse(range);
+    return new Rule(effect, Rule.Action.CONNECT, "", null, clientId, address, null, null, 2, null);
   }
 
   @Test
