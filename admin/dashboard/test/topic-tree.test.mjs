@@ -114,6 +114,18 @@ test("a retained message that a new stream lacks was cleared", () => {
   assert.deepEqual([tree.find("kept").last.payload, tree.find("cleared").last.payload], ["1", ""]);
 });
 
+test("a new stream empties a live message only if that was retained", () => {
+  const tree = new TopicTree();
+  tree.beginStream();
+  tree.take(told("door", "x", { publishedRetained: true }), clock++);
+  tree.take(told("bell", "x"), clock++);
+
+  tree.beginStream();
+  tree.endRetained(true, clock++);
+
+  assert.deepEqual([tree.find("door").last.payload, tree.find("bell").last.payload], ["", "x"]);
+});
+
 test("topics that have no place are counted", () => {
   const tree = new TopicTree();
 

@@ -8,7 +8,7 @@ export function describe(entry: AuditEntry): { deed: string; subject: string | n
   const action = entry.action.replace(" /api/v1/", " /").replace(/\?.*/, "");
   const words = t().access.audit;
   const values = (entry.after ?? entry.before ?? {}) as Record<string, unknown>;
-  const name = ["username", "name", "value", "clientId", "topic", "filter", "id"]
+  const name = ["username", "name", "value", "clientId", "topic", "filter", "measurement", "id"]
     .map((key) => values[key])
     .find((one) => typeof one === "string");
   const keys = action.includes(" /configuration") ? Object.keys(values).join(", ") : "";

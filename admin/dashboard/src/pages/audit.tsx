@@ -14,11 +14,23 @@ import "./access.css";
 const TONES: Record<string, Tone> = { POST: "good", PUT: "accent", PATCH: "accent", DELETE: "bad" };
 /** Lines of a difference that are drawn; 10,000 rules have more. */
 const LINES_MAX = 2_000;
+const SEARCHED_PER_REQUEST = 1_000;
 
 export default function Audit() {
   const words = t().access.audit;
   const filter = query("filter");
-  const entries = usePaged((page, signal) => call("GET /audit", { query: { ...page, filter }, signal }), [filter], 10_000);
+  const contains = (text: string) => text.toLowerCase().includes(filter.toLowerCase());
+  // The node does not know the words for the actions, so a search for those happens here.
+  const searchesDeeds = filter !== "" && [...Object.values(words.deeds), words.removedSession, words.resetPassword].some(contains);
+  const entries = usePaged(
+    async (page, signal) => {
+      const found = await call("GET /audit", { query: { ...page, ...(searchesDeeds ? { limit: SEARCHED_PER_REQUEST } : { filter }) }, signal });
+      const matches = (entry: AuditEntry) => contains(describe(entry).deed) || contains(JSON.stringify(Object.values(entry)));
+      return searchesDeeds ? { ...found, items: found.items.filter(matches) } : found;
+    },
+    [filter, searchesDeeds],
+    10_000,
+  );
   const [open, setOpen] = useState<AuditEntry | null>(null);
   const keys = useMemo(() => keysOf(entries.items), [entries.items]);
   const columns: Column<AuditEntry>[] = [

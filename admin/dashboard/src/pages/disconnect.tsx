@@ -18,6 +18,7 @@ export async function disconnect(clients: readonly Client[]): Promise<boolean> {
   if (!first) {
     return false;
   }
+  const messages = first.queuedMessages + first.inFlightMessages;
   const others = clients.length - 1;
   const of = cut(first.clientId) + (others > 0 ? ` + ${words.disconnectMore(others, num(others))}` : "");
   return confirm({
@@ -29,7 +30,10 @@ export async function disconnect(clients: readonly Client[]): Promise<boolean> {
           <p>
             {first.persistent
               ? words.disconnectKept
-              : words.disconnectTransient(first.subscriptions, num(first.subscriptions))}
+              : words.disconnectTransient(
+                  words.removeSubscriptions(first.subscriptions, num(first.subscriptions)),
+                  words.removeQueued(messages, num(messages)),
+                )}
           </p>
         )}
         <p class="quiet">{words.disconnectAgain}</p>

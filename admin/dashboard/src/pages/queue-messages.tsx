@@ -18,6 +18,8 @@ export function QueueMessages({
   const words = t().clients;
   const common = t().common;
   const [open, setOpen] = useState<QueuedMessage | null>(null);
+  // The sequence numbers of a shared queue are too large for JavaScript, and mean nothing to a user.
+  const positions = new Map(queue.items.map((one, index) => [one, index + 1]));
   const columns: Column<QueuedMessage>[] = [
     {
       key: "topic",
@@ -45,7 +47,14 @@ export function QueueMessages({
       wide: true,
       cell: (one) => (one.expiresAt ? <Ago of={one.expiresAt} /> : <span class="quiet">{common.never}</span>),
     },
-    { key: "place", title: words.place, width: "110px", end: true, wide: true, cell: (one) => num(one.sequence) },
+    {
+      key: "place",
+      title: words.place,
+      width: "110px",
+      end: true,
+      wide: true,
+      cell: (one) => num(positions.get(one) ?? 0),
+    },
   ];
   return (
     <Card flush>
@@ -53,7 +62,7 @@ export function QueueMessages({
         of={queue}
         label={words.tabs.queue}
         columns={columns}
-        rowKey={(one) => one.sequence}
+        rowKey={(one) => positions.get(one) ?? 0}
         onOpen={setOpen}
         empty={empty}
       />
@@ -63,7 +72,6 @@ export function QueueMessages({
           message={open}
           facts={[
             [common.retain, open.retain ? common.yes : common.no],
-            [words.place, num(open.sequence)],
             [words.expires, open.expiresAt ? <Time of={open.expiresAt} /> : common.never],
           ]}
           onClose={() => setOpen(null)}

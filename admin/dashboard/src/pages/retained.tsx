@@ -4,7 +4,7 @@ import { call } from "../api/call";
 import { useMosquitto } from "../api/listeners";
 import { may } from "../api/session";
 import type { Retained as Message } from "../api/types";
-import { usePaged } from "../api/use";
+import { useAction, usePaged } from "../api/use";
 import { query, setQuery } from "../route";
 import { t } from "../text";
 import { bytes, num } from "../text/format";
@@ -21,6 +21,7 @@ import {
   Name,
   Page,
   payloadSize,
+  Problem,
   SearchField,
   Time,
 } from "../ui";
@@ -43,11 +44,10 @@ export default function Retained() {
       retained.refresh();
     }
   };
-  const removeAll = async () => {
-    if (await removeAllRetained(filter || "#", retained.items.length, retained.hasMore)) {
-      retained.refresh();
-    }
-  };
+  const removal = useAction(async () => {
+    const { count } = await call("GET /retained/count", { query: { filter } });
+    void removeAllRetained(filter || "#", count).then((isRemoved) => isRemoved && retained.refresh());
+  });
   const columns: Column<Message>[] = [
     {
       key: "topic",
@@ -80,12 +80,13 @@ export default function Retained() {
   ];
   return (
     <Page title={t().frame.pages.retained} about={words.retainedAbout}>
+      {removal.failure && <Problem of={removal.failure} />}
       <Card flush>
         <div class="card-head">
           <SearchField label={words.searchFilter} value={filter} onSearch={(text) => setQuery({ filter: text })} />
           {may("operator") && retained.items.length > 0 && (
             <span class="row row-end">
-              <Button kind="danger" icon={Trash2} onClick={removeAll}>
+              <Button kind="danger" icon={Trash2} busy={removal.busy} onClick={() => void removal.run()}>
                 {words.removeAllRetained}
               </Button>
             </span>
@@ -140,11 +141,11 @@ function removeRetained(one: Message): Promise<boolean> {
   });
 }
 
-function removeAllRetained(filter: string, count: number, more: boolean): Promise<boolean> {
+function removeAllRetained(filter: string, count: number): Promise<boolean> {
   const words = t().messages;
   return confirm({
     title: words.removeAllRetainedTitle,
-    text: <p>{words.removeAllRetainedText(cut(filter), num(count), more)}</p>,
+    text: <p>{words.removeAllRetainedText(cut(filter), num(count))}</p>,
     verb: t().common.remove,
     done: words.removedAllRetained,
     act: () => call("DELETE /retained", { query: { filter } }),

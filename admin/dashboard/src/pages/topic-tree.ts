@@ -7,6 +7,7 @@ export type Told = {
   encoding: "text" | "base64";
   qos: number;
   retain: boolean;
+  publishedRetained?: boolean;
   time: string;
   clientId?: string | null;
   properties?: Recorded["properties"];
@@ -81,6 +82,8 @@ export class TopicNode {
   nodeTime = 0;
   /** The last stream that sent a retained message of this topic. */
   retainedIn = -1;
+  /** Whether the last message is the retained message of this topic. */
+  showsRetained = false;
   /** Opened or closed by somebody; null: nobody cared. */
   open: boolean | null = null;
   /** The search that `found` answers. A search reads each message only once. */
@@ -165,7 +168,7 @@ export class TopicTree {
       this.passedOver++;
       return;
     }
-    node.retainedIn = told.retain ? this.#stream : node.retainedIn;
+    node.retainedIn = told.retain || told.publishedRetained ? this.#stream : node.retainedIn;
     // A new stream repeats the retained message. It is news only if it was stored after the last message that arrived.
     if (told.retain && node.last && Date.parse(told.time) <= node.nodeTime) {
       return;
@@ -187,6 +190,7 @@ export class TopicTree {
       at: told.retain ? Math.min(at, Date.parse(told.time) || at) : at,
     };
     this.#keep(node, { ...recorded, cut: isCut });
+    node.showsRetained = told.retain || !!told.publishedRetained;
     if (!told.retain) {
       for (let one: TopicNode | null = node; one; one = one.parent) {
         one.messages++;
@@ -208,7 +212,8 @@ export class TopicTree {
     this.isPartial = !isComplete;
     const all = isComplete ? [...this.root.children] : [];
     for (let node = all.pop(); node; node = all.pop()) {
-      if (node.last?.retain && node.retainedIn < this.#stream) {
+      if (node.showsRetained && node.retainedIn < this.#stream) {
+        node.showsRetained = false;
         this.#keep(node, { payload: "", encoding: "text", length: 0, qos: 0, retain: false, clientId: null, at, cut: false });
       }
       node.children.forEach((child) => all.push(child));

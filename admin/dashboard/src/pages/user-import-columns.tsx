@@ -38,7 +38,7 @@ export function UserRows({ of }: { of: readonly UsersImportedRow[] }): JSX.Eleme
         rows={of}
         rowKey={(row) => row.line}
         columns={[
-          { key: "line", title: t().telemetry.preview, width: "8rem", cell: (row) => words.lineNumber(num(row.line)) },
+          { key: "line", title: t().imports.file, width: "8rem", cell: (row) => words.lineNumber(num(row.line)) },
           { key: "username", title: t().common.username, cell: (row) => <Name of={row.username} /> },
           { key: "groups", title: words.groups, cell: groupsOf },
         ]}

@@ -58,6 +58,15 @@ export function removalOf(tiles: readonly BoardTile[], removed: readonly BoardTi
     .toSorted((a, b) => a.position - b.position);
 }
 
+/** Leaves out the tiles that somebody has added again. A compact tile joins the room that its card has now. */
 export function withRemovalUndone(tiles: readonly BoardTile[], removal: Removal): BoardTile[] {
-  return removal.reduce<BoardTile[]>((all, { tile, position }) => all.toSpliced(position, 0, tile), [...tiles]);
+  const restored = [...tiles];
+  for (const { tile, position } of removal) {
+    const card =
+      tile.size === "compact" ? tiles.filter(({ size, device }) => size === "compact" && device === tile.device) : [];
+    if (!card.some(({ entity }) => entity === tile.entity)) {
+      restored.splice(position, 0, card[0] ? { ...tile, room: card[0].room } : tile);
+    }
+  }
+  return restored;
 }

@@ -3,7 +3,7 @@ import { useRef, useState } from "preact/hooks";
 import { call } from "../../api/call";
 import type { DeviceChange, DiscoveredDevice } from "../../api/types";
 import { useAction, usePaged } from "../../api/use";
-import { changedMeanwhile } from "../../api/versions";
+import { conflict } from "../../api/versions";
 import { t } from "../../text";
 import { Button, CheckField, cut, Dialog, FormActions, Problem, TextField, Unanswered } from "../../ui";
 import { submitting } from "./submitting";
@@ -18,13 +18,18 @@ export function NamesDialog({ only, filter, onClose }: Props): JSX.Element {
   const [changes, setChanges] = useState<ReadonlyMap<string, DeviceChange>>(new Map());
   const known = useRef(new Map<string, DiscoveredDevice>());
   const saving = useAction(async () => {
+    // All devices are checked first, so that a conflict saves nothing.
+    const checked = [];
     for (const [device, body] of changes) {
       const current = await call("GET /discovery/devices/{device}", { path: { device } });
       const opened = known.current.get(device);
-      const isTheirs = (key: keyof DeviceChange): boolean => key in body && current[key] !== opened?.[key];
+      const isTheirs = (key: keyof DeviceChange): boolean => key in body && current[key] !== opened?.[key] && current[key] !== body[key];
       if ((["name", "room", "hidden"] as const).some(isTheirs)) {
-        throw changedMeanwhile();
+        throw conflict(words.deviceChangedMeanwhile(cut(opened?.name ?? device), cut([current.name, current.room].filter(Boolean).join(", "))));
       }
+      checked.push({ device, body, current });
+    }
+    for (const { device, body, current } of checked) {
       known.current.set(device, await call("PATCH /discovery/devices/{device}", { path: { device }, body, basedOn: current }));
     }
     onClose();

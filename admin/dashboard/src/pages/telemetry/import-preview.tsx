@@ -16,7 +16,7 @@ export function ImportPreview({ of }: { of: HistoryImport }): JSX.Element {
       <ImportCounts of={of} isDone={false} />
       <Facts
         of={[
-          [t().telemetry.format, format],
+          [t().imports.file, format],
           [t().common.time, <span lang="en">{visible(time)}</span>],
           [t().payloads.timeZone, timeZone === "Z" ? "UTC" : timeZone],
           !!from && !!to && [t().telemetry.range, `${dateTime(from)} – ${dateTime(to)}`],

@@ -6,7 +6,7 @@ import type { HistoryImport } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { num } from "../../text/format";
-import { Button, Dialog, Loading, Notice, Problem, SelectField, TextField, Unanswered } from "../../ui";
+import { Button, CheckField, Dialog, Loading, Notice, Problem, SelectField, TextField, Unanswered } from "../../ui";
 import { DEFAULT_ENCODING, EncodingField } from "../../ui/EncodingField";
 import { FileField } from "../../ui/FileField";
 import { submitting } from "../home/submitting";
@@ -25,6 +25,7 @@ const BLANK = {
   timeFormat: "",
   tags: "",
   texts: "",
+  replace: false,
 };
 type Options = typeof BLANK;
 
@@ -68,7 +69,7 @@ function upload(
   dryRun: boolean,
   signal?: AbortSignal,
 ): Promise<HistoryImport> {
-  const { tags, texts, encoding, decimal, timeZone, timeColumn, timeFormat } = options;
+  const { tags, texts, encoding, decimal, timeZone, timeColumn, timeFormat, replace } = options;
   const listOf = (text: string): string[] => text.split(",").flatMap((name) => name.trim() || []);
   return call("POST /history/import", {
     query: {
@@ -81,6 +82,7 @@ function upload(
       defaultTimeZone: localZone(),
       timeColumn: timeColumn.trim(),
       timeFormat: timeFormat.trim(),
+      replace,
       dryRun,
     },
     raw: { type: "application/octet-stream", content: file },
@@ -108,7 +110,12 @@ function ImportForm({ rules, onImported, onClose }: Callbacks & { rules: readonl
     setTyped(next);
     setOptions(next);
   };
-  const textField = (key: keyof Options, label: string, hint: string, list?: readonly string[]): JSX.Element => (
+  const textField = (
+    key: Exclude<keyof Options, "replace">,
+    label: string,
+    hint: string,
+    list?: readonly string[],
+  ): JSX.Element => (
     <TextField
       label={label}
       hint={hint}
@@ -156,6 +163,8 @@ function ImportForm({ rules, onImported, onClose }: Callbacks & { rules: readonl
               onChange={(decimal) => choose({ decimal })}
             />
           </div>
+          <CheckField label={words.replace} checked={typed.replace} onChange={(replace) => choose({ replace })} />
+          <p class="small quiet">{words.replaceHint}</p>
           {failure && <Problem of={failure} />}
           {found ? <ImportPreview of={found} /> : !failure && <Loading />}
         </>

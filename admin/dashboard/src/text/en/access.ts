@@ -345,6 +345,8 @@ export const access = {
       "POST /authorization/rules/copy-to-store": "Copied the access rules to the store",
       "POST /users/copy-to-store": "Copied users to the store",
       "POST /users": "Added a user",
+      "POST /users/generate": "Added users with generated passwords",
+      "POST /history/import": "Imported a file into the history",
       "POST /users/import": "Imported users",
       "PUT /users/{username}": "Updated a user",
       "DELETE /users/{username}": "Removed a user",

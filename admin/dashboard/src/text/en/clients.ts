@@ -42,10 +42,7 @@ export const clients = {
   disconnectText: (of: string) => `This closes the connection of ${of}.`,
   disconnectMore: (count: number, shown: string) => (count === 1 ? "1 other" : `${shown} others`),
   disconnectAgain: "Most clients reconnect immediately. To block a client, ban it.",
-  disconnectTransient: (subscriptions: number, shown: string) =>
-    subscriptions === 1
-      ? "The session also ends. The client loses 1 subscription and any messages queued in memory."
-      : `The session also ends. The client loses ${shown} subscriptions and any messages queued in memory.`,
+  disconnectTransient: (subscriptions: string, messages: string) => `The session also ends. The client loses ${subscriptions} and ${messages}.`,
   disconnectKept: "The session is kept, including its subscriptions and queued messages.",
   disconnected: (count: number, shown: string) =>
     count === 1 ? "1 client was disconnected" : `${shown} clients were disconnected`,

@@ -39,6 +39,8 @@ export const home = {
   limitReached: "Discovery has reached a limit, so some devices or values are missing.",
   diagnostics: "Diagnostics and settings",
   template: "Template",
+  deviceChangedMeanwhile: (device: string, now: string) =>
+    `Someone else changed ${device} while you were editing. It is now: ${now}. Nothing was saved. Enter the same values, or close the form and open it again.`,
   namesAndRooms: "Names and rooms",
   deviceName: "Name",
   announcedName: "Announced as",

@@ -14,6 +14,9 @@ export const imports = {
   tagColumnsHint: "Separated by commas: a column, room=COLUMN, or room:hall for all rows",
   textColumns: "Text columns",
   textColumnsHint: "Columns that are kept exactly as written, separated by commas",
+  replace: "Replace stored values",
+  replaceHint:
+    "Otherwise, a value that differs from the stored value with the same series and time is stored beside it.",
   update: "Update preview",
   start: "Import points",
   checking: "Uploading and checking the file…",

@@ -25,8 +25,8 @@ export const messages = {
   removedRetained: "The retained message was removed",
   removeAllRetained: "Remove all…",
   removeAllRetainedTitle: "Remove all of these retained messages?",
-  removeAllRetainedText: (filter: string, count: string, more: boolean) =>
-    `This deletes ${more ? "more than " : ""}${count} ${count === "1" ? "retained message that matches" : "retained messages that match"} ${filter}, and any that arrive in the meantime. Current subscribers receive an empty message for each.`,
+  removeAllRetainedText: (filter: string, count: string) =>
+    `This deletes ${count} ${count === "1" ? "retained message that matches" : "retained messages that match"} ${filter}, and any that arrive in the meantime. Current subscribers receive an empty message for each.`,
   removedAllRetained: "The retained messages were removed",
 
   delayedAbout: "Messages that clients publish to $delayed/SECONDS/TOPIC wait here until they are due.",

@@ -145,7 +145,7 @@ export const telemetry = {
   pointsUncounted: "The points could not be counted.",
   seriesCount: (count: string) => `Number of series: ${count}.`,
   deleteSeriesText: (name: string, tags: string) =>
-    `This deletes all points of ${name} that have the tags ${tags}, with all their fields. You cannot undo this.`,
+    `This deletes all points of the series of ${name} that has exactly the tags ${tags}, with all their fields. You cannot undo this.`,
   deleteMeasurement: "Delete this measurement",
   deleteMeasurementText: (name: string) => `This deletes all points of ${name}, in all its series. You cannot undo this.`,
   statement: "Query",

@@ -342,6 +342,8 @@ export const access: typeof English = {
       "POST /authorization/rules/copy-to-store": "Copió las reglas de acceso al almacén",
       "POST /users/copy-to-store": "Copió usuarios al almacén",
       "POST /users": "Añadió un usuario",
+      "POST /users/generate": "Añadió usuarios con contraseñas generadas",
+      "POST /history/import": "Importó un archivo al historial",
       "POST /users/import": "Importó usuarios",
       "PUT /users/{username}": "Modificó un usuario",
       "DELETE /users/{username}": "Eliminó un usuario",

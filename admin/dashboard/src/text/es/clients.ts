@@ -43,10 +43,7 @@ export const clients: typeof English = {
   disconnectText: (of) => `Se cierra la conexión de ${of}.`,
   disconnectMore: (count, shown) => (count === 1 ? "1 más" : `${shown} más`),
   disconnectAgain: "La mayoría de los clientes se reconectan de inmediato. Para impedirlo, bloquee el cliente.",
-  disconnectTransient: (subscriptions, shown) =>
-    subscriptions === 1
-      ? "Su sesión también termina. Pierde 1 suscripción y los mensajes que esperan en memoria."
-      : `Su sesión también termina. Pierde ${shown} suscripciones y los mensajes que esperan en memoria.`,
+  disconnectTransient: (subscriptions, messages) => `Su sesión también termina. Pierde ${subscriptions} y ${messages}.`,
   disconnectKept: "Su sesión se conserva, con sus suscripciones y sus mensajes en espera.",
   disconnected: (count, shown) => (count === 1 ? "Se desconectó 1 cliente" : `Se desconectaron ${shown} clientes`),
 

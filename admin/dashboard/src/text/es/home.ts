@@ -40,6 +40,8 @@ export const home: Text["home"] = {
   limitReached: "El descubrimiento ha llegado a un límite: faltan dispositivos o valores.",
   diagnostics: "Diagnóstico y ajustes",
   template: "Plantilla",
+  deviceChangedMeanwhile: (device, now) =>
+    `Otra persona modificó ${device} mientras editaba. Ahora es: ${now}. No se guardó nada. Introduzca los mismos valores, o cierre el formulario y vuelva a abrirlo.`,
   namesAndRooms: "Nombres y habitaciones",
   deviceName: "Nombre",
   announcedName: "Anunciado como",

@@ -15,6 +15,8 @@ export const imports: typeof English = {
   tagColumnsHint: "Separadas por comas: una columna, room=COLUMNA, o room:hall para todas las filas",
   textColumns: "Columnas de texto",
   textColumnsHint: "Columnas que se guardan tal cual, separadas por comas",
+  replace: "Reemplazar los valores guardados",
+  replaceHint: "Si no, un valor distinto del guardado con la misma serie y hora se guarda junto a él.",
   update: "Actualizar la vista previa",
   start: "Importar los puntos",
   checking: "Enviando y comprobando el archivo…",

@@ -26,8 +26,8 @@ export const messages: typeof English = {
   removedRetained: "El mensaje retenido se eliminó",
   removeAllRetained: "Eliminar todos…",
   removeAllRetainedTitle: "¿Eliminar todos estos mensajes retenidos?",
-  removeAllRetainedText: (filter, count, more) =>
-    `Esto elimina ${more ? "más de " : ""}${count} ${count === "1" ? "mensaje retenido que coincide" : "mensajes retenidos que coinciden"} con ${filter}, y los que lleguen entretanto. Los suscriptores actuales reciben un mensaje vacío por cada uno.`,
+  removeAllRetainedText: (filter, count) =>
+    `Esto elimina ${count} ${count === "1" ? "mensaje retenido que coincide" : "mensajes retenidos que coinciden"} con ${filter}, y los que lleguen entretanto. Los suscriptores actuales reciben un mensaje vacío por cada uno.`,
   removedAllRetained: "Los mensajes retenidos se eliminaron",
 
   delayedAbout: "Los mensajes publicados en $delayed/SEGUNDOS/TOPIC esperan aquí hasta su hora de envío.",

@@ -146,7 +146,7 @@ export const telemetry: Text["telemetry"] = {
   pointsUncounted: "No se pudieron contar los puntos.",
   seriesCount: (count) => `Número de series: ${count}.`,
   deleteSeriesText: (name, tags) =>
-    `Se eliminarán todos los puntos de ${name} con las etiquetas ${tags}, con todos sus campos. No se puede deshacer.`,
+    `Se eliminarán todos los puntos de la serie de ${name} que tiene exactamente las etiquetas ${tags}, con todos sus campos. No se puede deshacer.`,
   deleteMeasurement: "Eliminar esta medición",
   deleteMeasurementText: (name) =>
     `Se eliminarán todos los puntos de ${name}, en todas sus series. No se puede deshacer.`,

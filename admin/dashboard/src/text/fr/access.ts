@@ -346,6 +346,8 @@ export const access: typeof English = {
       "POST /authorization/rules/copy-to-store": "A copié les règles d’accès dans le stockage",
       "POST /users/copy-to-store": "A copié des utilisateurs dans le stockage",
       "POST /users": "A ajouté un utilisateur",
+      "POST /users/generate": "A ajouté des utilisateurs avec des mots de passe générés",
+      "POST /history/import": "A importé un fichier dans l’historique",
       "POST /users/import": "A importé des utilisateurs",
       "PUT /users/{username}": "A modifié un utilisateur",
       "DELETE /users/{username}": "A supprimé un utilisateur",

@@ -43,10 +43,7 @@ export const clients: typeof English = {
   disconnectText: (of) => `Cela ferme la connexion de ${of}.`,
   disconnectMore: (count, shown) => (count === 1 ? "1 autre" : `${shown} autres`),
   disconnectAgain: "La plupart des clients se reconnectent aussitôt. Pour bloquer un client, excluez-le.",
-  disconnectTransient: (subscriptions, shown) =>
-    subscriptions === 1
-      ? "Sa session se termine aussi. Il perd 1 abonnement et les messages qui attendent en mémoire."
-      : `Sa session se termine aussi. Il perd ${shown} abonnements et les messages qui attendent en mémoire.`,
+  disconnectTransient: (subscriptions, messages) => `Sa session se termine aussi. Il perd ${subscriptions} et ${messages}.`,
   disconnectKept: "La session est conservée, avec ses abonnements et ses messages en attente.",
   disconnected: (count, shown) => (count === 1 ? "1 client a été déconnecté" : `${shown} clients ont été déconnectés`),
 

@@ -40,6 +40,8 @@ export const home: Text["home"] = {
   limitReached: "La découverte a atteint une limite : il manque des appareils ou des valeurs.",
   diagnostics: "Diagnostic et réglages",
   template: "Modèle Jinja",
+  deviceChangedMeanwhile: (device, now) =>
+    `Quelqu’un d’autre a modifié ${device} entre-temps. C’est maintenant\u00a0: ${now}. Rien n’a été enregistré. Saisissez les mêmes valeurs, ou fermez le formulaire, puis rouvrez-le.`,
   namesAndRooms: "Noms et pièces",
   deviceName: "Nom",
   announcedName: "Annoncé comme",

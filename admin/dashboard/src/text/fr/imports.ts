@@ -16,6 +16,8 @@ export const imports: typeof English = {
   tagColumnsHint: "Séparés par des virgules : une colonne, room=COLONNE, ou room:hall pour toutes les lignes",
   textColumns: "Colonnes de texte",
   textColumnsHint: "Colonnes conservées telles quelles, séparées par des virgules",
+  replace: "Remplacer les valeurs enregistrées",
+  replaceHint: "Sinon, une valeur qui diffère de celle de la même série à la même heure est enregistrée à côté.",
   update: "Actualiser l’aperçu",
   start: "Importer les points",
   checking: "Envoi et vérification du fichier…",

@@ -26,8 +26,8 @@ export const messages: typeof English = {
   removedRetained: "Le message retenu a été supprimé",
   removeAllRetained: "Tout supprimer…",
   removeAllRetainedTitle: "Supprimer tous ces messages retenus ?",
-  removeAllRetainedText: (filter, count, more) =>
-    `Cela supprime ${more ? "plus de " : ""}${count} ${count === "1" ? "message retenu qui correspond" : "messages retenus qui correspondent"} à ${filter}, ainsi que ceux qui arrivent entre-temps. Les abonnés actuels reçoivent un message vide pour chacun.`,
+  removeAllRetainedText: (filter, count) =>
+    `Cela supprime ${count} ${count === "1" ? "message retenu qui correspond" : "messages retenus qui correspondent"} à ${filter}, ainsi que ceux qui arrivent entre-temps. Les abonnés actuels reçoivent un message vide pour chacun.`,
   removedAllRetained: "Les messages retenus ont été supprimés",
 
   delayedAbout: "Les messages publiés sur $delayed/SECONDES/TOPIC attendent ici leur échéance.",

@@ -147,7 +147,7 @@ export const telemetry: Text["telemetry"] = {
   pointsUncounted: "Les points n’ont pas pu être comptés.",
   seriesCount: (count) => `Nombre de séries : ${count}.`,
   deleteSeriesText: (name, tags) =>
-    `Tous les points de ${name} portant les étiquettes ${tags} seront supprimés, avec tous leurs champs. C’est irréversible.`,
+    `Tous les points de la série de ${name} qui porte exactement les étiquettes ${tags} seront supprimés, avec tous leurs champs. C’est irréversible.`,
   deleteMeasurement: "Supprimer cette mesure",
   deleteMeasurementText: (name) =>
     `Tous les points de ${name} seront supprimés, dans toutes ses séries. C’est irréversible.`,

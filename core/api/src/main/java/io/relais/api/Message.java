@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param format The format that `decoded` was decoded from, such as `cbor`, `msgpack`, `protobuf`
 ///   or `sparkplug`. Null if the payload was not decoded.
 /// @param properties The MQTT 5 properties. Null if the message has none.
+/// @param publishedRetained True if a new message was published with the RETAIN flag. Otherwise
+///   null.
 public record Message(
     String topic,
     String payload,
@@ -33,4 +35,5 @@ public record Message(
     @Nullable String clientId,
     @JsonInclude(NON_NULL) @Nullable String decoded,
     @JsonInclude(NON_NULL) @Nullable String format,
-    @JsonInclude(NON_NULL) PublishRequest.@Nullable Properties properties) {}
+    @JsonInclude(NON_NULL) PublishRequest.@Nullable Properties properties,
+    @JsonInclude(NON_NULL) @Nullable Boolean publishedRetained) {}

@@ -8,6 +8,7 @@ import io.relais.api.Json;
 import io.relais.api.PublishRequest;
 import io.relais.api.PublishResult;
 import io.relais.api.Retained;
+import io.relais.api.RetainedCount;
 import io.relais.api.Role;
 import io.relais.broker.administration.Administration;
 import io.relais.broker.control.Audience;
@@ -104,6 +105,11 @@ public final class MessageEndpoints {
         .query("filter", String.class, "Topic filter; default #")
         .givesPageOf(Retained.class)
         .handler(this::retained);
+    operations
+        .get("/api/v1/retained/count", Role.VIEWER, "Count retained messages")
+        .query("filter", String.class, "Topic filter; default #")
+        .gives(RetainedCount.class)
+        .handler(this::countRetained);
     operations
         .delete(
             "/api/v1/retained",
@@ -341,15 +347,33 @@ public final class MessageEndpoints {
         message.publisher(),
         decoded == null ? null : decoded.json(),
         decoded == null ? null : decoded.format(),
-        Payloads.properties(message, broker.store().logTimeMillis()));
+        Payloads.properties(message, broker.store().logTimeMillis()),
+        retainedAt == null && message.retain() ? Boolean.TRUE : null);
   }
 
   // ---- retained
 
+  private static String retainedFilter(Call call) {
+    String filter = Objects.requireNonNullElse(call.query("filter"), "#");
+    new FieldCheck().none("filter", Topics.problemWithFilter(filter)).throwIfAny();
+    return filter;
+  }
+
+  private RetainedCount countRetained(Call call) {
+    String filter = retainedFilter(call);
+    long count = 0;
+    String after = null;
+    do {
+      RetainedPage page =
+          BrokerAnswers.await(broker.messages().retained(filter, after, RETAINED_PAGE_SIZE));
+      count += page.messages().size();
+      after = page.next();
+    } while (after != null);
+    return new RetainedCount(count);
+  }
+
   private Items<Retained> retained(Call call) {
-    String filter = call.query("filter") == null ? "#" : call.query("filter");
-    String topicFilter = String.valueOf(filter);
-    new FieldCheck().none("filter", Topics.problemWithFilter(topicFilter)).throwIfAny();
+    String topicFilter = retainedFilter(call);
     RetainedPage page =
         BrokerAnswers.await(broker.messages().retained(topicFilter, call.cursor(), call.limit()));
     List<Retained> items = new ArrayList<>();

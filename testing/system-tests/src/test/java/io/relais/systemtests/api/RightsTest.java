@@ -88,6 +88,7 @@ class RightsTest {
       POST publish | operator | publish:write
       GET subscribe | operator | subscribe:read
       GET retained | viewer | retained:read
+      GET retained/count | viewer | retained:read
       DELETE retained | operator | retained:write
       GET mqtt | operator | no scopes
       GET accounts | administrator | accounts:read
