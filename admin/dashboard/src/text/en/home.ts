@@ -23,7 +23,7 @@ export const home = {
   noDevices: "No devices discovered yet",
   noDevicesText: "Tasmota, ESPHome and Homie devices appear automatically. For Zigbee2MQTT, enable its Home Assistant integration. For your own sensor, click “Add device”.",
   silentSinceStart: "No value since Relais started",
-  detached: "The topics or templates of this device have changed, so its history and alarms get no new values. Click “Record history” on the device’s page.",
+  detached: "The topics, templates or units of this device have changed, so its history and alarms get no new values, or values in the wrong unit. Click “Record history” on the device’s page.",
   oldValues: "This device is offline. These are its last known values.",
   valuesHidden: "With your role, values are visible only in the history and on boards.",
   model: "Model",

@@ -24,7 +24,7 @@ export const home: Text["home"] = {
   noDevices: "Aucun appareil découvert pour l’instant",
   noDevicesText: "Les appareils Tasmota, ESPHome et Homie apparaissent d’eux-mêmes. Dans Zigbee2MQTT, activez l’intégration Home Assistant. Pour votre propre capteur, cliquez sur « Ajouter un appareil ».",
   silentSinceStart: "Aucune valeur depuis le démarrage de Relais",
-  detached: "Les topics ou les modèles de cet appareil ont changé : son historique et ses alarmes ne reçoivent plus de valeurs. Cliquez sur « Enregistrer l’historique » sur la page de l’appareil.",
+  detached: "Les topics, les modèles ou les unités de cet appareil ont changé, donc son historique et ses alarmes ne reçoivent plus de valeurs, ou les reçoivent dans une autre unité. Cliquez sur « Enregistrer l’historique » sur la page de l’appareil.",
   oldValues: "Cet appareil est hors ligne. Voici ses dernières valeurs.",
   valuesHidden: "Votre rôle ne voit les valeurs que dans l’historique et sur les tableaux.",
   model: "Modèle",

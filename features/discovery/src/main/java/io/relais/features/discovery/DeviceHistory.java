@@ -17,6 +17,7 @@ import io.relais.storage.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Starts recording a device's values on request. On the cluster leader, it also starts recording
-/// all values that match the topic filters that an administrator has chosen.
+/// all values that match the topic filters that an administrator has chosen, and moves a recorded
+/// value to a new field when its unit changes.
 ///
 /// Owner: any thread; guarded by this object's lock. Limits: [#DEVICES_PER_STEP] devices per call
 /// of [#step].
@@ -63,6 +65,10 @@ final class DeviceHistory implements Worker.Task {
   private final AtomicLong failures = new AtomicLong();
   private volatile @Nullable String problem;
 
+  /// The units that the recorded devices announced at the last step, by device ID and entity ID.
+  /// Without this, a new unit would look like one that a user has edited in the data rule.
+  private Map<String, Map<String, String>> units = new HashMap<>();
+
   DeviceHistory(DeviceDestinations destinations, Recorder recorder) {
     store = destinations.store();
     discovery = destinations.discovery();
@@ -74,7 +80,10 @@ final class DeviceHistory implements Worker.Task {
   /// @param sinks the sinks to add to the destinations of the device's data rules
   synchronized void keep(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     destinations.check("sink", sinks);
-    put(call, device, plan(choices.rules(), device, unused -> true), sinks, false);
+    put(call, device, plan(choices.rules(), device, unused -> true, unused -> true), sinks, false);
+    if (!device.isCustom()) {
+      units.put(device.id(), unitsOf(device));
+    }
     discovery.onChosen(false);
     if (!sinks.isEmpty()) {
       destinations.add(call, device, sinks);
@@ -104,24 +113,37 @@ final class DeviceHistory implements Worker.Task {
   @Override
   public synchronized Duration step() {
     List<String> filters = choices.recorded();
-    if (filters.isEmpty() || !store.leads() || !store.hasQuorum()) {
+    if (!store.leads() || !store.hasQuorum()) {
       problem = null;
-      return filters.isEmpty() ? Worker.UNTIL_WOKEN : PAUSE;
+      return PAUSE;
     }
     Predicate<Entity> isCovered =
         entity ->
-            entity.recordable().stream()
-                .allMatch(
-                    source ->
-                        filters.stream().anyMatch(filter -> Topics.covers(filter, source.topic())));
+            !filters.isEmpty()
+                && entity.recordable().stream()
+                    .allMatch(
+                        source ->
+                            filters.stream()
+                                .anyMatch(filter -> Topics.covers(filter, source.topic())));
     DeviceRules rules = choices.rules();
     String failure = null;
     int startedCount = 0;
+    Map<String, Map<String, String>> nextUnits = new HashMap<>();
     for (DeviceAnnouncement device : discovery.inventory().devices().values()) {
+      Map<String, String> before = units.getOrDefault(device.id(), Map.of());
+      Predicate<Entity> hasNewUnit =
+          entity -> !entity.unit().equals(before.getOrDefault(entity.id(), entity.unit()));
+      boolean mustWait = startedCount == DEVICES_PER_STEP;
+      boolean isDue =
+          (!filters.isEmpty() && !choices.of(device).hidden())
+              || device.entities().stream().anyMatch(hasNewUnit);
+      DeviceRules current = rules;
+      Predicate<Entity> moves = hasNewUnit.and(entity -> current.find(device, entity) != null);
       List<RulePlan.Wanted> missing =
-          startedCount == DEVICES_PER_STEP || choices.of(device).hidden()
-              ? List.of()
-              : plan(rules, device, isCovered);
+          mustWait || !isDue ? List.of() : plan(rules, device, isCovered.or(moves), moves);
+      if (!device.isCustom() && !(missing.isEmpty() && rules.ownedBy(device).isEmpty())) {
+        nextUnits.put(device.id(), mustWait ? before : unitsOf(device));
+      }
       try {
         if (!missing.isEmpty()) {
           put(null, device, missing, sinks(), true);
@@ -134,17 +156,27 @@ final class DeviceHistory implements Worker.Task {
             "The history of " + choices.name(device) + " is incomplete: " + e.problem().detail();
       }
     }
+    units = nextUnits;
     problem = failure;
     return startedCount == DEVICES_PER_STEP ? Duration.ofMillis(100) : PAUSE;
   }
 
+  private static Map<String, String> unitsOf(DeviceAnnouncement device) {
+    return device.entities().stream()
+        .collect(Collectors.toMap(Entity::id, Entity::unit, (first, unused) -> first));
+  }
+
   private List<RulePlan.Wanted> plan(
-      DeviceRules rules, DeviceAnnouncement device, Predicate<Entity> isWanted) {
+      DeviceRules rules,
+      DeviceAnnouncement device,
+      Predicate<Entity> isWanted,
+      Predicate<Entity> mayMove) {
     var values = discovery.currentValues();
     return new RulePlan(
             rules,
             device,
             isWanted.and(entity -> values.whyUnreadable(entity) == null),
+            mayMove,
             store.hasFormat(ClusterFormats.FOURTH))
         .missing(choices.name(device));
   }
@@ -169,6 +201,7 @@ final class DeviceHistory implements Worker.Task {
   private void fillNewFields(DeviceAnnouncement device, RulePlan.Wanted wanted) {
     Set<String> fields = new HashSet<>();
     wanted.fields().forEach(field -> fields.add(requireNonNull(field.name())));
+    fields.removeAll(wanted.moved().values()); // the earlier messages have the old unit
     Rule before = wanted.before();
     if (before != null && (device.isCustom() || !DeviceRules.isDetached(before, device))) {
       before.fields().forEach(field -> fields.remove(field.name()));

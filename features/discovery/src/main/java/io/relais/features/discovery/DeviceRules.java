@@ -103,7 +103,8 @@ final class DeviceRules {
     for (Known candidate : entity.sources().isEmpty() ? List.<Known>of() : known(device.id())) {
       String name = fieldName(device, entity, new HashSet<>());
       for (Rule.Mapping field : candidate.rule.fields()) {
-        if (field.name().equals(name)
+        if ((field.name().equals(name)
+                || (!device.isCustom() && isOfOtherUnit(field, name, entity)))
             && candidate.filter.matches(entity.topic())
             && (field.template() == null || field.from().equals(entity.topic()))) {
           return found(candidate, field, entity, false);
@@ -111,6 +112,16 @@ final class DeviceRules {
       }
     }
     return null;
+  }
+
+  /// Whether a field is the one that an entity got at an earlier change of its unit.
+  private static boolean isOfOtherUnit(Rule.Mapping field, String name, Entity entity) {
+    return field.name().startsWith(name + "_") && reads(field.from(), field.template(), entity);
+  }
+
+  static boolean reads(@Nullable String topic, @Nullable String template, Entity entity) {
+    return entity.recordable().stream()
+        .anyMatch(source -> source.topic().equals(topic) && source.template().equals(template));
   }
 
   /// Returns the IDs of a custom device's entities, by the recorded fields that are named after

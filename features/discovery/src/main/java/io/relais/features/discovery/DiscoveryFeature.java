@@ -140,7 +140,14 @@ public final class DiscoveryFeature implements Feature {
         List<String> sinks,
         Map<String, String> sinkTags) {
       rules.putForDevice(
-          call, rule.name(), rule.filter(), rule.fields(), rule.before(), sinks, sinkTags);
+          call,
+          rule.name(),
+          rule.filter(),
+          rule.fields(),
+          rule.before(),
+          rule.moved(),
+          sinks,
+          sinkTags);
     }
 
     @Override

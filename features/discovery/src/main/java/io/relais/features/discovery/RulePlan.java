@@ -32,15 +32,23 @@ final class RulePlan {
   ///
   /// @param before the existing rule, or null if the rule is new
   /// @param added the device's values that the rule did not store before
+  /// @param moved the new field by the old one, for each value whose unit has changed
   record Wanted(
-      String name, String filter, List<Field> fields, @Nullable Rule before, List<Entity> added) {}
+      String name,
+      String filter,
+      List<Field> fields,
+      @Nullable Rule before,
+      List<Entity> added,
+      Map<String, String> moved) {}
 
   private final DeviceRules rules;
   private final DeviceAnnouncement device;
   private final boolean hasTemplates;
+  private final Predicate<Entity> mayMove;
   private final Map<List<String>, Entity> stored = new HashMap<>(); // keyed by rule and field name
   private final List<Entity> unrecorded = new ArrayList<>();
 
+  /// @param mayMove whether a value gives up a field that has another unit
   /// @param hasTemplates whether data rules may use templates to extract values. False until the
   ///   upgrade of a cluster from 1.0.0 is finalized. Without templates, each topic needs its own
   ///   rule
@@ -48,7 +56,9 @@ final class RulePlan {
       DeviceRules rules,
       DeviceAnnouncement device,
       Predicate<Entity> isWanted,
+      Predicate<Entity> mayMove,
       boolean hasTemplates) {
+    this.mayMove = mayMove;
     this.rules = rules;
     this.device = device;
     this.hasTemplates = hasTemplates;
@@ -98,7 +108,8 @@ final class RulePlan {
               filter(fields, group),
               fields,
               null,
-              group));
+              group,
+              Map.of()));
     }
     return planned;
   }
@@ -118,6 +129,7 @@ final class RulePlan {
     Map<String, Entity> successors = successors(rule, before);
     List<Field> fields = new ArrayList<>();
     Set<String> names = new HashSet<>();
+    Map<Entity, String> oldFields = new HashMap<>();
     for (Field field : before) {
       String name = requireNonNull(field.name());
       boolean isAdjusted = field.template() == null && requireNonNull(field.offset()) != 0;
@@ -128,10 +140,10 @@ final class RulePlan {
                   ? stored.get(List.of(rule.name(), name))
                   : null);
       boolean isFirst = names.add(name);
-      if (entity == null && takesAll && hasOtherUnitNow(rule, field)) {
-        continue; // the value gets a new field, so that the stored points keep their meaning
-      }
-      if (entity == null || entity.recordable().isEmpty()) {
+      Entity moving = entity == null && takesAll ? inOtherUnit(rule, field) : null;
+      if (moving != null) {
+        oldFields.put(moving, name); // the stored points keep their meaning
+      } else if (entity == null || entity.recordable().isEmpty()) {
         fields.add(field); // keep the field, because an alarm may use it
         isEdited |= field.template() == null;
       } else if (isFirst) {
@@ -155,11 +167,16 @@ final class RulePlan {
     if (added.isEmpty() || !rule.to().contains(Rule.HISTORY) || !(isDetached || hasTemplates)) {
       return Optional.empty();
     }
-    added.stream()
-        .filter(entity -> !successors.containsValue(entity))
-        .forEach(
-            entity ->
-                fields(entity, DeviceRules.fieldName(device, entity, names)).forEach(fields::add));
+    Map<String, String> moved = new HashMap<>();
+    for (Entity entity : added) {
+      if (!successors.containsValue(entity)) {
+        String name = DeviceRules.fieldName(device, entity, names);
+        fields(entity, name).forEach(fields::add);
+        if (oldFields.containsKey(entity)) {
+          moved.put(oldFields.get(entity), name);
+        }
+      }
+    }
     String filter = filter(fields, added);
     // Do not change the filter of a rule that a user has edited.
     if (names.size() > Rule.FIELDS_MAX
@@ -168,24 +185,23 @@ final class RulePlan {
       return Optional.empty();
     }
     unrecorded.removeAll(added);
-    return Optional.of(new Wanted(rule.name(), filter, limited(fields), rule, added));
+    return Optional.of(new Wanted(rule.name(), filter, limited(fields), rule, added, moved));
   }
 
-  /// Whether a field reads a value that the device now announces with another unit. A field that a
-  /// user has scaled or given an alarm does not count.
-  private boolean hasOtherUnitNow(Rule rule, Field field) {
-    String name = requireNonNull(field.name());
-    return !stored.containsKey(List.of(rule.name(), name))
-        && rule.alarms().stream().noneMatch(alarm -> name.equals(alarm.field()))
-        && requireNonNullElse(field.scale(), 1.0) == 1
-        && requireNonNullElse(field.offset(), 0.0) == 0
-        && unrecorded.stream()
-            .filter(entity -> !entity.unit().equals(requireNonNullElse(field.unit(), "")))
-            .flatMap(entity -> entity.recordable().stream())
-            .anyMatch(
-                source ->
-                    source.topic().equals(field.from())
-                        && source.template().equals(field.template()));
+  /// Returns the value that a field reads, if the device now announces it with another unit. A
+  /// field that a user has scaled does not count.
+  private @Nullable Entity inOtherUnit(Rule rule, Field field) {
+    if (stored.containsKey(List.of(rule.name(), requireNonNull(field.name())))
+        || requireNonNullElse(field.scale(), 1.0) != 1
+        || requireNonNullElse(field.offset(), 0.0) != 0) {
+      return null;
+    }
+    return unrecorded.stream()
+        .filter(mayMove)
+        .filter(entity -> !entity.unit().equals(requireNonNullElse(field.unit(), "")))
+        .filter(entity -> DeviceRules.reads(field.from(), field.template(), entity))
+        .findFirst()
+        .orElse(null);
   }
 
   /// For each field of a data rule that no longer receives a value, finds a value of the device (an

@@ -196,17 +196,24 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void a_field_does_not_record_values_in_another_unit() {
-    for (String unit : List.of("°C", "°F")) {
-      publish(CONFIG, "{'name': 'T', 'stat_t': 'probe/t', 'unit_of_meas': '" + unit + "'}", true);
+  void no_value_is_recorded_under_another_unit() {
+    String config = "{'name': 'T', 'stat_t': 'probe/t', 'unit_of_meas': '?'}";
+    publish(CONFIG, config.replace("?", "°C"), true);
+    home.advance(Duration.ofSeconds(1));
+    home.history.keep(null, home.announced(), List.of());
+    var _ = home.history.step();
+    publish("probe/t", "12", false);
+
+    for (var reading : List.of(Map.entry("°F", "54"), Map.entry("°C", "13"))) {
+      var before = Map.copyOf(home.stored);
+      publish(CONFIG, config.replace("?", reading.getKey()), true);
       home.advance(Duration.ofSeconds(1));
-      home.history.keep(null, home.announced(), List.of());
+      var _ = home.history.step();
+      assertThat(home.stored).isEqualTo(before);
+      publish("probe/t", reading.getValue(), false);
     }
 
-    assertThat(home.rules.values())
-        .flatMap(Rule::fields)
-        .map(field -> field.name() + " " + field.unit())
-        .containsExactly("t_2 °F");
+    assertThat(home.stored).containsOnly(Map.entry("t.t", 13.0), Map.entry("t.t_2", 54.0));
   }
 
   @Test

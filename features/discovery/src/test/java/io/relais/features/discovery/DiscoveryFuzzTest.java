@@ -41,7 +41,8 @@ class DiscoveryFuzzTest implements FuzzTarget {
         .values()
         .forEach(
             device ->
-                new RulePlan(new DeviceRules(List.of(), Map.of()), device, _ -> true, true)
+                new RulePlan(
+                        new DeviceRules(List.of(), Map.of()), device, _ -> true, _ -> true, true)
                     .missing("a"));
   }
 }

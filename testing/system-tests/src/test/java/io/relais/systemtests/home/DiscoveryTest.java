@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class DiscoveryTest {
   private static final String DEVICES = "/api/v1/discovery/devices";
@@ -156,6 +157,41 @@ class DiscoveryTest {
                             + relay.get("measurement")
                             + " WHERE switch IS NOT NULL ORDER BY time"))
                 .isEqualTo("[[1.0],[0.0]]"));
+  }
+
+  @Test
+  void tiles_and_alarms_follow_a_value_to_the_field_of_its_new_unit() {
+    String config =
+        json(
+            "homeassistant/sensor/p/config {'dev': {'ids': 'p', 'name': 'Porch'}, 'name': 'T', 'stat_t': 'p/t', 'unit_of_meas': '?'}");
+    MqttSocket sensor = retain(config.replace("?", "°C"));
+    shows("", "Porch unknown");
+    api.post(DEVICES + "/ha:p/history", "").is(200);
+    var rule = (ObjectNode) api.get("/api/v1/rules/porch").is(200).content();
+    rule.putArray("alarms").addObject().put("name", "warm").put("field", "t").put("above", 30);
+    api.put("/api/v1/rules/porch", rule.toString()).is(204);
+    String entity = api.get(DEVICES + "/ha:p").content().at("/entities/0/id").asString();
+    api.put(
+            "/api/v1/boards/b",
+            json(
+                "{'tiles': [{'kind': 'value', 'title': 'T', 'measurement': 'porch', 'field': 't', 'device': 'ha:p', 'entity': '%s'}]}"
+                    .formatted(entity)))
+        .is(204);
+
+    retain(config.replace("?", "°F"));
+    soon(
+        () ->
+            assertThat(api.get("/api/v1/rules/porch").content().at("/alarms/0/field").asString())
+                .isEqualTo("t_2"));
+    sensor.publish("p/t", "77.7", 1);
+
+    soon(
+        () ->
+            assertThat(api.get("/api/v1/boards/b").body())
+                .contains("77.7", "°F")
+                .doesNotContain("stale"));
+    assertThat(api.get("/api/v1/history/latest").content().findValuesAsString("field"))
+        .containsExactly("t_2");
   }
 
   @Test

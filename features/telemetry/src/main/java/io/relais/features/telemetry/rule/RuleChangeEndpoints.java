@@ -255,6 +255,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
   ///
   /// @param call the API request, or null if Relais makes the change automatically. An automatic
   ///   change must not modify the configuration
+  /// @param moved the fields to which alarms move, by their current fields
   /// @param sinks the sinks to which a new rule sends its points, in addition to the history
   /// @param sinkTags the tags that sinks receive with the points of a new rule
   public void putForDevice(
@@ -263,6 +264,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
       String filter,
       List<RuleDefinition.Field> fields,
       @Nullable Rule before,
+      Map<String, String> moved,
       List<String> sinks,
       Map<String, String> sinkTags) {
     List<String> to =
@@ -277,6 +279,12 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
       deviceRules.putSinkTags(Map.of(name, sinkTags));
     } else {
       setting = settingOf(before).setAll(setting);
+      for (JsonNode alarm : setting.path("alarms")) {
+        String field = moved.get(alarm.path("field").asString(""));
+        if (field != null) {
+          ((ObjectNode) alarm).put("field", field);
+        }
+      }
     }
     put(call, name, setting, before == null || isOfDevice(name));
   }
