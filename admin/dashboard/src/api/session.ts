@@ -1,4 +1,4 @@
-import { signal } from "@preact/signals";
+import { effect, signal } from "@preact/signals";
 import { ROOT } from "../root";
 import type { Session } from "./types";
 
@@ -73,6 +73,18 @@ export function forget(why: "over" | "left"): void {
   }
   ended.value = why;
   session.value = null;
+}
+
+/** Forgets an account's unsaved work when it signs out, or when another account signs in after its session has expired. */
+export function whenAccountLeaves(clear: () => void): void {
+  let last = session.peek()?.username;
+  effect(() => {
+    const now = session.value?.username;
+    if (now === undefined ? ended.value === "left" : now !== last) {
+      clear();
+    }
+    last = now ?? last;
+  });
 }
 
 export function tellTabsThatWeLeft(token: string): void {

@@ -1,14 +1,12 @@
-import { effect, signal } from "@preact/signals";
+import { signal } from "@preact/signals";
 import { call, Failure } from "../api/call";
-import { ended } from "../api/session";
+import { whenAccountLeaves } from "../api/session";
 
 /** What is to be set, by key; null takes back what was set. Kept while other pages are looked at. */
 export const draft = signal<Readonly<Record<string, unknown>>>({});
 
-effect(() => {
-  if (ended.value === "left") {
-    draft.value = {};
-  }
+whenAccountLeaves(() => {
+  draft.value = {};
 });
 
 /** A value of the draft as the node would write it. */

@@ -18,7 +18,10 @@ export async function disconnect(clients: readonly Client[]): Promise<boolean> {
   if (!first) {
     return false;
   }
-  const messages = first.queuedMessages + first.inFlightMessages;
+  const transient = clients.filter((one) => !one.persistent);
+  const subscriptions = transient.reduce((sum, one) => sum + one.subscriptions, 0);
+  const messages = transient.reduce((sum, one) => sum + one.queuedMessages + one.inFlightMessages, 0);
+  const lost = [words.removeSubscriptions(subscriptions, num(subscriptions)), words.removeQueued(messages, num(messages))] as const;
   const others = clients.length - 1;
   const of = cut(first.clientId) + (others > 0 ? ` + ${words.disconnectMore(others, num(others))}` : "");
   return confirm({
@@ -26,16 +29,8 @@ export async function disconnect(clients: readonly Client[]): Promise<boolean> {
     text: (
       <div class="stack-s">
         <p>{words.disconnectText(of)}</p>
-        {others === 0 && (
-          <p>
-            {first.persistent
-              ? words.disconnectKept
-              : words.disconnectTransient(
-                  words.removeSubscriptions(first.subscriptions, num(first.subscriptions)),
-                  words.removeQueued(messages, num(messages)),
-                )}
-          </p>
-        )}
+        {others === 0 && <p>{first.persistent ? words.disconnectKept : words.disconnectTransient(...lost)}</p>}
+        {others > 0 && transient.length > 0 && <p>{words.disconnectSomeTransient(num(transient.length), ...lost)}</p>}
         <p class="quiet">{words.disconnectAgain}</p>
       </div>
     ),

@@ -1,8 +1,8 @@
-import { effect, signal } from "@preact/signals";
+import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { ArrowDown, ArrowUp, Copy, Pencil, Plus, Replace, Trash2 } from "lucide";
 import { call, type Failure } from "../api/call";
-import { ended, may } from "../api/session";
+import { whenAccountLeaves, may } from "../api/session";
 import type { RewriteRule } from "../api/types";
 import { useAction, useAsked } from "../api/use";
 import { t } from "../text";
@@ -42,11 +42,21 @@ const EXAMPLE: RewriteRule = {
 /** Rules that are being written, and those of the node that they began from. Kept while other pages are looked at. */
 const draft = signal<{ base: readonly RewriteRule[]; rules: readonly RewriteRule[] } | null>(null);
 
-effect(() => {
-  if (ended.value === "left") {
-    draft.value = null;
-  }
+whenAccountLeaves(() => {
+  draft.value = null;
 });
+
+/** Replaces a path like `[0].sourceTopic` with the rule's number and the label of its field. */
+function withLabels(message: string): string {
+  const words = t().system;
+  const labels = new Map([
+    ["action", words.rewriteAction],
+    ["sourceTopic", words.rewriteSource],
+    ["regex", words.rewriteRegex],
+    ["destination", words.rewriteDestination],
+  ]);
+  return message.replace(/\[(\d+)]\.(\w+)/g, (_, index: string, key: string) => `${t().access.authorization.ruleNumber(String(Number(index) + 1))} › ${labels.get(key) ?? key}`);
+}
 
 function same(one: readonly RewriteRule[], other: readonly RewriteRule[]): boolean {
   const plain = (rules: readonly RewriteRule[]) =>
@@ -144,7 +154,7 @@ export default function Rewrite() {
       {save.failure &&
         (save.failure.problem?.errors?.length ? (
           // Each stands at its rule.
-          <Notice tone="bad">{said(save.failure)}</Notice>
+          <Notice tone="bad">{withLabels(said(save.failure))}</Notice>
         ) : (
           <Problem of={save.failure} />
         ))}
@@ -306,7 +316,13 @@ function EditRule({
         class="form"
         onSubmit={(event) => {
           event.preventDefault();
-          onDone({ action, sourceTopic, regex, destination });
+          const trimmed = (typed: string, saved?: string | null) => (typed === saved ? typed : typed.trim());
+          onDone({
+            action,
+            sourceTopic: trimmed(sourceTopic, rule.sourceTopic),
+            regex: trimmed(regex, rule.regex),
+            destination: trimmed(destination, rule.destination),
+          });
         }}
       >
         <SelectField

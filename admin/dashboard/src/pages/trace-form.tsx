@@ -38,7 +38,7 @@ export function Create({
   const create = useAction(async () => {
     const body: TraceRequest = {
       name,
-      [kind]: value,
+      [kind]: value === givenValue ? value : value.trim(),
       seconds: Number(seconds),
       maxBytes: size === "" ? null : Number(size),
       payloadBytes: Number(payload),

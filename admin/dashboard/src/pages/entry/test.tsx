@@ -14,8 +14,9 @@ type Test = { run(): Promise<boolean>; button: JSX.Element; result: JSX.Element 
  *
  * @param draft what a form holds. A result is shown only while that stays the same
  * @param isFailing hides a success from before the failure
+ * @param address hides a result for another address
  */
-export function useTest(ask: () => Promise<SinkCheck>, draft?: string, isFailing = false): Test {
+export function useTest(ask: () => Promise<SinkCheck>, draft?: string, isFailing = false, address?: string): Test {
   const words = t().telemetry;
   const [check, setCheck] = useState<SinkCheck | null>(null);
   const [tested, setTested] = useState(draft);
@@ -25,6 +26,7 @@ export function useTest(ask: () => Promise<SinkCheck>, draft?: string, isFailing
     setCheck(await ask());
   });
   useEffect(() => setCheck((last) => (isFailing && last?.works ? null : last)), [isFailing]);
+  useEffect(() => setCheck(null), [address]);
   const found = check !== null && (
     <div role="status">
       <Notice tone={check.works ? "good" : "bad"}>

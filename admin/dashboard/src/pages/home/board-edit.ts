@@ -58,6 +58,16 @@ export function removalOf(tiles: readonly BoardTile[], removed: readonly BoardTi
     .toSorted((a, b) => a.position - b.position);
 }
 
+/** Puts the compact tiles of a removal into the rooms that their devices have now, if they have any. */
+export async function inCurrentRooms(removal: Removal): Promise<Removal> {
+  const first = removal[0]?.tile;
+  const path = first?.size === "compact" && first.device ? { device: first.device } : null;
+  const device = path && (await call("GET /discovery/devices/{device}", { path }).catch(nullIfNotFound));
+  return device?.room
+    ? removal.map(({ tile, position }) => ({ tile: { ...tile, room: device.room }, position }))
+    : removal;
+}
+
 /** Leaves out the tiles that somebody has added again. A compact tile joins the room that its card has now. */
 export function withRemovalUndone(tiles: readonly BoardTile[], removal: Removal): BoardTile[] {
   const restored = [...tiles];

@@ -17,7 +17,7 @@ import { cardsOf, moved } from "./layout";
 import { QrCode } from "./qr-code";
 import { NewTile, TileDialog } from "./tile-form";
 import { type Actions, CURVES_MILLIS, Tiles, VALUES_MILLIS } from "./tiles";
-import { editBoard, positionOf, type Removal, removalOf, withoutTiles, withRemovalUndone } from "./board-edit";
+import { editBoard, inCurrentRooms, positionOf, type Removal, removalOf, withoutTiles, withRemovalUndone } from "./board-edit";
 import { localZone } from "../telemetry/view";
 import "./home.css";
 
@@ -48,6 +48,10 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
     }
   };
   const change = useAction(save);
+  const undoing = useAction(async (removal: Removal) => {
+    const updated = await inCurrentRooms(removal);
+    await save((current) => ({ tiles: withRemovalUndone(current, updated) }));
+  });
   const warning = <DeclaredWarning kind="boards" name={name} />;
   const remove = async (): Promise<void> => {
     const act = (): Promise<unknown> => call("DELETE /boards/{name}", { path });
@@ -86,7 +90,7 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
     }
   };
   const undoRemoval = async (last: Removal): Promise<void> => {
-    if (await change.run((current) => ({ tiles: withRemovalUndone(current, last) }))) {
+    if (await undoing.run(last)) {
       setRemovals((all) => all.filter((removal) => removal !== last));
     }
   };
@@ -151,13 +155,14 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
       <Unanswered of={asked} known={!!board} />
       {board && !asked.failure && curves.failure && <Problem of={curves.failure} onRetry={curves.refresh} />}
       {change.failure && <Problem of={change.failure} />}
+      {undoing.failure && <Problem of={undoing.failure} />}
       {isEditing && warning}
       {board && isEditing && (
         <Card>
           <div class="stack">
             <div class="home-line">
               <CheckField label={words.startPage} checked={!!board.start} onChange={(start) => void change.run((current) => ({ tiles: [...current], start }))} />
-              <Button small icon={Undo2} disabled={removals.length === 0 || change.busy} onClick={() => void undoRemoval(removals.at(-1)!)}>
+              <Button small icon={Undo2} disabled={removals.length === 0 || change.busy || undoing.busy} onClick={() => void undoRemoval(removals.at(-1)!)}>
                 {words.undoRemoval}
               </Button>
               <Button small kind="danger" onClick={() => void remove()}>

@@ -48,11 +48,12 @@ export function ChannelDialog({ of, isForAlarm, taken, onSaved, onClose }: Props
   const [name, setName] = useState(of?.name ?? (taken.length === 0 ? words.phone : ""));
   const [body, setBody] = useState(() => of ?? blank("ntfy"));
   const [opened] = useState(of);
-  const [trial, setTrial] = useState<ChannelTrial | null>(null);
+  const [tested, setTested] = useState<{ body: Channel; trial: ChannelTrial } | null>(null);
+  const trial = tested?.body === body ? tested.trial : null;
   const sending = useAction(async (isTest: boolean) => {
-    setTrial(null);
+    setTested(null);
     if (isTest) {
-      setTrial(await call("POST /channels/{name}/test", { path: { name: name.trim() || "test" }, body }));
+      setTested({ body, trial: await call("POST /channels/{name}/test", { path: { name: name.trim() || "test" }, body }) });
     } else {
       const path = { name: name.trim() };
       const basedOn = opened ? await unchanged(call("GET /channels/{name}", { path }), settingsOf(opened), settingsOf) : null;

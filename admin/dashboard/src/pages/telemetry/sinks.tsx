@@ -81,7 +81,7 @@ function Sink({ of, rate, isNew, setAside, onChanged }: SinkProps) {
   const words = t().telemetry;
   const { name } = of;
   const isOutside = of.type !== HISTORY;
-  const test = useTest(() => call("POST /sinks/{name}/test", { path: { name } }), undefined, of.failing);
+  const test = useTest(() => call("POST /sinks/{name}/test", { path: { name } }), undefined, of.failing, of.address);
   useEffect(() => {
     if (isNew) {
       void test.run();

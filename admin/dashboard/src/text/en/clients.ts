@@ -43,6 +43,8 @@ export const clients = {
   disconnectMore: (count: number, shown: string) => (count === 1 ? "1 other" : `${shown} others`),
   disconnectAgain: "Most clients reconnect immediately. To block a client, ban it.",
   disconnectTransient: (subscriptions: string, messages: string) => `The session also ends. The client loses ${subscriptions} and ${messages}.`,
+  disconnectSomeTransient: (count: string, subscriptions: string, messages: string) =>
+    `Sessions that also end: ${count}. Their clients lose ${subscriptions} and ${messages}.`,
   disconnectKept: "The session is kept, including its subscriptions and queued messages.",
   disconnected: (count: number, shown: string) =>
     count === 1 ? "1 client was disconnected" : `${shown} clients were disconnected`,

@@ -44,6 +44,8 @@ export const clients: typeof English = {
   disconnectMore: (count, shown) => (count === 1 ? "1 más" : `${shown} más`),
   disconnectAgain: "La mayoría de los clientes se reconectan de inmediato. Para impedirlo, bloquee el cliente.",
   disconnectTransient: (subscriptions, messages) => `Su sesión también termina. Pierde ${subscriptions} y ${messages}.`,
+  disconnectSomeTransient: (count, subscriptions, messages) =>
+    `Sesiones que también terminan: ${count}. Sus clientes pierden ${subscriptions} y ${messages}.`,
   disconnectKept: "Su sesión se conserva, con sus suscripciones y sus mensajes en espera.",
   disconnected: (count, shown) => (count === 1 ? "Se desconectó 1 cliente" : `Se desconectaron ${shown} clientes`),
 

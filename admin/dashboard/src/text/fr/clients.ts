@@ -44,6 +44,8 @@ export const clients: typeof English = {
   disconnectMore: (count, shown) => (count === 1 ? "1 autre" : `${shown} autres`),
   disconnectAgain: "La plupart des clients se reconnectent aussitôt. Pour bloquer un client, excluez-le.",
   disconnectTransient: (subscriptions, messages) => `Sa session se termine aussi. Il perd ${subscriptions} et ${messages}.`,
+  disconnectSomeTransient: (count, subscriptions, messages) =>
+    `Sessions qui se terminent aussi\u00a0: ${count}. Leurs clients perdent ${subscriptions} et ${messages}.`,
   disconnectKept: "La session est conservée, avec ses abonnements et ses messages en attente.",
   disconnected: (count, shown) => (count === 1 ? "1 client a été déconnecté" : `${shown} clients ont été déconnectés`),
 

@@ -136,7 +136,9 @@ public final class IneffectiveRules {
         condition.startsWith(PATTERN) || condition.startsWith(RANGE) ? condition.length() : 0;
     return Stream.concat(
         Stream.of(condition),
-        IntStream.rangeClosed(1, length).mapToObj(end -> condition.substring(0, end) + "*"));
+        IntStream.rangeClosed(1, length)
+            .filter(end -> !condition.startsWith("%u", end - 1))
+            .mapToObj(end -> condition.substring(0, end) + "*"));
   }
 
   private static String filterOf(Rule rule) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.systemtests.EmbeddedRelais;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -165,6 +167,42 @@ class EveryPageTest {
       }
 
       assertThat(problems).isEmpty();
+    }
+  }
+
+  @Test
+  void no_button_removes_anything_before_a_confirmation() {
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Page page = visitor.page();
+      List<String> changes = new ArrayList<>();
+      page.onRequest(
+          request -> {
+            if (request.method().matches("DELETE|PUT|PATCH")
+                && !request.url().contains("dryRun=true")) {
+              changes.add(request.method() + " " + request.url());
+            }
+          });
+      int confirmations = 0;
+      for (String path : PAGES) {
+        settle(visitor.switchTo(path).page());
+        Locator buttons =
+            page.locator("main")
+                .getByRole(
+                    AriaRole.BUTTON,
+                    new Locator.GetByRoleOptions()
+                        .setDisabled(false)
+                        .setName(Pattern.compile("^(Remove|Delete|Revoke|Lift|Disconnect)")));
+        // The button of the Settings page only clears the preferences in this browser.
+        if (buttons.count() > 0 && !path.equals("/settings")) {
+          buttons.first().click();
+          assertThat(visitor.dialog()).isVisible();
+          page.keyboard().press("Escape");
+          confirmations++;
+        }
+      }
+
+      assertThat(changes).isEmpty();
+      assertThat(confirmations).isGreaterThan(10);
     }
   }
 
