@@ -2,15 +2,15 @@ import { SearchX, Trash2 } from "lucide";
 import { call, Failure } from "../../api/call";
 import { may } from "../../api/session";
 import type { LatestValues, Measurement } from "../../api/types";
-import { useAction, usePaged } from "../../api/use";
+import { useAction, useAsked, usePaged } from "../../api/use";
 import { query, setQuery } from "../../route";
 import { t } from "../../text";
 import { A, Ago, Button, Card, type Column, confirm, cut, Empty, List, Name, Problem, SearchField, Select } from "../../ui";
 import { reading, statesOf, translated } from "../home/readings";
 import { measurementOptions } from "./candidates";
-import { allMeasurements, Reading, REFRESH_MILLIS, Tags } from "./shared";
+import { allMeasurements, allRules, Reading, REFRESH_MILLIS, Tags } from "./shared";
 import type { DeviceIndex } from "./subjects";
-import { addressOf, tagList } from "./view";
+import { addressOf, type Choice, tagList } from "./view";
 import { num } from "../../text/format";
 
 const SEARCHED_PER_REQUEST = 1_000;
@@ -65,6 +65,11 @@ export function Latest({
       return { measurement, tags, ...latest, choice, recorded: devices.find(choice), isFirst: index === 0 };
     }),
   );
+  const rules = useAsked((signal) => allRules(signal), []).data;
+  const unitOf = ({ measurement, field }: Choice) => {
+    const unit = rules?.find(({ name }) => name === measurement)?.definition.fields?.find((one) => (one.name ?? one.from) === field)?.unit;
+    return unit ? ` ${cut(unit, 20)}` : "";
+  };
   type Row = (typeof rows)[number];
   const href = (row: Row) => addressOf({ charts: [row.choice] });
   const removing = useAction(async (name: string, tags?: Record<string, string>) => {
@@ -115,13 +120,16 @@ export function Latest({
       key: "value",
       title: t().system.value,
       end: true,
-      cell: ({ recorded, value }) =>
+      cell: ({ recorded, value, choice }) =>
         recorded ? (
           <bdi class="num">
             {reading(translated(value, recorded.entity.deviceClass), recorded.entity.unit, statesOf(recorded.entity))}
           </bdi>
         ) : (
-          <Reading of={value} />
+          <bdi>
+            <Reading of={value} />
+            {typeof value === "number" && unitOf(choice)}
+          </bdi>
         ),
     },
     {

@@ -170,6 +170,28 @@ class EveryPageTest {
     }
   }
 
+  /// A page offers more items only if the response has a `next` cursor.
+  @Test
+  void no_list_ends_early_without_a_cursor() {
+    List<String> shortened = new ArrayList<>();
+    api.get("/api/v1/openapi.json")
+        .get("paths")
+        .forEachEntry(
+            (path, methods) -> {
+              boolean isList =
+                  methods.at("/get/parameters").findValuesAsString("name").contains("cursor");
+              Api.Answer first = isList && !path.contains("{") ? api.get(path + "?limit=1") : null;
+              if (first != null
+                  && first.status() == 200
+                  && first.get("items").size() < api.get(path).get("items").size()) {
+                assertThat(first.content().hasNonNull("next")).as(path).isTrue();
+                shortened.add(path);
+              }
+            });
+
+    assertThat(shortened).hasSizeGreaterThan(5);
+  }
+
   @Test
   void no_button_removes_anything_before_a_confirmation() {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
