@@ -80,7 +80,12 @@ final class DeviceHistory implements Worker.Task {
   /// @param sinks the sinks to add to the destinations of the device's data rules
   synchronized void keep(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     destinations.check("sink", sinks);
-    put(call, device, plan(choices.rules(), device, unused -> true, unused -> true), sinks, false);
+    put(
+        call,
+        device,
+        plan(choices.rules(), device, unused -> true, hasNewUnit(device)),
+        sinks,
+        false);
     if (!device.isCustom()) {
       units.put(device.id(), unitsOf(device));
     }
@@ -130,9 +135,7 @@ final class DeviceHistory implements Worker.Task {
     int startedCount = 0;
     Map<String, Map<String, String>> nextUnits = new HashMap<>();
     for (DeviceAnnouncement device : discovery.inventory().devices().values()) {
-      Map<String, String> before = units.getOrDefault(device.id(), Map.of());
-      Predicate<Entity> hasNewUnit =
-          entity -> !entity.unit().equals(before.getOrDefault(entity.id(), entity.unit()));
+      Predicate<Entity> hasNewUnit = hasNewUnit(device);
       boolean mustWait = startedCount == DEVICES_PER_STEP;
       boolean isDue =
           (!filters.isEmpty() && !choices.of(device).hidden())
@@ -141,9 +144,7 @@ final class DeviceHistory implements Worker.Task {
       Predicate<Entity> moves = hasNewUnit.and(entity -> current.find(device, entity) != null);
       List<RulePlan.Wanted> missing =
           mustWait || !isDue ? List.of() : plan(rules, device, isCovered.or(moves), moves);
-      if (!device.isCustom() && !(missing.isEmpty() && rules.ownedBy(device).isEmpty())) {
-        nextUnits.put(device.id(), mustWait ? before : unitsOf(device));
-      }
+      boolean isDone = !mustWait;
       try {
         if (!missing.isEmpty()) {
           put(null, device, missing, sinks(), true);
@@ -151,9 +152,13 @@ final class DeviceHistory implements Worker.Task {
           startedCount++;
         }
       } catch (ApiException e) {
+        isDone = false;
         failures.incrementAndGet();
         failure =
             "The history of " + choices.name(device) + " is incomplete: " + e.problem().detail();
+      }
+      if (!device.isCustom() && !rules.ownedBy(device).isEmpty()) {
+        nextUnits.put(device.id(), isDone ? unitsOf(device) : earlierUnits(device));
       }
     }
     units = nextUnits;
@@ -161,9 +166,21 @@ final class DeviceHistory implements Worker.Task {
     return startedCount == DEVICES_PER_STEP ? Duration.ofMillis(100) : PAUSE;
   }
 
-  private static Map<String, String> unitsOf(DeviceAnnouncement device) {
-    return device.entities().stream()
-        .collect(Collectors.toMap(Entity::id, Entity::unit, (first, unused) -> first));
+  private Map<String, String> earlierUnits(DeviceAnnouncement device) {
+    return units.getOrDefault(device.id(), Map.of());
+  }
+
+  private Predicate<Entity> hasNewUnit(DeviceAnnouncement device) {
+    Map<String, String> earlier = earlierUnits(device);
+    return entity -> !entity.unit().equals(earlier.getOrDefault(entity.id(), entity.unit()));
+  }
+
+  /// Includes withdrawn values, up to a limit, because a device may announce them again.
+  private Map<String, String> unitsOf(DeviceAnnouncement device) {
+    Map<String, String> earlier = earlierUnits(device);
+    Map<String, String> all = new HashMap<>(earlier.size() < Rule.FIELDS_MAX ? earlier : Map.of());
+    device.entities().forEach(entity -> all.put(entity.id(), entity.unit()));
+    return all;
   }
 
   private List<RulePlan.Wanted> plan(

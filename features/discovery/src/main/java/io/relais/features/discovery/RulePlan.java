@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,8 @@ final class RulePlan {
   /// The desired state of a data rule.
   ///
   /// @param before the existing rule, or null if the rule is new
-  /// @param added the device's values that the rule did not store before
+  /// @param added the device's values that the rule did not store before, except those with a new
+  ///   unit
   /// @param moved the new field by the old one, for each value whose unit has changed
   record Wanted(
       String name,
@@ -129,7 +131,7 @@ final class RulePlan {
     Map<String, Entity> successors = successors(rule, before);
     List<Field> fields = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    Map<Entity, String> oldFields = new HashMap<>();
+    Map<String, Entity> oldFields = new HashMap<>();
     for (Field field : before) {
       String name = requireNonNull(field.name());
       boolean isAdjusted = field.template() == null && requireNonNull(field.offset()) != 0;
@@ -142,7 +144,7 @@ final class RulePlan {
       boolean isFirst = names.add(name);
       Entity moving = entity == null && takesAll ? inOtherUnit(rule, field) : null;
       if (moving != null) {
-        oldFields.put(moving, name); // the stored points keep their meaning
+        oldFields.put(name, moving); // the stored points keep their meaning
       } else if (entity == null || entity.recordable().isEmpty()) {
         fields.add(field); // keep the field, because an alarm may use it
         isEdited |= field.template() == null;
@@ -170,11 +172,12 @@ final class RulePlan {
     Map<String, String> moved = new HashMap<>();
     for (Entity entity : added) {
       if (!successors.containsValue(entity)) {
-        String name = DeviceRules.fieldName(device, entity, names);
+        List<String> old =
+            oldFields.keySet().stream().filter(name -> entity.equals(oldFields.get(name))).toList();
+        String name = unusedName(entity, names, old);
+        names.add(name);
         fields(entity, name).forEach(fields::add);
-        if (oldFields.containsKey(entity)) {
-          moved.put(oldFields.get(entity), name);
-        }
+        old.forEach(oldName -> moved.put(oldName, name));
       }
     }
     String filter = filter(fields, added);
@@ -185,7 +188,29 @@ final class RulePlan {
       return Optional.empty();
     }
     unrecorded.removeAll(added);
-    return Optional.of(new Wanted(rule.name(), filter, limited(fields), rule, added, moved));
+    return Optional.of(
+        new Wanted(
+            rule.name(),
+            filter,
+            limited(fields),
+            rule,
+            added.stream().filter(mayMove.negate()).toList(),
+            moved));
+  }
+
+  /// The history still has the fields of a value's earlier units, so its numbers only go up: `t_3`
+  /// follows `t_2`, although the rule no longer has `t`.
+  private String unusedName(Entity entity, Set<String> names, List<String> oldFields) {
+    Set<String> taken = new HashSet<>(names);
+    String first = DeviceRules.fieldName(device, entity, new HashSet<>());
+    for (String old : oldFields) {
+      if (old.matches(first + "_\\d{1,4}")) {
+        taken.add(first);
+        IntStream.range(2, Integer.parseInt(old.substring(first.length() + 1)))
+            .forEach(number -> taken.add(first + "_" + number));
+      }
+    }
+    return DeviceRules.fieldName(device, entity, taken);
   }
 
   /// Returns the value that a field reads, if the device now announces it with another unit. A
@@ -199,7 +224,10 @@ final class RulePlan {
     return unrecorded.stream()
         .filter(mayMove)
         .filter(entity -> !entity.unit().equals(requireNonNullElse(field.unit(), "")))
-        .filter(entity -> DeviceRules.reads(field.from(), field.template(), entity))
+        .filter(
+            entity ->
+                DeviceRules.reads(field.from(), field.template(), entity)
+                    || DeviceRules.fieldName(device, entity, new HashSet<>()).equals(field.name()))
         .findFirst()
         .orElse(null);
   }

@@ -204,7 +204,7 @@ class DiscoveredDevicesTest {
     var _ = home.history.step();
     publish("probe/t", "12", false);
 
-    for (var reading : List.of(Map.entry("°F", "54"), Map.entry("°C", "13"))) {
+    for (var reading : List.of(Map.entry("°F", "54"), Map.entry("K", "286"))) {
       var before = Map.copyOf(home.stored);
       publish(CONFIG, config.replace("?", reading.getKey()), true);
       home.advance(Duration.ofSeconds(1));
@@ -213,7 +213,30 @@ class DiscoveredDevicesTest {
       publish("probe/t", reading.getValue(), false);
     }
 
-    assertThat(home.stored).containsOnly(Map.entry("t.t", 13.0), Map.entry("t.t_2", 54.0));
+    assertThat(home.stored).isEqualTo(Map.of("t.t", 12.0, "t.t_2", 54.0, "t.t_3", 286.0));
+  }
+
+  @Test
+  void a_new_unit_is_noticed_after_a_withdrawal_and_with_a_new_template() {
+    String config = "{'dev': {'ids': 'p', 'name': 'P'}, 'stat_t': 'probe/t', 'name': ?}";
+    publish(
+        CONFIG.replace("probe", "h"),
+        config.replace("probe/t", "probe/h").replace("?", "'H'"),
+        true);
+    publish(CONFIG, config.replace("?", "'T', 'unit_of_meas': '°C'"), true);
+    home.advance(Duration.ofSeconds(1));
+    home.history.keep(null, home.announced(), List.of());
+
+    for (String next :
+        List.of(
+            "", config.replace("?", "'T', 'unit_of_meas': '°F', 'val_tpl': '{{ value | int }}'"))) {
+      publish(CONFIG, next, true);
+      home.advance(Duration.ofSeconds(1));
+      var _ = home.history.step();
+    }
+    publish("probe/t", "70", false);
+
+    assertThat(home.stored).isEqualTo(Map.of("p.t_2", 70.0));
   }
 
   @Test
