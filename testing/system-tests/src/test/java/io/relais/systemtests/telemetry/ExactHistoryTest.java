@@ -148,10 +148,12 @@ class ExactHistoryTest {
   void an_import_keeps_the_plus_sign_of_a_phone_number() {
     api.post(
             "/api/v1/history/import?measurement=plant",
-            "time,id,phone,change\n%s,a,+420123456789,+5".formatted(Instant.now().minusSeconds(60)))
+            "time,id,phone,fax,change\n%s,a,+420123456789,+420 123 456 789,+5"
+                .formatted(Instant.now().minusSeconds(60)))
         .is(200);
 
     assertThat(values("phone")).containsExactly("+420123456789");
+    assertThat(values("fax")).containsExactly("+420 123 456 789");
     assertThat(values("change")).containsExactly("5.0");
   }
 

@@ -33,7 +33,7 @@ final class FieldColumn {
   private static final Pattern MULTIPLE = Pattern.compile("[kKM]|Mil|Bil|Tri");
 
   private static final Pattern HEXADECIMAL = Pattern.compile("\\p{XDigit}{2,}");
-  private static final Pattern PHONE_NUMBER = Pattern.compile("\\+\\d{9,}");
+  private static final Pattern PHONE_NUMBER = Pattern.compile("\\+\\d(?: ?\\d){8,19}");
   private static final Set<Double> PLACEHOLDERS = Set.of(-999.0, -999.9, -9999.0, -99999.0);
 
   final Rule.Mapping field;
@@ -74,7 +74,8 @@ final class FieldColumn {
   private Quantities.@Nullable Written written(Object cell) {
     if (!(cell instanceof PlainValue(String text))
         || field.type() == Rule.Type.TEXT
-        || field.map().containsKey(text)) {
+        || field.map().containsKey(text)
+        || (field.type() == Rule.Type.AUTO && PHONE_NUMBER.matcher(text).matches())) {
       return null;
     }
     if (Texts.isQuantity(text) && text.indexOf('e') < 0 && text.indexOf('E') < 0) {
