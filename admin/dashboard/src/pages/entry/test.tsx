@@ -14,7 +14,7 @@ type Test = { run(): Promise<boolean>; button: JSX.Element; result: JSX.Element 
  *
  * @param draft what a form holds. A result is shown only while that stays the same
  * @param isFailing hides a success from before the failure
- * @param address hides a result for another address
+ * @param address repeats the test if it changes while a result is shown
  */
 export function useTest(ask: () => Promise<SinkCheck>, draft?: string, isFailing = false, address?: string): Test {
   const words = t().telemetry;
@@ -26,7 +26,11 @@ export function useTest(ask: () => Promise<SinkCheck>, draft?: string, isFailing
     setCheck(await ask());
   });
   useEffect(() => setCheck((last) => (isFailing && last?.works ? null : last)), [isFailing]);
-  useEffect(() => setCheck(null), [address]);
+  useEffect(() => {
+    if (check) {
+      void run();
+    }
+  }, [address]);
   const found = check !== null && (
     <div role="status">
       <Notice tone={check.works ? "good" : "bad"}>
