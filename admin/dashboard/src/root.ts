@@ -3,5 +3,8 @@ export const ROOT: string = /^(.*)\/assets\/[^/]+$/.exec(new URL(import.meta.url
 
 /** A name as a part of a path. Browsers take `.` and `..` out of a path, however they are encoded. */
 export function segment(name: string): string {
+  if (name === "login-time") {
+    return "login%2Dtime"; // unencoded, `users/login-time` is another endpoint
+  }
   return name === "." || name === ".." ? `=${name}` : encodeURIComponent(name);
 }

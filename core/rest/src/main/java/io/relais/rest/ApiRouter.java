@@ -116,13 +116,14 @@ public final class ApiRouter implements WebServer.Handler {
   }
 
   private void respond(Exchange exchange) throws Exception {
-    List<String> segments = segments(exchange.getRequestURI().getRawPath());
+    List<String> raw = List.of(exchange.getRequestURI().getRawPath().substring(1).split("/", -1));
+    List<String> segments = decoded(raw);
     String method = exchange.getRequestMethod();
     Operation operation = null;
     Map<String, String> path = Map.of();
     var allowedMethods = new TreeSet<String>();
     for (Operation candidate : operations) {
-      Map<String, String> values = candidate.path().match(segments);
+      Map<String, String> values = candidate.path().match(raw, segments);
       if (values != null && candidate.method().equals(method)) {
         operation = candidate;
         path = values;
@@ -260,9 +261,9 @@ public final class ApiRouter implements WebServer.Handler {
   }
 
   /// Returns the decoded segments of the path.
-  private static List<String> segments(String rawPath) {
+  private static List<String> decoded(List<String> raw) {
     List<String> segments = new ArrayList<>();
-    for (String part : rawPath.substring(1).split("/", -1)) {
+    for (String part : raw) {
       // Browsers remove the segments "." and ".." from a path, however they are encoded, so clients
       // send them as "=." and "=..".
       segments.add(

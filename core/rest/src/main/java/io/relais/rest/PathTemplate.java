@@ -13,9 +13,13 @@ record PathTemplate(String text, List<String> segments) {
     return new PathTemplate(text, List.of(text.substring(1).split("/", -1)));
   }
 
-  /// @param given the segments of a request's path
+  /// A fixed segment matches only as it is written. So `users/login%2Dtime` names a user, and not
+  /// the endpoint `users/login-time`.
+  ///
+  /// @param raw the segments of a request's path, as they were sent
+  /// @param given the same segments, decoded
   /// @return the values of the path parameters by name, or null if the path does not match
-  @Nullable Map<String, String> match(List<String> given) {
+  @Nullable Map<String, String> match(List<String> raw, List<String> given) {
     if (segments.size() != given.size()) {
       return null;
     }
@@ -24,7 +28,7 @@ record PathTemplate(String text, List<String> segments) {
       String part = segments.get(i);
       if (part.startsWith("{")) {
         values.put(part.substring(1, part.length() - 1), given.get(i));
-      } else if (!part.equals(given.get(i))) {
+      } else if (!part.equals(raw.get(i))) {
         return null;
       }
     }

@@ -413,6 +413,7 @@ class UsersApiTest {
   @Test
   void the_configured_hash_is_used_for_new_passwords_and_for_rehashing_at_login() {
     createAnn("");
+    assertThat(api.get(USERS + "/login%2Dtime").is(404).body()).contains("login-time");
     assertThat(api.get(USERS + "/login-time").is(200).body())
         .contains(json("'users':1,'slowUsers':1"));
 
