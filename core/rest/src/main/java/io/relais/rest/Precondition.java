@@ -37,10 +37,6 @@ record Precondition(List<String> required, List<String> excluded) {
             .substring(0, VERSION_CHARS);
   }
 
-  boolean isEmpty() {
-    return required.isEmpty() && excluded.isEmpty();
-  }
-
   /// @param version the current version, or null if the resource does not exist
   void check(@Nullable String version) {
     if (!required.isEmpty() && !includes(required, version)) {

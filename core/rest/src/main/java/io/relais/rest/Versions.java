@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// does not hold.
 ///
 /// Owner: any thread that may block. A node changes a resource for one request at a time. In a
-/// cluster, a conditional change also holds a lease in the store, which brings this node up to date
-/// and excludes the conditional changes of other nodes.
+/// cluster, a change also holds a lease in the store, which brings this node up to date and
+/// excludes the changes of other nodes.
 final class Versions {
   private static final int LOCKS = 64;
   private static final Duration LEASE_TIME = Duration.ofSeconds(30);
@@ -67,7 +67,7 @@ final class Versions {
     Lock lock = locks.get(Math.floorMod(resource.hashCode(), LOCKS));
     lock.lockInterruptibly();
     try {
-      return leases == null || precondition.isEmpty()
+      return leases == null
           ? change.call()
           : withLease(leases, Sha256.hex(resource.getBytes(UTF_8)), change);
     } finally {
