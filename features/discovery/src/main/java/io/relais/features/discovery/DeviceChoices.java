@@ -44,6 +44,7 @@ final class DeviceChoices {
   // marks data rules that were created automatically
   private final DocumentCollection<Boolean> automatic;
   private final CustomDevices custom;
+  private final AnnouncedUnits units;
   private final Supplier<List<Rule>> dataRules;
   private final Supplier<List<Board.Tile>> tiles;
 
@@ -52,6 +53,7 @@ final class DeviceChoices {
     this.dataRules = dataRules;
     this.tiles = tiles;
     custom = new CustomDevices(store);
+    units = new AnnouncedUnits(store);
     devices = new DocumentCollection<>(store, DEVICES, Choice.class);
     lists = new DocumentCollection<>(store, LISTS, String[].class);
     owners = new DocumentCollection<>(store, "discovery-rules", String.class);
@@ -158,7 +160,11 @@ final class DeviceChoices {
   }
 
   DeviceRules rules() {
-    return new DeviceRules(dataRules.get(), owners.all());
+    return new DeviceRules(dataRules.get(), owners.all(), units::of);
+  }
+
+  AnnouncedUnits units() {
+    return units;
   }
 
   /// Records that a new data rule belongs to a device, and removes the ownership records of deleted

@@ -16,8 +16,8 @@ import io.relais.storage.ClusterFormats;
 import io.relais.storage.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,10 +65,6 @@ final class DeviceHistory implements Worker.Task {
   private final AtomicLong failures = new AtomicLong();
   private volatile @Nullable String problem;
 
-  /// The units that the recorded devices announced at the last step, by device ID and entity ID.
-  /// Without this, a new unit would look like one that a user has edited in the data rule.
-  private Map<String, Map<String, String>> units = new HashMap<>();
-
   DeviceHistory(DeviceDestinations destinations, Recorder recorder) {
     store = destinations.store();
     discovery = destinations.discovery();
@@ -80,15 +76,8 @@ final class DeviceHistory implements Worker.Task {
   /// @param sinks the sinks to add to the destinations of the device's data rules
   synchronized void keep(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     destinations.check("sink", sinks);
-    put(
-        call,
-        device,
-        plan(choices.rules(), device, unused -> true, hasNewUnit(device)),
-        sinks,
-        false);
-    if (!device.isCustom()) {
-      units.put(device.id(), unitsOf(device));
-    }
+    put(call, device, plan(choices.rules(), device, unused -> true), sinks, false);
+    choices.units().update(choices.rules(), List.of(device));
     discovery.onChosen(false);
     if (!sinks.isEmpty()) {
       destinations.add(call, device, sinks);
@@ -133,18 +122,16 @@ final class DeviceHistory implements Worker.Task {
     DeviceRules rules = choices.rules();
     String failure = null;
     int startedCount = 0;
-    Map<String, Map<String, String>> nextUnits = new HashMap<>();
-    for (DeviceAnnouncement device : discovery.inventory().devices().values()) {
-      Predicate<Entity> hasNewUnit = hasNewUnit(device);
-      boolean mustWait = startedCount == DEVICES_PER_STEP;
+    Collection<DeviceAnnouncement> devices = discovery.inventory().devices().values();
+    for (DeviceAnnouncement device : devices) {
+      if (startedCount == DEVICES_PER_STEP) {
+        break;
+      }
+      Predicate<Entity> moves = withNewUnit(rules, device);
       boolean isDue =
           (!filters.isEmpty() && !choices.of(device).hidden())
-              || device.entities().stream().anyMatch(hasNewUnit);
-      DeviceRules current = rules;
-      Predicate<Entity> moves = hasNewUnit.and(entity -> current.find(device, entity) != null);
-      List<RulePlan.Wanted> missing =
-          mustWait || !isDue ? List.of() : plan(rules, device, isCovered.or(moves), moves);
-      boolean isDone = !mustWait;
+              || (rules.hasRule(device.id()) && device.entities().stream().anyMatch(moves));
+      List<RulePlan.Wanted> missing = isDue ? plan(rules, device, isCovered.or(moves)) : List.of();
       try {
         if (!missing.isEmpty()) {
           put(null, device, missing, sinks(), true);
@@ -152,48 +139,33 @@ final class DeviceHistory implements Worker.Task {
           startedCount++;
         }
       } catch (ApiException e) {
-        isDone = false;
         failures.incrementAndGet();
         failure =
             "The history of " + choices.name(device) + " is incomplete: " + e.problem().detail();
       }
-      if (!device.isCustom() && !rules.ownedBy(device).isEmpty()) {
-        nextUnits.put(device.id(), isDone ? unitsOf(device) : earlierUnits(device));
-      }
     }
-    units = nextUnits;
+    try {
+      choices.units().update(rules, devices);
+    } catch (ApiException e) {
+      failures.incrementAndGet();
+      failure = "The units of devices could not be stored: " + e.problem().detail();
+    }
     problem = failure;
     return startedCount == DEVICES_PER_STEP ? Duration.ofMillis(100) : PAUSE;
   }
 
-  private Map<String, String> earlierUnits(DeviceAnnouncement device) {
-    return units.getOrDefault(device.id(), Map.of());
-  }
-
-  private Predicate<Entity> hasNewUnit(DeviceAnnouncement device) {
-    Map<String, String> earlier = earlierUnits(device);
-    return entity -> !entity.unit().equals(earlier.getOrDefault(entity.id(), entity.unit()));
-  }
-
-  /// Includes withdrawn values, up to a limit, because a device may announce them again.
-  private Map<String, String> unitsOf(DeviceAnnouncement device) {
-    Map<String, String> earlier = earlierUnits(device);
-    Map<String, String> all = new HashMap<>(earlier.size() < Rule.FIELDS_MAX ? earlier : Map.of());
-    device.entities().forEach(entity -> all.put(entity.id(), entity.unit()));
-    return all;
+  /// Selects the recorded values whose unit has changed.
+  private static Predicate<Entity> withNewUnit(DeviceRules rules, DeviceAnnouncement device) {
+    return entity -> rules.hasNewUnit(device, entity) && rules.find(device, entity) != null;
   }
 
   private List<RulePlan.Wanted> plan(
-      DeviceRules rules,
-      DeviceAnnouncement device,
-      Predicate<Entity> isWanted,
-      Predicate<Entity> mayMove) {
+      DeviceRules rules, DeviceAnnouncement device, Predicate<Entity> isWanted) {
     var values = discovery.currentValues();
     return new RulePlan(
             rules,
             device,
             isWanted.and(entity -> values.whyUnreadable(entity) == null),
-            mayMove,
             store.hasFormat(ClusterFormats.FOURTH))
         .missing(choices.name(device));
   }

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +30,8 @@ final class DeviceRules {
     }
   }
 
-  /// @param isCurrent whether the stored field has the unit and the meaning that the device
-  ///   currently announces
+  /// @param isCurrent whether the stored field has the meaning that the device currently announces,
+  ///   and either its unit or one that a user has chosen instead
   record Found(StoredField stored, Rule.Mapping field, boolean isCurrent) {}
 
   final List<Rule> all;
@@ -38,9 +39,16 @@ final class DeviceRules {
   private final Map<String, List<Rule>> byOwner;
   private final Map<String, List<Known>> known = new HashMap<>(); // keyed by owning device ID
   private final Map<String, Map<String, String>> fieldsByDevice = new HashMap<>();
+  private final Function<String, Map<String, String>> storedUnits;
+  private final Map<String, Map<String, String>> unitsByDevice = new HashMap<>();
 
   /// @param owners the ID of the device for which each rule was created, keyed by rule name
-  DeviceRules(List<Rule> rules, Map<String, String> owners) {
+  /// @param storedUnits returns the [AnnouncedUnits] of a device ID
+  DeviceRules(
+      List<Rule> rules,
+      Map<String, String> owners,
+      Function<String, Map<String, String>> storedUnits) {
+    this.storedUnits = storedUnits;
     all = rules;
     this.owners = owners;
     byOwner =
@@ -49,6 +57,33 @@ final class DeviceRules {
 
   @Nullable String owner(String rule) {
     return owners.get(rule);
+  }
+
+  boolean hasRule(String deviceId) {
+    return byOwner.containsKey(deviceId);
+  }
+
+  private @Nullable String recordedUnit(DeviceAnnouncement device, Entity entity) {
+    return unitsByDevice.computeIfAbsent(device.id(), storedUnits).get(entity.id());
+  }
+
+  /// Whether the device has announced another unit since the entity's field was last current.
+  boolean hasNewUnit(DeviceAnnouncement device, Entity entity) {
+    return !entity.unit().equals(requireNonNullElse(recordedUnit(device, entity), entity.unit()));
+  }
+
+  /// Whether the device still announces the unit with which the entity's field was last current. If
+  /// that field has another unit, a user has edited it.
+  boolean hasSameUnit(DeviceAnnouncement device, Entity entity) {
+    return entity.unit().equals(recordedUnit(device, entity));
+  }
+
+  /// Whether a field has the unit that the device announces. A scaled field does not get it just
+  /// because the device has changed to the unit that the user chose.
+  private boolean hasUnitOf(DeviceAnnouncement device, Entity entity, Rule.Mapping field) {
+    boolean isScaled = field.template() != null && (field.scale() != 1 || field.offset() != 0);
+    return requireNonNullElse(field.unit(), "").equals(entity.unit())
+        && !(isScaled && hasNewUnit(device, entity));
   }
 
   List<Rule> ownedBy(DeviceAnnouncement device) {
@@ -88,16 +123,15 @@ final class DeviceRules {
     Map<String, String> entityByField = device.isCustom() ? fieldsNamedAfterIds(device) : Map.of();
     String id = entityByField.containsValue(entity.id()) ? entity.id() : null;
     for (String owner : entity.sources().isEmpty() ? List.<String>of() : List.of(device.id(), "")) {
-      Predicate<String> isEligible =
-          field -> Objects.equals(id, owner.isEmpty() ? null : entityByField.get(field));
-      for (Known candidate : known(owner)) {
-        Rule.Mapping field =
-            candidate.filter.matches(entity.topic())
-                ? current(candidate, entity, isEligible)
-                : null;
-        if (field != null) {
-          return found(candidate, field, entity, true);
-        }
+      Predicate<Rule.Mapping> isEligible =
+          field -> Objects.equals(id, owner.isEmpty() ? null : entityByField.get(field.name()));
+      Found found =
+          current(owner, entity, isEligible.and(field -> hasUnitOf(device, entity, field)));
+      if (found == null && !owner.isEmpty() && hasRule(owner) && hasSameUnit(device, entity)) {
+        found = current(owner, entity, isEligible);
+      }
+      if (found != null) {
+        return found;
       }
     }
     for (Known candidate : entity.sources().isEmpty() ? List.<Known>of() : known(device.id())) {
@@ -147,8 +181,19 @@ final class DeviceRules {
         });
   }
 
+  private @Nullable Found current(String owner, Entity entity, Predicate<Rule.Mapping> isEligible) {
+    for (Known candidate : known(owner)) {
+      Rule.Mapping field =
+          candidate.filter.matches(entity.topic()) ? current(candidate, entity, isEligible) : null;
+      if (field != null) {
+        return found(candidate, field, entity, true);
+      }
+    }
+    return null;
+  }
+
   private static Rule.@Nullable Mapping current(
-      Known candidate, Entity entity, Predicate<String> isEligible) {
+      Known candidate, Entity entity, Predicate<Rule.Mapping> isEligible) {
     PlainPath plain =
         candidate.rule.fields().stream().anyMatch(field -> field.template() == null)
                 && !entity.topic().contains("+")
@@ -168,9 +213,7 @@ final class DeviceRules {
               : field.from().equals(entity.topic())
                   && field.template().equals(entity.sources().getFirst().template())
                   && hasStates(field, entity.offAndOn());
-      if (reads
-          && requireNonNullElse(field.unit(), "").equals(entity.unit())
-          && isEligible.test(field.name())) {
+      if (reads && isEligible.test(field)) {
         return field;
       }
     }

@@ -196,13 +196,20 @@ record DeviceViews(
 
     @Override
     public @Nullable String unitOf(Board.Tile tile) {
-      return Stream.ofNullable(
-              discovery.inventory().devices().get(requireNonNullElse(tile.device(), "")))
-          .flatMap(device -> device.entities().stream())
-          .filter(entity -> entity.id().equals(tile.entity()) && !entity.unit().isEmpty())
-          .map(Entity::unit)
-          .findFirst()
-          .orElse(null);
+      DeviceAnnouncement device =
+          discovery.inventory().devices().get(requireNonNullElse(tile.device(), ""));
+      if (device == null) {
+        return null;
+      }
+      for (Entity entity : device.entities()) {
+        if (entity.id().equals(tile.entity())) {
+          // The tile shows a recorded value as the field stores it, which may be scaled.
+          DeviceRules.Found found = rules.find(device, entity);
+          String unit = found != null && found.isCurrent() ? found.field().unit() : entity.unit();
+          return unit == null || unit.isEmpty() ? null : unit;
+        }
+      }
+      return null;
     }
 
     @Override

@@ -46,11 +46,10 @@ final class RulePlan {
   private final DeviceRules rules;
   private final DeviceAnnouncement device;
   private final boolean hasTemplates;
-  private final Predicate<Entity> mayMove;
+  private final Predicate<Entity> hasNewUnit;
   private final Map<List<String>, Entity> stored = new HashMap<>(); // keyed by rule and field name
   private final List<Entity> unrecorded = new ArrayList<>();
 
-  /// @param mayMove whether a value gives up a field that has another unit
   /// @param hasTemplates whether data rules may use templates to extract values. False until the
   ///   upgrade of a cluster from 1.0.0 is finalized. Without templates, each topic needs its own
   ///   rule
@@ -58,9 +57,8 @@ final class RulePlan {
       DeviceRules rules,
       DeviceAnnouncement device,
       Predicate<Entity> isWanted,
-      Predicate<Entity> mayMove,
       boolean hasTemplates) {
-    this.mayMove = mayMove;
+    hasNewUnit = entity -> rules.hasNewUnit(device, entity);
     this.rules = rules;
     this.device = device;
     this.hasTemplates = hasTemplates;
@@ -159,7 +157,7 @@ final class RulePlan {
                         field.offset(),
                         generated.type(),
                         generated.map(),
-                        generated.unit(),
+                        rules.hasSameUnit(device, entity) ? field.unit() : generated.unit(),
                         generated.template()))
             .forEach(fields::add);
       }
@@ -194,7 +192,7 @@ final class RulePlan {
             filter,
             limited(fields),
             rule,
-            added.stream().filter(mayMove.negate()).toList(),
+            added.stream().filter(hasNewUnit.negate()).toList(),
             moved));
   }
 
@@ -213,17 +211,13 @@ final class RulePlan {
     return DeviceRules.fieldName(device, entity, taken);
   }
 
-  /// Returns the value that a field reads, if the device now announces it with another unit. A
-  /// field that a user has scaled does not count.
+  /// Returns the value that a field reads, if the device now announces it with another unit.
   private @Nullable Entity inOtherUnit(Rule rule, Field field) {
-    if (stored.containsKey(List.of(rule.name(), requireNonNull(field.name())))
-        || requireNonNullElse(field.scale(), 1.0) != 1
-        || requireNonNullElse(field.offset(), 0.0) != 0) {
+    if (stored.containsKey(List.of(rule.name(), requireNonNull(field.name())))) {
       return null;
     }
     return unrecorded.stream()
-        .filter(mayMove)
-        .filter(entity -> !entity.unit().equals(requireNonNullElse(field.unit(), "")))
+        .filter(hasNewUnit)
         .filter(
             entity ->
                 DeviceRules.reads(field.from(), field.template(), entity)
@@ -234,9 +228,9 @@ final class RulePlan {
 
   /// For each field of a data rule that no longer receives a value, finds a value of the device (an
   /// entity) to replace it. Returns the replacements by field name. A replacement must have the
-  /// field's name and, unless the device is custom, its unit. If the device's topics have changed,
-  /// an entity also qualifies if it is the only one with the same unit and the same template or
-  /// JSON path.
+  /// field's name and, unless the device is custom or a user has edited it, its unit. If the
+  /// device's topics have changed, an entity also qualifies if it is the only one with the same
+  /// unit and the same template or JSON path.
   private Map<String, Entity> successors(Rule rule, List<Field> fields) {
     Map<String, Entity> found = new HashMap<>();
     List<Entity> free = new ArrayList<>(unrecorded);
@@ -248,8 +242,8 @@ final class RulePlan {
               free.stream()
                   .filter(
                       entity ->
-                          ((byName && device.isCustom())
-                                  || requireNonNullElse(field.unit(), "").equals(entity.unit()))
+                          ((byName && (device.isCustom() || rules.hasSameUnit(device, entity)))
+                                  || keepsUnit(field, entity))
                               && (byName
                                   ? DeviceRules.fieldName(device, entity, new HashSet<>())
                                       .equals(name)
@@ -264,6 +258,13 @@ final class RulePlan {
       }
     }
     return found;
+  }
+
+  private boolean keepsUnit(Field field, Entity entity) {
+    boolean isScaled =
+        requireNonNullElse(field.scale(), 1.0) != 1 || requireNonNullElse(field.offset(), 0.0) != 0;
+    return requireNonNullElse(field.unit(), "").equals(entity.unit())
+        && !(isScaled && hasNewUnit.test(entity));
   }
 
   private static boolean isReadAlike(Field field, Entity entity) {

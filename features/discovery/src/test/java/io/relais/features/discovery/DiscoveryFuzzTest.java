@@ -42,7 +42,10 @@ class DiscoveryFuzzTest implements FuzzTarget {
         .forEach(
             device ->
                 new RulePlan(
-                        new DeviceRules(List.of(), Map.of()), device, _ -> true, _ -> true, true)
+                        new DeviceRules(List.of(), Map.of(), _ -> Map.of()),
+                        device,
+                        _ -> true,
+                        true)
                     .missing("a"));
   }
 }

@@ -105,4 +105,36 @@ class DeviceHistoryTest {
       assertThat(api.get("/api/v1/rules?name=d1").get("items")).isEmpty();
     }
   }
+
+  @Test
+  void a_new_unit_moves_the_alarm_and_leaves_the_old_field_alone(@TempDir Path data) {
+    try (var relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais)) {
+      MqttSocket device = relais.clients().connected(MQTT_5);
+      String config =
+          json(
+              "{'dev': {'ids': 'd1', 'name': 'd1'}, 'name': 'air', 'stat_t': 'z',"
+                  + " 'val_tpl': '{{value_json.air}}', 'unit_of_meas': '°C'}");
+      device.publish("homeassistant/sensor/d1/config", config, 1);
+      soon(() -> api.get("/api/v1/discovery/devices/ha:d1").is(200));
+      enableHistory(api, 1);
+      var rule = (ObjectNode) api.get("/api/v1/rules/d1").content();
+      rule.put("otherFields", true);
+      rule.putArray("alarms").addObject().put("name", "warm").put("field", "air").put("above", 30);
+      api.put("/api/v1/rules/d1", rule.toString()).is(204);
+      device.publish("z", json("{'air': 10}"), 1);
+
+      device.publish("homeassistant/sensor/d1/config", config.replace("°C", "°F"), 1);
+      soon(
+          () ->
+              assertThat(api.get("/api/v1/rules/d1").content().at("/alarms/0/field").asString())
+                  .isEqualTo("air_2"));
+      device.publish("z", json("{'air': 50}"), 1);
+
+      soon(
+          () ->
+              assertThat(sql(api, "SELECT sum(air), sum(air_2) FROM d1"))
+                  .isEqualTo("[[10.0,50.0]]"));
+    }
+  }
 }

@@ -285,6 +285,10 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
           ((ObjectNode) alarm).put("field", field);
         }
       }
+      if (before.otherFields()) {
+        // Otherwise, the payload's key of the same name would fill the old field again.
+        moved.keySet().forEach(setting.withArray("ignore")::add);
+      }
     }
     put(call, name, setting, before == null || isOfDevice(name));
   }
