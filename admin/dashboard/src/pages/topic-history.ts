@@ -127,7 +127,8 @@ function collect(name: string, value: unknown, deep: number, found: Map<string, 
   if (found.size >= FIELDS_MAX) {
     return;
   }
-  if (typeof value === "number" && Number.isFinite(value)) {
+  if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER) {
+    // A larger number is an ID or a time, and parsing has already rounded it.
     found.set(name, value);
   } else if (typeof value === "boolean") {
     found.set(name, value ? 1 : 0);

@@ -215,6 +215,7 @@ export function SearchField({
         autocomplete="off"
         onInput={(event) => setText((event.target as HTMLInputElement).value)}
         onKeyDown={(event) => event.key === "Enter" && search()}
+        onBlur={() => text !== searched.current && search()}
       />
     </div>
   );

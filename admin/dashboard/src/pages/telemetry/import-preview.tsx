@@ -8,12 +8,13 @@ import { Preview } from "./preview";
 const NAMES_CHARS_MAX = 500;
 
 /** Shows how the node has read a file. */
-export function ImportPreview({ of }: { of: HistoryImport }): JSX.Element {
+export function ImportPreview({ of, replaces }: { of: HistoryImport; replaces: boolean }): JSX.Element {
   const { format, time, timeZone, from, to, series, fields, notes, firstRows } = of.reading;
   const described = Object.entries(fields).map(([name, type]) => `${name} (${type})`);
   return (
     <div class="stack" aria-live="polite">
       <ImportCounts of={of} isDone={false} />
+      {replaces && of.points > 0 && <Notice tone="warn">{t().imports.replaces(num(of.points))}</Notice>}
       <Facts
         of={[
           [t().imports.file, format],
@@ -24,7 +25,7 @@ export function ImportPreview({ of }: { of: HistoryImport }): JSX.Element {
           [t().telemetry.fields, cut(described.join(", "), NAMES_CHARS_MAX)],
         ]}
       />
-      {firstRows.length > 0 && <Preview messages={[{ topic: "", matches: true, rows: firstRows }]} />}
+      {firstRows.length > 0 && <Preview label={t().imports.firstPoints} messages={[{ topic: "", matches: true, rows: firstRows }]} />}
       {notes.length > 0 && (
         <Notice>
           {notes.map((note) => (

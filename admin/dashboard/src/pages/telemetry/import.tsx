@@ -166,7 +166,7 @@ function ImportForm({ rules, onImported, onClose }: Callbacks & { rules: readonl
           <CheckField label={words.replace} checked={typed.replace} onChange={(replace) => choose({ replace })} />
           <p class="small quiet">{words.replaceHint}</p>
           {failure && <Problem of={failure} />}
-          {found ? <ImportPreview of={found} /> : !failure && <Loading />}
+          {found ? <ImportPreview of={found} replaces={typed.replace} /> : !failure && <Loading />}
         </>
       )}
       <div class="form-actions">

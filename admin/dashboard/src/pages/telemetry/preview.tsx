@@ -82,7 +82,7 @@ export function namesIn(messages: readonly RulePreview[], part: "tags" | "fields
   );
 }
 
-export function Preview({ messages }: { messages: readonly RulePreview[] }) {
+export function Preview({ messages, label }: { messages: readonly RulePreview[]; label?: string }) {
   const words = t().telemetry;
   const rows = messages.flatMap((one) => one.rows).slice(0, ROWS_MAX);
   const published = messages.flatMap((one) => one.published ?? []).slice(0, ROWS_MAX);
@@ -110,7 +110,7 @@ export function Preview({ messages }: { messages: readonly RulePreview[] }) {
       {rows.length > 0 && (
         <Card flush>
           <Table
-            label={words.preview}
+            label={label ?? words.preview}
             rows={rows}
             rowKey={(row) => rows.indexOf(row)}
             columns={[

@@ -21,6 +21,9 @@ export const imports = {
   start: "Import points",
   checking: "Uploading and checking the file…",
   progress: (done: string, all: string): string => `About ${done} of ${all} points are written.`,
+  firstPoints: "First points of the file",
+  replaces: (count: string): string =>
+    `The import overwrites stored values that have the same series, field and time. Points affected: up to ${count}.`,
   found: (count: string): string => `Points in the file: ${count}. Nothing has been imported yet.`,
   done: (count: string): string => `The import is finished. Points in the file: ${count}.`,
   expired: (count: string): string => `Left out, because they are older than the retention: ${count}`,

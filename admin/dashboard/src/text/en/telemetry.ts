@@ -174,7 +174,7 @@ export const telemetry = {
   },
   messageRate: "Rate",
   received: "Messages received",
-  totals: (received: string, written: string) => `${received} in total, ${written} written`,
+  totals: (received: string, written: string) => `${received} in total with imported batches, ${written} written`,
   backlog: "Backlog",
   failed: "Unreadable",
   failedNote: "messages that produced no point",

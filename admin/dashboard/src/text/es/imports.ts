@@ -21,6 +21,9 @@ export const imports: typeof English = {
   start: "Importar los puntos",
   checking: "Enviando y comprobando el archivo…",
   progress: (done, all) => `Se han escrito unos ${done} de ${all} puntos.`,
+  firstPoints: "Primeros puntos del archivo",
+  replaces: (count) =>
+    `La importación sobrescribe los valores guardados con la misma serie, campo y hora. Puntos afectados: hasta ${count}.`,
   found: (count) => `Puntos en el archivo: ${count}. Aún no se ha importado nada.`,
   done: (count) => `La importación ha terminado. Puntos en el archivo: ${count}.`,
   expired: (count) => `Omitidos por ser más antiguos que la retención: ${count}`,

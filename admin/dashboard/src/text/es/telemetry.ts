@@ -176,7 +176,7 @@ export const telemetry: Text["telemetry"] = {
   },
   messageRate: "Ritmo",
   received: "Mensajes recibidos",
-  totals: (received, written) => `total: ${received}, escritos: ${written}`,
+  totals: (received, written) => `total con lotes importados: ${received}, escritos: ${written}`,
   backlog: "Pendientes",
   failed: "Ilegibles",
   failedNote: "mensajes que no dieron ningún punto",

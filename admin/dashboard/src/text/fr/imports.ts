@@ -22,6 +22,9 @@ export const imports: typeof English = {
   start: "Importer les points",
   checking: "Envoi et vérification du fichier…",
   progress: (done, all) => `Environ ${done} points sur ${all} sont écrits.`,
+  firstPoints: "Premiers points du fichier",
+  replaces: (count) =>
+    `L’import écrase les valeurs enregistrées de même série, champ et heure. Points concernés\u00a0: jusqu’à ${count}.`,
   found: (count) => `Points dans le fichier : ${count}. Rien n’a encore été importé.`,
   done: (count) => `L’import est terminé. Points dans le fichier : ${count}.`,
   expired: (count) => `Omis, car plus anciens que la rétention : ${count}`,

@@ -177,7 +177,7 @@ export const telemetry: Text["telemetry"] = {
   },
   messageRate: "Débit",
   received: "Messages reçus",
-  totals: (received, written) => `total : ${received}, écrits : ${written}`,
+  totals: (received, written) => `avec les lots importés, total : ${received}, écrits : ${written}`,
   backlog: "En attente",
   failed: "Illisibles",
   failedNote: "messages n’ayant donné aucun point",

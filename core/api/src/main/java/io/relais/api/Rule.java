@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An access rule, which allows or denies publishing, subscribing or connecting with a client ID.
 /// The first matching rule in the list decides. `GET /api/v1/authorization/rules` lists the rules,
-/// and `PUT /api/v1/authorization/rules` replaces them with up to 10,000 rules.
+/// and `PUT /api/v1/authorization/rules` replaces them with up to 10,000 rules, in a request of up
+/// to 1 MiB.
 ///
 /// @param effect The decision if the rule matches: `allow` or `deny`. Required, so it must not be
 ///   null.

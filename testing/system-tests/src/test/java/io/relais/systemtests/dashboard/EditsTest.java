@@ -3,6 +3,7 @@ package io.relais.systemtests.dashboard;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.telemetry.Asking.soon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.ZoneOffset.UTC;
 
@@ -14,6 +15,7 @@ import io.relais.systemtests.api.Api;
 import io.relais.testkit.MqttSocket;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,6 +147,36 @@ class EditsTest {
       visitor.button("Resume").click();
 
       assertThat(main).containsText("OPEN");
+    }
+  }
+
+  @Test
+  void every_page_with_readings_shows_all_their_digits() {
+    api.put(API + "rules/meter", json("{'filter': 'meter'}")).is(204);
+    String tile = "{'kind': '?', 'title': 'T', 'measurement': 'meter', 'field': 'pressure'}";
+    String tiles = tile.replace("?", "value") + "," + tile.replace("?", "chart");
+    api.put(API + "boards/b", json("{'tiles': [" + tiles + "]}")).is(204);
+    MqttSocket device = relais.clients().connected(MQTT_5);
+    device.publishRetained(
+        "homeassistant/sensor/m/config",
+        json("{'name': 'Pressure', 'stat_t': 'meter', 'val_tpl': '{{ value_json.pressure }}'}"),
+        1);
+    device.publishRetained("meter", json("{'pressure': 1114445}"), 1);
+    soon(() -> Assertions.assertThat(api.get(API + "history/latest").get("items")).isNotEmpty());
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      for (String path :
+          List.of(
+              "/boards/b",
+              "/devices",
+              "/history?measurement=meter&field=pressure",
+              "/history?tab=latest",
+              "/rules/meter",
+              "/topics?topic=meter")) {
+        Locator main = visitor.switchTo(path).page().locator("main");
+
+        assertThat(main).containsText(Pattern.compile("1,?114,?445"));
+        assertThat(main).not().containsText(Pattern.compile("1,?114,?450"));
+      }
     }
   }
 }
