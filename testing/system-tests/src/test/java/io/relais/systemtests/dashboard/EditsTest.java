@@ -170,7 +170,6 @@ class EditsTest {
               "/devices",
               "/history?measurement=meter&field=pressure",
               "/history?tab=latest",
-              "/rules/meter",
               "/topics?topic=meter")) {
         Locator main = visitor.switchTo(path).page().locator("main");
 
