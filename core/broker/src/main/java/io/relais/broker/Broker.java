@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.settings.LiveTopicOptions;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -205,7 +206,7 @@ public final class Broker implements AutoCloseable {
     services =
         new Services(
             settings,
-            rules,
+            rules, new LiveTopicOptions(settings.mqtt().topicOptions()),
             store,
             tree,
             remote,
@@ -407,6 +408,7 @@ public final class Broker implements AutoCloseable {
     Services before = services;
     services = before.with(settings);
     before.reports().change(settings);
+    before.topicOptions().set(settings.mqtt().topicOptions());
     system.setInterval((int) settings.mqtt().sysInterval().toSeconds());
   }
 

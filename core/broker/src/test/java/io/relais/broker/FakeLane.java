@@ -100,6 +100,11 @@ public final class FakeLane implements Lane {
   }
 
   @Override
+  public boolean canOffer() {
+    return true;
+  }
+
+  @Override
   public boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome) {
     submit(command, outcome);
     return true;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.settings.LiveTopicOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -133,6 +134,7 @@ public final class OneLoop implements AutoCloseable {
           });
   public final State state = State.open(new HeapTables(), new NoEffects(), progress -> {});
   public final SubscriptionTree tree = new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN);
+  public final LiveTopicOptions topicOptions = new LiveTopicOptions(List.of());
   private final BrokerSettings settings;
   public final Loop loop;
   private final LoopParts parts;
@@ -268,7 +270,8 @@ public final class OneLoop implements AutoCloseable {
           parts.distributor(),
           parts.devices(),
           rules.interception().get(),
-          rules.tenants());
+          rules.tenants(),
+          topicOptions);
     }
 
     public Subscription subscribe(String text, int qos) throws MalformedPacket {

@@ -1,5 +1,6 @@
 package io.relais.connectors;
 
+import io.relais.broker.settings.TopicOptions;
 import io.relais.broker.administration.BacklogNames;
 import java.io.IOException;
 import java.util.List;
@@ -13,6 +14,12 @@ public interface Connector {
   /// The settings of an entry in `bridges`.
   interface Settings {
     Connector connector();
+
+    /// Says how this bridge defeats entries of `mqtt.topic-options`. Each warning continues a
+    /// sentence that begins with the bridge's name.
+    default List<String> warnings(List<TopicOptions> options) {
+      return List.of();
+    }
 
     /// Logs in to the remote server and disconnects again, without affecting a running bridge.
     ///

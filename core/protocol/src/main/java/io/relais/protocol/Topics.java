@@ -191,4 +191,24 @@ public final class Topics {
     }
     return outer.length == inner.length;
   }
+
+  /// Whether some topic matches both filters.
+  public static boolean overlap(String first, String second) {
+    if (first.startsWith("$") != second.startsWith("$")) {
+      return false;
+    }
+    String[] left = first.split("/", -1);
+    String[] right = second.split("/", -1);
+    int common = Math.min(left.length, right.length);
+    for (int i = 0; i < common; i++) {
+      if (left[i].equals("#") || right[i].equals("#")) {
+        return true;
+      }
+      if (!(left[i].equals("+") || right[i].equals("+") || left[i].equals(right[i]))) {
+        return false;
+      }
+    }
+    String[] longer = left.length > common ? left : right;
+    return longer.length == common || longer[common].equals("#");
+  }
 }

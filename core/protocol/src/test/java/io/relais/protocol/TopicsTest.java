@@ -94,4 +94,18 @@ class TopicsTest {
         .asString()
         .contains(" ");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a/#, +/b, true",
+    "a/#, a, true",
+    "a/+, a, false",
+    "a/b, a/c, false",
+    "#, $SYS/#, false",
+    "+/+, a/b/#, true"
+  })
+  void filters_overlap_if_a_topic_matches_both(String first, String second, boolean overlap) {
+    assertThat(Topics.overlap(first, second)).isEqualTo(overlap);
+    assertThat(Topics.overlap(second, first)).isEqualTo(overlap);
+  }
 }

@@ -72,6 +72,15 @@ public final class Message {
     return new Message(topic, topicBytes, payload, properties, qos, retain, atMillis, publisher);
   }
 
+  public Message withQos(int other) {
+    return new Message(
+        topic, topicBytes, payload, properties, other, retain, expiresAtMillis, publisher);
+  }
+
+  Message withProperties(byte[] other) {
+    return new Message(topic, topicBytes, payload, other, qos, retain, expiresAtMillis, publisher);
+  }
+
   Message withoutRetain() {
     return new Message(
         topic, topicBytes, payload, properties, qos, false, expiresAtMillis, publisher);

@@ -93,6 +93,7 @@ public final class Administration implements AutoCloseable {
             distributors,
             settings,
             services.rules().tenants()::get,
+            services.topicOptions(),
             adminExecutor);
     queues = new NamedQueues(store, tree, services.configuredQueues(), first, adminExecutor);
     streams = new ReplayStreams(store, first, adminExecutor);

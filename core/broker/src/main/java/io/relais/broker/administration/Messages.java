@@ -1,5 +1,8 @@
 package io.relais.broker.administration;
 
+import io.relais.broker.count.Counter;
+import io.relais.broker.settings.TopicOptions;
+import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.limit.MessageLimits;
@@ -47,6 +50,7 @@ public final class Messages {
   private final List<Distributor> distributors;
   private final Supplier<BrokerSettings> settings;
   private final Supplier<Tenancy> tenancy;
+  private final LiveTopicOptions topicOptions;
   private final AdminExecutor adminExecutor;
 
   Messages(
@@ -57,7 +61,9 @@ public final class Messages {
       List<Distributor> distributors,
       Supplier<BrokerSettings> settings,
       Supplier<Tenancy> tenancy,
+      LiveTopicOptions topicOptions,
       AdminExecutor adminExecutor) {
+    this.topicOptions = topicOptions;
     this.tenancy = tenancy;
     this.settings = settings;
     this.store = store;
@@ -77,6 +83,39 @@ public final class Messages {
     if (violation != null) {
       return refused(violation.reason(), violation.detail());
     }
+    TopicOptions options = topicOptions.of(message.topic());
+    if (options == null) {
+      return publishChecked(message);
+    }
+    Message completed = topicOptions.apply(options, message, store.logTimeMillis(), false);
+    if (options.qosOf(message.qos()) == message.qos()) {
+      return publishChecked(completed);
+    }
+    if (!store.hasQuorum()) {
+      return publishNotUpgraded(completed);
+    }
+    return publishChecked(completed.withQos(1))
+        .exceptionallyCompose(
+            failure ->
+                failure instanceof Administration.Refused
+                        || failure.getCause() instanceof Administration.Refused
+                    ? publishNotUpgraded(completed)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<AckLevel> publishNotUpgraded(Message message) {
+    Loop loop = distributors.getFirst().loop();
+    loop.eventLoop().execute(() -> loop.counters().increment(Counter.PUBLISH_NOT_UPGRADED));
+    return publishChecked(message);
+  }
+
+  /// Returns the QoS that a message gets after `mqtt.topic-options` have been applied.
+  public int qosOf(String topic, int publishedQos) {
+    TopicOptions options = topicOptions.of(topic);
+    return options == null ? publishedQos : options.qosOf(publishedQos);
+  }
+
+  private CompletableFuture<AckLevel> publishChecked(Message message) {
     DelayedTopic delayed = DelayedTopic.parse(message.topic());
     if (delayed != null) {
       return delay(message, delayed);

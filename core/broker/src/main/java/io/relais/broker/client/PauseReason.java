@@ -16,6 +16,10 @@ public enum PauseReason {
   /// The client's next message is waiting until its earlier messages with a higher QoS have been
   /// written to the store, so that it does not overtake them. See `WriteWait`.
   WRITE,
+  /// The store has refused a message whose QoS was raised, and the client's earlier messages must
+  /// be settled first. See `UpgradedMessages`.
+  UPGRADE,
+
   /// The store or another loop cannot keep up.
   RELIEF,
   /// The client does not read the responses to its packets.

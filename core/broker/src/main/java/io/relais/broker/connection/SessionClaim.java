@@ -1,5 +1,9 @@
 package io.relais.broker.connection;
 
+import java.time.Duration;
+import io.relais.storage.ArrivalStamp;
+import io.relais.broker.settings.TopicOptions;
+import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.count.Counter;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.forwarding.Takeover;
@@ -48,13 +52,15 @@ final class SessionClaim {
   private final Store store;
   private final RemoteNodes remote;
   private final Loop loop;
+  private final LiveTopicOptions topicOptions;
   private @Nullable Session session;
   private @Nullable Runnable afterReview;
   private Stage stage = Stage.NEW;
   private Command.Parting parting = Command.Parting.LOST;
   private List<Runnable> waiting = List.of(); // callbacks to run when the session has ended
 
-  SessionClaim(Loop loop, SessionRegistry sessionRegistry, Store store, RemoteNodes remote) {
+  SessionClaim(Loop loop, SessionRegistry sessionRegistry, Store store, RemoteNodes remote, LiveTopicOptions topicOptions) {
+    this.topicOptions = topicOptions;
     this.sessionRegistry = sessionRegistry;
     this.store = store;
     this.remote = remote;
@@ -182,7 +188,7 @@ final class SessionClaim {
                     newSession.isPersistent(),
                     newSession.expirySeconds(),
                     newSession.outbound().flow().windowMax(),
-                    will == null ? null : stored(will, newSession.clientId()),
+                    will == null ? null : withOptions(stored(will, newSession.clientId())),
                     newSession.outbound().wantsSeparateCopies()
                         && store.format() >= ClusterFormats.FOURTH)),
             outcome -> onAnswer(outcome, newSession, connectHandler));
@@ -207,6 +213,21 @@ final class SessionClaim {
     if (continuation != null) {
       continuation.run();
     }
+  }
+
+  /// A will gets no stamp, because the store publishes it at a time that is unknown now.
+  private Command.StoredWill withOptions(Command.StoredWill will) {
+    Message message = will.message();
+    TopicOptions options = topicOptions.of(message.topic());
+    if (options == null) {
+      return will;
+    }
+    Duration expiry = will.expirySeconds() < 0 && !message.retain() ? options.messageExpiry() : null;
+    return new Command.StoredWill(
+        (options.timestamp() ? ArrivalStamp.replaced(message, null) : message)
+            .withQos(options.qosOf(message.qos())),
+        will.delaySeconds(),
+        expiry == null ? will.expirySeconds() : expiry.toSeconds());
   }
 
   static Command.StoredWill stored(Packet.Will will, String clientId) {

@@ -59,7 +59,7 @@ public record Deliveries(
         groups.put(text, new Group(members > 0, members > denied, queues.contains(group)));
       }
     }
-    return new Deliveries(recipients, groups, topic, qos, by);
+    return new Deliveries(recipients, groups, topic, broker.messages().qosOf(topic, qos), by);
   }
 
   /// Returns `delivered`, `queued`, `dropped` or `no-subscriber`.

@@ -393,6 +393,9 @@ public final class Explainer {
       Function<String, Audience> audience,
       Function<String, List<Step>> extraSteps,
       List<Step> steps) {
+    if (broker.messages().qosOf(topic, qos) > qos) {
+      steps.add(new Step("topic", "kept", "raised to QoS 1 (mqtt.topic-options)"));
+    }
     Audience recipients = audience.apply(topic);
     var deliveries = Deliveries.of(broker, recipients, topic, qos, publisher);
     steps.addAll(deliveries.steps());

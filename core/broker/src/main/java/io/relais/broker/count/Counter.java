@@ -48,6 +48,7 @@ public enum Counter {
   CROWDED_OUT_READERS("Clients that were not reading and were disconnected to free memory"),
   PUBLISH_REFUSED("Messages and wills refused by an access rule or a limit"),
   PUBLISH_UNMATCHED("Messages that matched no subscription"),
+  PUBLISH_NOT_UPGRADED("Messages that kept QoS 0 because the store had no room or no majority"),
   DROPPED_QUEUE_FULL,
   DROPPED_STORE_FULL,
   DROPPED_DISK_FULL,

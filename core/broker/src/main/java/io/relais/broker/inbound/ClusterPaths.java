@@ -193,7 +193,7 @@ public final class ClusterPaths implements PublishPaths {
     if (mustStore || !isComplete || needsOtherNodes && (qos == 2 || !canForward(route))) {
       followers[qos] = 0;
     } else if (!needsOtherNodes && inLog[qos] == 0
-        || qos == 0 && store.silentMillis() >= Store.SILENCE_MILLIS_MAX) {
+        || qos == 0 && isStoreSilent()) {
       // Bypass the Raft log. QoS 0 messages also bypass it while the cluster has no majority, so
       // that they keep flowing.
       if (route.hasOtherNodes()) {
@@ -204,10 +204,6 @@ public final class ClusterPaths implements PublishPaths {
     } else if (++followers[qos] == FOLLOWERS_MAX) {
       paused = true;
       connection.pause(PauseReason.ORDER);
-    }
-    if (inLog[qos]++ == 0) {
-      // hand off earlier messages to the other loops now, so that this one cannot overtake them
-      distributor.flush();
     }
     return true;
   }
@@ -223,6 +219,10 @@ public final class ClusterPaths implements PublishPaths {
       Consumer<Outcome> onOutcome) {
     Message message = append.message();
     if (message.qos() != 1 || !forwardsCurrent) {
+      if (inLog[message.qos()]++ == 0) {
+        // hand off earlier messages to the other loops now, so that this one cannot overtake them
+        distributor.flush();
+      }
       log(append, series, to -> to.distributeStored(message, route, members, trace), onOutcome);
       return;
     }
@@ -279,6 +279,11 @@ public final class ClusterPaths implements PublishPaths {
       waiting.forEach(Runnable::run);
       writeObserver.run();
     }
+  }
+
+  @Override
+  public boolean isStoreSilent() {
+    return store.silentMillis() >= Store.SILENCE_MILLIS_MAX;
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.relais.broker.inbound;
 
+import io.relais.broker.access.Client;
+import io.relais.broker.settings.TopicOptions;
+import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.ConnectionControl;
@@ -53,6 +56,7 @@ public final class Inbound {
   private final DeviceMemory devices;
   private final @Nullable Interception interception;
   private final AtomicReference<Tenancy> tenancy;
+  private final LiveTopicOptions topicOptions;
   private final String clientId;
   private final boolean v5;
   private final boolean persistent;
@@ -73,6 +77,7 @@ public final class Inbound {
   private @Nullable PublishObserver observer;
   private @Nullable StoreSubmitter submitter;
   private @Nullable WriteWait writeWait;
+  private @Nullable UpgradedMessages upgraded;
 
   public Inbound(
       SessionStatus session,
@@ -83,7 +88,9 @@ public final class Inbound {
       Distributor distributor,
       DeviceMemory devices,
       @Nullable Interception interception,
-      AtomicReference<Tenancy> tenancy) {
+      AtomicReference<Tenancy> tenancy,
+      LiveTopicOptions topicOptions) {
+    this.topicOptions = topicOptions;
     this.tenancy = tenancy;
     this.interception = interception;
     this.session = session;
@@ -110,7 +117,11 @@ public final class Inbound {
   /// @param onDone runs once none of the publisher's messages can still need the store
   public void end(Runnable onDone) {
     topics.end();
-    paths.end(onDone);
+    if (upgraded == null) {
+      paths.end(onDone);
+    } else {
+      upgraded.afterPending(() -> paths.end(onDone));
+    }
   }
 
   /// Called when the access rules may have changed.
@@ -149,6 +160,9 @@ public final class Inbound {
   public void onSilentStore() {
     assert loop.inEventLoop();
     paths.onSilentStore();
+    if (upgraded != null) {
+      upgraded.onSilentStore();
+    }
   }
 
   public void onPubrel(int packetId) {
@@ -451,6 +465,10 @@ public final class Inbound {
   private boolean publishOrCheckRetain(Delivery delivery, Route route, int packetId) {
     mayRetain = true;
     if (route.copier() == null || delivery.retain() || session.policy().isOpen()) {
+      TopicOptions options = topicOptions.of(route.topic());
+      if (options != null) {
+        delivery.begin(withOptions(options, delivery.message()), loop.nowMillis());
+      }
       publish(delivery, route, packetId);
       return false;
     }
@@ -473,8 +491,27 @@ public final class Inbound {
       return;
     }
     mayRetain = verdict == Policy.Verdict.ALLOW;
-    publishAfterWait(message, route, packetId);
+    TopicOptions options = topicOptions.of(route.topic());
+    publishAfterWait(options == null ? message : withOptions(options, message), route, packetId);
     connection.resume(PauseReason.POLICY);
+  }
+
+  /// Applies the options of its topic to an authorized message. A message whose QoS is raised still
+  /// has no packet ID, and so gets no acknowledgement.
+  private Message withOptions(TopicOptions options, Message published) {
+    Client client = session.client();
+    boolean isTrusted =
+        published.properties().length > 0
+            && (connection.isOfBridge() || options.trusts(client.username(), client.groups()));
+    Message message = topicOptions.apply(options, published, loop.nowMillis(), isTrusted);
+    if (!options.upgradeQos() || message.qos() > 0) {
+      return message;
+    }
+    if (paths.isStoreSilent() || !loop.lane().canOffer()) {
+      loop.counters().increment(Counter.PUBLISH_NOT_UPGRADED);
+      return message;
+    }
+    return message.withQos(1);
   }
 
   /// Handles the failure of a policy or interceptor. At QoS 1 and 2, this closes the connection, so
@@ -519,7 +556,8 @@ public final class Inbound {
     }
     observer().onAllowed(delivery, route, packetId, mayRetain);
     if (route.refusal() != null) {
-      refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().detail());
+      int qos = publishedQos(delivery, packetId);
+      refuse(qos, packetId, route.refusal().reason(), route.refusal().detail());
       return;
     }
 
@@ -564,6 +602,12 @@ public final class Inbound {
       acks.begin(packetId);
     }
 
+    if (waits && qos > publishedQos(delivery, packetId)) {
+      Message message = delivery.message();
+      Runnable fallback = () -> sendNotUpgraded(message, route);
+      submitter().storeUpgraded(delivery, route, members, survives, upgraded(), fallback);
+      return;
+    }
     if (waits) {
       Owed owed = owe(delivery, route, packetId, survives);
       submitter().store(delivery, route, members, isComplete && route.isEmpty(), owed);
@@ -573,10 +617,29 @@ public final class Inbound {
       loop.record(delivery.message());
     }
     distributor.distribute(route, members, false);
-    if (qos > 0) {
+    if (packetId != 0) {
       acks.acknowledge(
           qos, packetId, acks.successReason(route.isEmpty()), requestedLevel, delivery.trace());
     }
+  }
+
+  private static int publishedQos(Delivery delivery, int packetId) {
+    return packetId == 0 ? 0 : delivery.qos();
+  }
+
+  private UpgradedMessages upgraded() {
+    if (upgraded == null) {
+      upgraded = new UpgradedMessages(connection);
+    }
+    return upgraded;
+  }
+
+  private void sendNotUpgraded(Message message, Route route) {
+    loop.counters().increment(Counter.PUBLISH_NOT_UPGRADED);
+    Delivery delivery = distributor.delivery();
+    delivery.begin(message.withQos(0), loop.nowMillis());
+    send(delivery, distributor.router().renewed(route), true, 0);
+    delivery.end();
   }
 
   private void delay(Delivery delivery, Route route, DelayedTopic delayed, int packetId) {
@@ -584,9 +647,8 @@ public final class Inbound {
       acks.begin(packetId);
     }
     // The store can refuse the message, so the acknowledgement waits at every level.
-    Owed owed =
-        acks.owe(
-            delivery.qos(), packetId, AckLevel.PERSISTED, requestedLevel, true, delivery.trace());
+    int qos = publishedQos(delivery, packetId);
+    Owed owed = acks.owe(qos, packetId, AckLevel.PERSISTED, requestedLevel, true, delivery.trace());
     submitter().delay(delivery, route, delayed, owed);
   }
 

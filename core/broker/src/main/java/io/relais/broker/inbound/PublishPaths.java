@@ -55,7 +55,7 @@ public interface PublishPaths {
 
   /// Chooses how the message being published reaches its subscribers: directly or through the
   /// store. Returns true if the message must wait for the store or for other nodes, in which case
-  /// the caller must call [#append] next.
+  /// the caller must call [#append] next, unless it refuses the message.
   ///
   /// @param mustStore whether the store has to keep the message or its packet ID
   /// @param isComplete whether the topic's cached subscribers (`route`) are known to be complete,
@@ -75,6 +75,9 @@ public interface PublishPaths {
       ChosenMembers members,
       @Nullable MessageTrace trace,
       Consumer<Outcome> onOutcome);
+
+  /// Whether the cluster has had no majority for several seconds.
+  boolean isStoreSilent();
 
   /// Called when the cluster has had no majority for several seconds.
   void onSilentStore();

@@ -131,6 +131,11 @@ public final class SingleNodePaths implements PublishPaths {
   }
 
   @Override
+  public boolean isStoreSilent() {
+    return false;
+  }
+
+  @Override
   public void onSilentStore() {}
 
   @Override

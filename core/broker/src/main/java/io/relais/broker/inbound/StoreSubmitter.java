@@ -1,5 +1,6 @@
 package io.relais.broker.inbound;
 
+import io.relais.broker.trace.MessageTrace;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.inbound.PublishAcks.Owed;
@@ -71,23 +72,12 @@ final class StoreSubmitter {
     if (refuseIfTenantIsFull(message, route, asked)) {
       return;
     }
-    Tenant visited = session.tenant() == null ? tenancy.get().ofTopic(message.topic()) : null;
-    if (visited != null && route.isDurable(message.qos())) {
-      visited.makeRoom(message.bytes(), loop.lane());
-    }
+    Tenant visited = makeRoomInVisited(message, route);
     boolean mayBeRefused =
         loop.lane().isNearLimit() || visited != null && visited.settings().storedBytes() > 0;
     Owed owed = mayBeRefused ? acks.awaitingStore(asked) : asked;
 
-    var append =
-        new Command.Append(
-            message,
-            clientId,
-            session.epoch(),
-            trackedId(owed),
-            members.served(loop.node()),
-            route.arrivalMillis(),
-            owed.isAhead());
+    Command.Append append = appendOf(message, route, members, trackedId(owed), owed.isAhead());
     Consumer<Outcome> stored =
         outcome -> {
           if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
@@ -100,6 +90,65 @@ final class StoreSubmitter {
     if (owed.isAhead()) {
       acks.acknowledgeAhead(owed, acks.successReason(unmatched));
     }
+  }
+
+  /// Like [#store], for a message that was raised from QoS 0 to 1, and so gets no acknowledgement.
+  /// Subscribers get it only once the store has accepted it.
+  ///
+  /// @param survives whether the store keeps the message
+  /// @param fallback delivers the message at QoS 0 if it is refused
+  void storeUpgraded(
+      Delivery delivery,
+      Route route,
+      ChosenMembers members,
+      boolean survives,
+      UpgradedMessages upgraded,
+      Runnable fallback) {
+    Message message = delivery.message();
+    MessageTrace trace = delivery.trace();
+    Tenant charged = survives ? session.tenant() : null;
+    if (charged != null && charge(charged, message, route) != null) {
+      upgraded.afterPending(fallback);
+      return;
+    }
+    var unused = makeRoomInVisited(message, route);
+    Consumer<Outcome> stored =
+        outcome -> {
+          if (charged != null) {
+            charged.onStored(message.bytes());
+          }
+          observer.onStored(outcome, trace);
+          if (outcome instanceof Outcome.Appended appended) {
+            distributor.chooseWhereQueueEnded(message, members, appended);
+          } else {
+            fallback.run();
+          }
+          upgraded.onOutcome(outcome instanceof Outcome.Refused);
+        };
+    Command.Append append = appendOf(message, route, members, 0, false);
+    paths.append(append, upgraded.begin(), true, route, members, trace, stored);
+    observer.onSubmitted(route, trace);
+  }
+
+  private Command.Append appendOf(
+      Message message, Route route, ChosenMembers members, int trackedId, boolean isAcknowledged) {
+    return new Command.Append(
+        message,
+        clientId,
+        session.epoch(),
+        trackedId,
+        members.served(loop.node()),
+        route.arrivalMillis(),
+        isAcknowledged);
+  }
+
+  /// @return the tenant to whose topic a client outside of all tenants publishes, or null
+  private @Nullable Tenant makeRoomInVisited(Message message, Route route) {
+    Tenant visited = session.tenant() == null ? tenancy.get().ofTopic(message.topic()) : null;
+    if (visited != null && route.isDurable(message.qos())) {
+      visited.makeRoom(message.bytes(), loop.lane());
+    }
+    return visited;
   }
 
   /// Sends a delayed message to the store, which publishes it later.
@@ -123,17 +172,22 @@ final class StoreSubmitter {
     if (tenant == null || !owed.survives()) {
       return false;
     }
-    boolean isDeletion = isDeletion(message, route, tenant);
-    if (!isDeletion) {
-      tenant.makeRoom(message.bytes(), loop.lane());
-    }
-    String full = tenant.submit(message.bytes(), isDeletion);
+    String full = charge(tenant, message, route);
     if (full == null) {
       return false;
     }
     var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full);
     answer(refused, message, false, acks.awaitingStore(owed));
     return true;
+  }
+
+  /// @return null if the tenant has room for the message, otherwise the reason
+  private @Nullable String charge(Tenant tenant, Message message, Route route) {
+    boolean isDeletion = isDeletion(message, route, tenant);
+    if (!isDeletion) {
+      tenant.makeRoom(message.bytes(), loop.lane());
+    }
+    return tenant.submit(message.bytes(), isDeletion);
   }
 
   /// Whether the message deletes a retained message, and so is allowed even if the tenant has

@@ -1,5 +1,6 @@
 package io.relais.broker.outbound;
 
+import io.relais.storage.ArrivalStamp;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.relais.broker.client.SessionStatus;
@@ -278,7 +279,7 @@ public final class Replay {
     var properties = new ByteWriter(message.properties().length + 80).bytes(message.properties());
     addUserProperty(properties, "relais-offset", Long.toString(entry.offset()));
     addUserProperty(
-        properties, "relais-time", Instant.ofEpochMilli(entry.arrivalMillis()).toString());
+        properties, ArrivalStamp.PROPERTY, Instant.ofEpochMilli(entry.arrivalMillis()).toString());
     return new Message(
         message.topic(),
         message.topicBytes(),

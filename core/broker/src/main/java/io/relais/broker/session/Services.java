@@ -1,5 +1,6 @@
 package io.relais.broker.session;
 
+import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.ClientMemory;
@@ -24,6 +25,7 @@ import io.relais.cluster.Store;
 public record Services(
     BrokerSettings settings,
     LiveRules rules,
+    LiveTopicOptions topicOptions,
     Store store,
     SubscriptionTree tree,
     RemoteNodes remote,
@@ -55,6 +57,7 @@ public record Services(
     return new Services(
         otherSettings,
         otherRules,
+        topicOptions,
         store,
         tree,
         remote,

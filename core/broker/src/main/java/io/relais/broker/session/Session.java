@@ -130,7 +130,8 @@ public final class Session {
             distributor,
             parts.devices(),
             services.rules().interception().get(),
-            services.rules().tenants());
+            services.rules().tenants(),
+            services.topicOptions());
     this.outbound =
         new Outbound(
             status,

@@ -91,12 +91,21 @@ public record MqttConfiguration(
             defaultValue = "true")
         @Applies(Effect.CONNECT)
         @NewKey(7)
-        boolean anyOriginWithPassword) {
+        boolean anyOriginWithPassword,
+    @Key(
+            "[Raises the QoS, and adds an expiry or the arrival time](sites.md) on certain topics."
+                + " The first matching filter applies. At most 100.")
+        @Applies(Effect.NOW)
+        @NewKey(9)
+        List<TopicOptions> topicOptions) {
   static final int ACKNOWLEDGE_TOPICS_MAX = 1_000;
+  private static final int TOPIC_OPTIONS_MAX = 100;
 
   public MqttConfiguration {
     acknowledgeTopics = List.copyOf(acknowledgeTopics);
+    topicOptions = List.copyOf(topicOptions);
     Violations violations = new Violations();
+    violations.entries("topic-options", topicOptions.size(), TOPIC_OPTIONS_MAX);
     violations.range("max-qos", maxQos, 0, 2);
     violations.range("sys-interval", sysInterval, Duration.ZERO, Duration.ofDays(1));
     violations.range("sync-interval", syncInterval, Duration.ofMillis(5), Duration.ofMinutes(10));

@@ -1,5 +1,10 @@
 package io.relais.broker.inbound;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import java.time.Duration;
+import io.relais.broker.settings.TopicOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -434,5 +439,60 @@ class InboundTest {
 
     assertThat(publisher.received()).containsExactly(puback(1, ReasonCode.SUCCESS));
     assertThat(publisher.connection.endedWith).isEqualTo(ReasonCode.SERVER_BUSY);
+  }
+
+  private void upgradeAndStamp() {
+    node.topicOptions.set(
+        List.of(new TopicOptions("t", true, Duration.ofMinutes(1), true, List.of(), List.of())));
+  }
+
+  private List<Message> submittedMessages() {
+    return node.lane.commands().stream().map(append -> ((Command.Append) append).message()).toList();
+  }
+
+  @Test
+  void an_upgraded_message_is_stored_with_qos_1_and_is_not_acknowledged() throws MalformedPacket {
+    upgradeAndStamp();
+    publish(inbound, retained(0, 0, "a"));
+    assertThat(submittedMessages()).extracting(Message::qos).containsExactly(1);
+
+    node.lane.answer(STORED);
+    node.flushApplied();
+    publish(inbound, plain(0, 0, "b"));
+
+    assertThat(subscriber.payloads()).containsExactly("a", "b");
+    assertThat(publisher.received()).isEmpty();
+  }
+
+  @Test
+  void refused_upgrades_are_delivered_once_at_qos_0_before_later_messages() throws MalformedPacket {
+    upgradeAndStamp();
+    publish(inbound, retained(0, 0, "a"));
+    publish(inbound, retained(0, 0, "b"));
+
+    node.lane.answer(FULL);
+    assertThat(publisher.connection.pauses).containsExactly(PauseReason.UPGRADE);
+    node.lane.answer(FULL);
+
+    assertThat(subscriber.payloads()).containsExactly("a", "b");
+    assertThat(submittedMessages()).extracting(Message::qos).containsExactly(0, 0);
+    assertThat(publisher.connection.pauses).isEmpty();
+    assertThat(publisher.received()).isEmpty();
+    assertThat(node.count(Counter.PUBLISH_NOT_UPGRADED)).isEqualTo(2);
+    assertThat(node.count(Counter.DROPPED_STORE_FULL)).isZero();
+  }
+
+  @Test
+  void a_session_ends_only_after_its_upgraded_messages_are_settled() throws MalformedPacket {
+    upgradeAndStamp();
+    publish(inbound, retained(0, 0, "a"));
+    var hasEnded = new AtomicBoolean();
+
+    inbound.end(() -> hasEnded.set(true));
+    assertThat(hasEnded).isFalse();
+    node.lane.answer(FULL);
+
+    assertThat(hasEnded).isTrue();
+    assertThat(subscriber.payloads()).containsExactly("a");
   }
 }

@@ -31,7 +31,22 @@ public interface Lane {
   ///
   /// Owner: the applier.
   final class Series {
+    final boolean isOffered;
     @Nullable Outcome refusal;
+
+    public Series() {
+      this(false);
+    }
+
+    private Series(boolean isOffered) {
+      this.isOffered = isOffered;
+    }
+
+    /// Creates a series of messages for which no client waits. Like those of [Lane#offer], they
+    /// share a later sync, and count toward [Lane#canOffer] instead of [Lane#isCongested].
+    public static Series offered() {
+      return new Series(true);
+    }
   }
 
   void submit(Command command, Consumer<Outcome> outcome);
@@ -57,6 +72,9 @@ public interface Lane {
   ///
   /// @return false if the message was not submitted, because too many such messages are waiting
   boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome);
+
+  /// Whether [#offer] would accept a message now.
+  boolean canOffer();
 
   /// Reads a page of a stream, which is a numbered list of messages stored for sinks or replay. The
   /// page contains only messages that would survive a power failure, so readers never see two

@@ -163,8 +163,7 @@ public final class Requests {
     long bytes = 0;
     long offered = 0;
     for (Request request : requests) {
-      if (request instanceof Submission submission
-          && submission.command instanceof Command.RecordMessage) {
+      if (request instanceof Submission submission && submission.isOffered()) {
         offered += request.bytes();
       } else {
         count++;
@@ -279,6 +278,10 @@ public final class Requests {
       this.cost = CommandCost.of(command);
       this.listener = listener;
       this.awaited = awaited;
+    }
+
+    private boolean isOffered() {
+      return command instanceof Command.RecordMessage || (series != null && series.isOffered);
     }
 
     void setOutcome(Outcome result) {
@@ -416,7 +419,7 @@ public final class Requests {
         @Nullable Series series,
         Consumer<Outcome> applied,
         Consumer<Outcome> outcome) {
-      var submission = new Submission(this, command, outcome, true);
+      var submission = new Submission(this, command, outcome, series == null || !series.isOffered);
       submission.series = series;
       submission.applied = applied;
       add(submission);
@@ -424,7 +427,11 @@ public final class Requests {
 
     private void add(Submission submission) {
       gathered.add(submission);
-      submittedInTurn += submission.bytes();
+      if (submission.isOffered()) {
+        offeredInTurn += submission.bytes();
+      } else {
+        submittedInTurn += submission.bytes();
+      }
     }
 
     @Override
@@ -434,12 +441,16 @@ public final class Requests {
 
     @Override
     public boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome) {
-      if (offeredBytes.get() + offeredInTurn > OFFERED_BYTES_MAX) {
+      if (!canOffer()) {
         return false;
       }
-      offeredInTurn += command.message().heapBytes();
-      submitLater(command, outcome);
+      add(new Submission(this, command, outcome, false));
       return true;
+    }
+
+    @Override
+    public boolean canOffer() {
+      return offeredBytes.get() + offeredInTurn <= OFFERED_BYTES_MAX;
     }
 
     @Override

@@ -251,6 +251,11 @@ public final class ConfigurationLoader {
     Configuration whole = (Configuration) configuration;
     whole.authorization().warning().ifPresent(warnings::add);
     whole.warning().ifPresent(warnings::add);
+    for (var bridge : whole.bridges().entrySet()) {
+      for (String warning : bridge.getValue().warnings(whole.mqtt().topicOptions())) {
+        warnings.add("bridges." + bridge.getKey() + " " + warning);
+      }
+    }
     TenantConfiguration.warning(whole.tenants(), whole.listeners()).ifPresent(warnings::add);
     // Before the stored settings are merged, a missing audience is no warning: either they supply
     // the audience, or the start fails. A check without files has only this warning.

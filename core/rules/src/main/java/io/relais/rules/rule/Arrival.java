@@ -1,5 +1,8 @@
 package io.relais.rules.rule;
 
+import java.util.List;
+import io.relais.storage.ArrivalStamp;
+import io.relais.broker.settings.TopicOptions;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
@@ -16,8 +19,15 @@ import org.jspecify.annotations.Nullable;
 /// @param births takes the topic of a Sparkplug birth message, and returns the metric definitions
 ///   from the birth that was current when this message arrived, or an empty string if they are
 ///   unknown
-public record Arrival(Message message, long nanos, UnaryOperator<String> births) {
+/// @param stamp the time at which the message reached its first broker, or null if the message has
+///   no [ArrivalStamp] that can be trusted
+public record Arrival(
+    Message message, long nanos, UnaryOperator<String> births, @Nullable String stamp) {
   private static final long NANOS_PER_MILLI = 1_000_000;
+
+  public Arrival(Message message, long nanos, UnaryOperator<String> births) {
+    this(message, nanos, births, null);
+  }
 
   public static Arrival of(StreamBlock.Entry entry, long stream, Births births) {
     return of(entry, topic -> births.at(topic, stream, entry.offset()));
@@ -58,6 +68,13 @@ public record Arrival(Message message, long nanos, UnaryOperator<String> births)
             0,
             null),
         births);
+  }
+
+  /// Takes the message's [ArrivalStamp] if it has one, and Relais vouches for it on this topic.
+  public Arrival withStamp(List<TopicOptions> options) {
+    return TopicOptions.isStamped(options, topic())
+        ? new Arrival(message, nanos, births, ArrivalStamp.of(message))
+        : this;
   }
 
   public String topic() {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: one thread at a time. Limits: the limits of [Points] apply.
 public final class PointReader {
   private static final Map<String, ?> NO_INPUT = Map.of();
+  private static final PayloadTime STAMPS = new PayloadTime(null, null, null);
 
   /// What the points of a message are for.
   public enum Purpose {
@@ -159,10 +160,11 @@ public final class PointReader {
     private final NamedFilter.Match topic;
     private final Points points = new Points();
     private @Nullable Map<String, Object> computedOfWhole;
+    private @Nullable Unreadable stampProblem;
     private boolean computes = !computed.isEmpty();
 
     Pass(Arrival arrival, Decoded payload, Purpose purpose) {
-      this.arrival = arrival;
+      this.arrival = atStampedTime(arrival);
       this.payload = payload;
       this.purpose = purpose;
       asSent = purpose == Purpose.AS_SENT;
@@ -173,6 +175,23 @@ public final class PointReader {
               ? Sparkplug.topicOf("DATA", arrival.topic())
               : null;
       topic = filter.read(data != null && filter.matches(data) ? data : arrival.topic());
+    }
+
+    /// A wrong stamp costs only the readings that have no time of their own.
+    private Arrival atStampedTime(Arrival local) {
+      String stamp = local.stamp();
+      try {
+        return stamp == null
+            ? local
+            : new Arrival(local.message(), STAMPS.nanos(stamp, local.nanos()), local.births());
+      } catch (Unreadable e) {
+        stampProblem =
+            new Unreadable(
+                Reason.WRONG_CLOCK,
+                "The message's relais-time is \"%s\". Check the clock of the broker that has received it first."
+                    .formatted(Texts.cut(String.valueOf(stamp), 40)));
+        return local;
+      }
     }
 
     Points read() throws Unreadable {
@@ -377,6 +396,9 @@ public final class PointReader {
           throw new Unreadable(
               Reason.INVALID_TIME,
               "The time field \"" + rule.timeField() + "\" is missing in the payload.");
+        }
+        if (reading.time() == null && stampProblem != null) {
+          throw stampProblem;
         }
         return reading.time() == null
             ? arrival.nanos()

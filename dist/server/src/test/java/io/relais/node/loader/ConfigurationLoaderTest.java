@@ -168,7 +168,8 @@ class ConfigurationLoaderTest {
                 SubscriptionIdentifiers.AUTO,
                 MaintenanceReasonCodes.NEVER,
                 Duration.ofSeconds(10),
-                true));
+                true,
+                List.of()));
     assertThat(c.threads().loops())
         .isEqualTo(Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
     assertThat(c.log())
@@ -475,7 +476,8 @@ class ConfigurationLoaderTest {
                 SubscriptionIdentifiers.AUTO,
                 MaintenanceReasonCodes.NEVER,
                 Duration.ofSeconds(10),
-                true));
+                true,
+                List.of()));
     assertThat(c.threads().loops()).isEqualTo(3);
     assertThat(c.log().level()).isEqualTo(LogLevel.DEBUG);
   }

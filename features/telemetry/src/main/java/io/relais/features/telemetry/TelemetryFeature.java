@@ -258,6 +258,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
         telemetry.backlogAge(),
         telemetry.libraries(),
         BrokerSettings.messageLimits(configuration.limits(), configuration.mqtt()),
+        configuration.mqtt().topicOptions(),
         Set.of(),
         Map.of());
   }

@@ -1,5 +1,7 @@
 package io.relais.plugins.bridge;
 
+import java.util.ArrayList;
+import io.relais.broker.settings.TopicOptions;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.connectors.Connector;
@@ -159,6 +161,32 @@ public record BridgeSettings(
         requireNonNullElse(topic.localPrefix(), ""),
         requireNonNullElse(topic.remotePrefix(), ""),
         topic.qos());
+  }
+
+  @Override
+  public List<String> warnings(List<TopicOptions> options) {
+    List<String> warnings = new ArrayList<>();
+    for (TopicOptions entry : options) {
+      List<TopicMap> sent =
+          out(topics).stream().filter(map -> Topics.overlap(map.filter(), entry.filter())).toList();
+      boolean receives =
+          in(topics).stream()
+              .anyMatch(map -> Topics.overlap(map.reversed().filter(), entry.filter()));
+      String subject = "'%s' (mqtt.topic-options)".formatted(entry.filter());
+      if (entry.upgradeQos() && sent.stream().anyMatch(map -> map.qos() == 0)) {
+        warnings.add(
+            "sends %s with QoS 0, so an outage loses these messages. Set qos: 1".formatted(subject));
+      }
+      boolean needsProperties =
+          (entry.timestamp() && receives)
+              || (!sent.isEmpty() && (entry.timestamp() || entry.messageExpiry() != null));
+      if (needsProperties && !version(protocol).orElseThrow().isV5()) {
+        warnings.add(
+            "uses MQTT %s, which carries neither the time nor the expiry of %s. Set protocol: 5.0"
+                .formatted(protocol, subject));
+      }
+    }
+    return warnings;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.relais.cli.mosquitto;
 
+import java.util.TreeMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +34,9 @@ final class GeneralOptions {
           "persistence",
           "persistence_location",
           "persistent_client_expiration",
-          "sys_interval");
+          "queue_qos0_messages",
+          "sys_interval",
+          "upgrade_outgoing_qos");
 
   /// The notes to report for options that are not converted.
   private static final Map<String, String> NOTES =
@@ -60,12 +63,8 @@ final class GeneralOptions {
               "a retained message is kept if its publisher loses its permissions"),
           lacking("max_inflight_bytes", "only the number of messages in flight has a limit"),
           lacking("memory_limit", "set -Xmx in RELAIS_JVM_OPTIONS"),
-          lacking("queue_qos0_messages", "QoS 0 messages are not queued for offline clients"),
           lacking(
-              "retain_available", "clients may retain messages, unless an access rule denies it"),
-          lacking(
-              "upgrade_outgoing_qos",
-              "a message is never delivered at a higher QoS than it was published with"));
+              "retain_available", "clients may retain messages, unless an access rule denies it"));
 
   private final Map<String, Line> options = new LinkedHashMap<>();
   private final List<Line> logTypes = new ArrayList<>();
@@ -177,6 +176,16 @@ final class GeneralOptions {
     }
   }
 
+  /// Whether an option that becomes `upgrade-qos` is true. If so, reports the difference.
+  private boolean isOn(String key, String difference) throws IOException {
+    Line line = options.get(key);
+    if (line == null || !line.flag()) {
+      return false;
+    }
+    report.note(line, "becomes upgrade-qos for all topics in mqtt.topic-options, but " + difference);
+    return true;
+  }
+
   private static boolean isLimit(@Nullable Line line) throws IOException {
     return line != null && line.integer() > 0;
   }
@@ -220,6 +229,11 @@ final class GeneralOptions {
     Line sys = options.get("sys_interval");
     if (sys != null) {
       mqtt.put("sys-interval", Math.clamp(sys.integer(), 0, 65_535) + "s");
+    }
+    boolean queues =
+        isOn("queue_qos0_messages", "subscriptions with QoS 0 still have no queue");
+    if (isOn("upgrade_outgoing_qos", "no message is raised to QoS 2") || queues) {
+      mqtt.put("topic-options", List.of(new TreeMap<>(Map.of("filter", "#", "upgrade-qos", true))));
     }
     // In Relais, one value applies to all listeners. Use the highest, so that no client is locked
     // out.

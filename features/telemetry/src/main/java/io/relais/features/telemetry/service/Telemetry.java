@@ -244,6 +244,7 @@ public final class Telemetry implements AutoCloseable {
                   before == null ? new RuleErrors() : before.errors(),
                   settings.libraries(),
                   settings.messageLimits(),
+                  settings.topicOptions(),
                   settings.sinkTags().getOrDefault(rule.name(), Map.of()),
                   seriesKeys));
     }

@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.stream;
 
+import java.util.List;
+import io.relais.broker.settings.TopicOptions;
 import io.relais.broker.limit.MessageLimits;
 import io.relais.features.telemetry.lines.SeriesKeyCache;
 import io.relais.rules.RuleErrors;
@@ -17,9 +19,10 @@ public record ActiveRule(
     RuleErrors errors,
     Libraries libraries,
     MessageLimits messageLimits,
+    List<TopicOptions> topicOptions,
     Map<String, String> sinkTags,
     SeriesKeyCache seriesKeys) {
   ActiveRule withErrors(RuleErrors other) {
-    return new ActiveRule(rule, other, libraries, messageLimits, sinkTags, seriesKeys);
+    return new ActiveRule(rule, other, libraries, messageLimits, topicOptions, sinkTags, seriesKeys);
   }
 }

@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.stream;
 
+import java.time.Instant;
+import io.relais.broker.settings.TopicOptions;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.cluster.Store;
@@ -161,19 +163,35 @@ public final class Republisher implements Sink {
           now + rule.expiry().toMillis() - Math.max(0, clock.millis() - entry.arrivalMillis());
       expiresAt = expiresAt == 0 ? ruleExpiresAt : Math.min(ruleExpiresAt, expiresAt);
     }
+    List<TopicOptions> options = run.active.topicOptions();
+    Arrival arrival = Arrival.of(entry, run.stream, store.births()).withStamp(options);
     List<Message> messages = new ArrayList<>(1);
     for (Reshaper.Output output :
         run.reshaper.reshape(
-            Arrival.of(entry, run.stream, store.births()),
+            arrival,
             failure -> run.active.errors().onUnreadable(entry, failure))) {
       run.reshaper.requireNoLoop(
           output, name -> runs.containsKey(name) ? runs.get(name).reshaper : null);
-      Message message = output.message().withExpiry(expiresAt);
+      Message message = withOptions(output.message().withExpiry(expiresAt), arrival, options);
       if (!message.isExpired(now) && throttle.passes(run.number, rule, output, entry)) {
         messages.add(message);
       }
     }
     return messages;
+  }
+
+  /// Applies the options of its new topic to a message. Its expiry counts from the arrival of the
+  /// original, whose stamp is kept only if Relais vouches for it.
+  private Message withOptions(Message message, Arrival original, List<TopicOptions> entries) {
+    TopicOptions options = TopicOptions.find(entries, message.topic());
+    if (options == null) {
+      return message;
+    }
+    long arrivalMillis = store.logTimeMillis() - Math.max(0, clock.millis() - original.millis());
+    Instant time = Instant.EPOCH.plusNanos(original.nanos());
+    return options
+        .applyTo(message, arrivalMillis, time, original.stamp() != null)
+        .withQos(options.qosOf(message.qos()));
   }
 
   /// Submits the commands and waits for their outcomes. If the store refuses a command, the later

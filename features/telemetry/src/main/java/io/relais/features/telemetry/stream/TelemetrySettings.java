@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.broker.settings.TopicOptions;
 import io.relais.broker.limit.MessageLimits;
 import io.relais.rules.history.History;
 import io.relais.rules.rule.Libraries;
@@ -28,6 +29,7 @@ public record TelemetrySettings(
     Duration backlogAge,
     Libraries libraries,
     MessageLimits messageLimits,
+    List<TopicOptions> topicOptions,
     Set<String> deviceRules,
     Map<String, Map<String, String>> sinkTags) {
   /// A configured sink.
@@ -53,6 +55,7 @@ public record TelemetrySettings(
         backlogAge,
         libraries,
         messageLimits,
+        topicOptions,
         added.stream().map(Rule::name).collect(Collectors.toSet()),
         tags);
   }

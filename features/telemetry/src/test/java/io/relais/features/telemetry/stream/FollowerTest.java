@@ -116,7 +116,7 @@ class FollowerTest {
                 Rule.of("r", "{device}", "s"),
                 new RuleErrors(),
                 new NoLibraries(),
-                new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
+                new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false), List.of(),
                 Map.of(),
                 new SeriesKeyCache(0))));
     awaitStore();
