@@ -1,13 +1,14 @@
 import { useState } from "preact/hooks";
 import { Send } from "lucide";
 import { call } from "../api/call";
-import type { PublishRequest } from "../api/types";
+import type { Message, PublishRequest } from "../api/types";
 import { useAction } from "../api/use";
 import { t } from "../text";
 import { num } from "../text/format";
-import { Dialog, FormActions, Problem, toast } from "../ui";
+import { CheckField, Dialog, FormActions, Problem, TextField, toast } from "../ui";
 import { payloadBase64 } from "../ui/Payload";
 import { type Draft, draftBytes, EMPTY_DRAFT, MessageFields, problemsOf } from "./message-form";
+import { Reply } from "./reply";
 
 /** Publishes a message by the API, which needs the role of an operator. */
 export function PublishDialog({
@@ -22,7 +23,16 @@ export function PublishDialog({
   const words = t().topics;
   const [draft, setDraft] = useState<Draft>({ ...EMPTY_DRAFT, topic });
   const [tried, setTried] = useState(false);
+  const [waits, setWaits] = useState(false);
+  const [replyFilter, setReplyFilter] = useState("");
+  const [reply, setReply] = useState<Message | null>(null);
   const publish = useAction(async () => {
+    setReply(null);
+    if (waits) {
+      const { retain: _, ...command } = requested(draft);
+      setReply(await call("POST /request", { body: { ...command, replyFilter: replyFilter.trim() || null } }));
+      return;
+    }
     const result = await call("POST /publish", { body: requested(draft) });
     const special: Record<string, string | undefined> = words.publishedOutcomes;
     toast((result.missing ? undefined : special[result.outcome]) ?? words.published(result.matched, num(result.matched)));
@@ -47,7 +57,9 @@ export function PublishDialog({
           setTried(true);
           if (Object.keys(seen).length === 0 && (await publish.run())) {
             onDone?.();
-            onClose();
+            if (!waits) {
+              onClose();
+            }
           }
         }}
       >
@@ -56,12 +68,25 @@ export function PublishDialog({
           draft={draft}
           onInput={(next) => {
             publish.clear();
+            setReply(null);
+            setWaits(waits && !next.retain);
             setDraft(next);
           }}
           errors={errors}
           properties
         />
-        {publish.failure && !Object.values(errors).some(Boolean) && <Problem of={publish.failure} />}
+        <CheckField label={words.awaitReply} checked={waits} disabled={draft.retain} onChange={setWaits} />
+        {waits && (
+          <TextField
+            label={words.replyFilter}
+            hint={words.replyFilterHint}
+            value={replyFilter}
+            onInput={setReplyFilter}
+            error={at("replyFilter")}
+          />
+        )}
+        {waits && reply && <Reply of={reply} />}
+        {publish.failure && !at("replyFilter") && !Object.values(errors).some(Boolean) && <Problem of={publish.failure} />}
         <FormActions onCancel={onClose} verb={words.publish} icon={Send} busy={publish.busy} />
       </form>
     </Dialog>

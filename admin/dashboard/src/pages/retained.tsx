@@ -7,7 +7,7 @@ import type { Retained as Message } from "../api/types";
 import { useAction, usePaged } from "../api/use";
 import { query, setQuery } from "../route";
 import { t } from "../text";
-import { bytes, num } from "../text/format";
+import { num } from "../text/format";
 import {
   Ago,
   Button,
@@ -20,12 +20,12 @@ import {
   List,
   Name,
   Page,
-  payloadSize,
   Problem,
   SearchField,
   Time,
 } from "../ui";
 import { MessageDialog, Preview, Size } from "./message";
+import { removeRetained } from "./remove-retained";
 import { explainLink } from "./explain-link";
 
 export default function Retained() {
@@ -128,17 +128,6 @@ export default function Retained() {
       )}
     </Page>
   );
-}
-
-function removeRetained(one: Message): Promise<boolean> {
-  const words = t().messages;
-  return confirm({
-    title: words.removeRetainedTitle,
-    text: <p>{words.removeRetainedText(cut(one.topic), bytes(payloadSize(one.payload, one.encoding)))}</p>,
-    verb: t().common.remove,
-    done: words.removedRetained,
-    act: () => call("DELETE /retained", { query: { topic: one.topic } }),
-  });
 }
 
 function removeAllRetained(filter: string, count: number): Promise<boolean> {

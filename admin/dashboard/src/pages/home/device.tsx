@@ -22,6 +22,7 @@ import { NamesDialog } from "./names-form";
 import { entityName, reading, translated } from "./readings";
 import { RecordHistoryButton } from "./record";
 import { removeDevice } from "./remove-device";
+import { RetainedCommands } from "./retained-commands";
 import { Flags, isOld, urgency } from "./status";
 import { AddToBoard } from "./tile-form";
 import "./home.css";
@@ -81,6 +82,7 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
               <span lang="en">{cut(device.problem, 400)}</span>
             </Notice>
           )}
+          {may("operator") && <RetainedCommands device={device.id} />}
           {!may("operator") && <Notice>{words.valuesHidden}</Notice>}
           <div class="device-page">
             <Card title={t().telemetry.currentValues} flush>

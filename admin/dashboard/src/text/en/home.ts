@@ -23,6 +23,7 @@ export const home = {
   noDevices: "No devices discovered yet",
   noDevicesText: "Tasmota, ESPHome and Homie devices appear automatically. For Zigbee2MQTT, enable its Home Assistant integration. For your own sensor, click “Add device”.",
   silentSinceStart: "No value since Relais started",
+  retainedCommand: "This command is retained, so the device carries it out again each time it connects. Remove it, and turn off Retain in the program that sent it.",
   detached: "The topics, templates or units of this device have changed, so its history and alarms get no new values, or values in the wrong unit. Click “Record history” on the device’s page.",
   oldValues: "This device is offline. These are its last known values.",
   valuesHidden: "With your role, values are visible only in the history and on boards.",

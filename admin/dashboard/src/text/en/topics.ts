@@ -86,6 +86,10 @@ export const topics = {
   noFiltersText: "Subscribe with any client to see its filter here:",
   publishTitle: "Publish message",
   publishAbout: "Access rules do not apply to messages from the dashboard.",
+  awaitReply: "Wait for a reply",
+  replyFilter: "Reply topic",
+  replyFilterHint: "A filter like stat/plug/RESULT. Leave it empty if the device uses MQTT 5 response topics.",
+  replyOn: "Reply on",
   publishedOutcomes: {
     queued: "Published, and queued. No client can receive it now.",
     dropped: "Published, but no subscriber gets it. The Explain page shows why.",

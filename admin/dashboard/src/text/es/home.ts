@@ -24,6 +24,7 @@ export const home: Text["home"] = {
   noDevices: "Aún no se ha descubierto ningún dispositivo",
   noDevicesText: "Los dispositivos Tasmota, ESPHome y Homie aparecen solos. En Zigbee2MQTT, active la integración con Home Assistant. Para su propio sensor, pulse «Añadir dispositivo».",
   silentSinceStart: "Sin valores desde el arranque de Relais",
+  retainedCommand: "Este comando está retenido, así que el dispositivo lo ejecuta de nuevo cada vez que se conecta. Elimínelo y desactive Retain en el programa que lo envió.",
   detached: "Los topics, las plantillas o las unidades de este dispositivo han cambiado, así que su historial y sus alarmas no reciben valores nuevos, o los reciben en otra unidad. Pulse «Registrar historial» en la página del dispositivo.",
   oldValues: "Este dispositivo está sin conexión. Estos son sus últimos valores.",
   valuesHidden: "Su rol solo ve valores en el historial y en los tableros.",

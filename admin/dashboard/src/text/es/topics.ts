@@ -86,6 +86,10 @@ export const topics: typeof English = {
   noFiltersText: "Suscriba cualquier cliente para ver aquí su filtro:",
   publishTitle: "Publicar un mensaje",
   publishAbout: "Las reglas de acceso no se aplican a los mensajes del panel.",
+  awaitReply: "Esperar una respuesta",
+  replyFilter: "Topic de la respuesta",
+  replyFilterHint: "Un filtro como stat/plug/RESULT. Déjelo vacío si el dispositivo usa los topics de respuesta de MQTT 5.",
+  replyOn: "Respuesta en",
   publishedOutcomes: {
     queued: "Publicado y puesto en cola. Ningún cliente puede recibirlo ahora.",
     dropped: "Publicado, pero ningún suscriptor lo recibe. La página Explicar muestra por qué.",

@@ -24,6 +24,7 @@ export const home: Text["home"] = {
   noDevices: "Aucun appareil découvert pour l’instant",
   noDevicesText: "Les appareils Tasmota, ESPHome et Homie apparaissent d’eux-mêmes. Dans Zigbee2MQTT, activez l’intégration Home Assistant. Pour votre propre capteur, cliquez sur « Ajouter un appareil ».",
   silentSinceStart: "Aucune valeur depuis le démarrage de Relais",
+  retainedCommand: "Cette commande est retenue, donc l’appareil l’exécute à nouveau à chaque connexion. Supprimez-la et désactivez Retain dans le programme qui l’a envoyée.",
   detached: "Les topics, les modèles ou les unités de cet appareil ont changé, donc son historique et ses alarmes ne reçoivent plus de valeurs, ou les reçoivent dans une autre unité. Cliquez sur « Enregistrer l’historique » sur la page de l’appareil.",
   oldValues: "Cet appareil est hors ligne. Voici ses dernières valeurs.",
   valuesHidden: "Votre rôle ne voit les valeurs que dans l’historique et sur les tableaux.",

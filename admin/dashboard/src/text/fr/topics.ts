@@ -87,6 +87,10 @@ export const topics: typeof English = {
   noFiltersText: "Abonnez un client quelconque pour voir son filtre ici :",
   publishTitle: "Publier un message",
   publishAbout: "Les règles d’accès ne s’appliquent pas aux messages du tableau de bord.",
+  awaitReply: "Attendre une réponse",
+  replyFilter: "Topic de la réponse",
+  replyFilterHint: "Un filtre comme stat/plug/RESULT. Laissez-le vide si l’appareil utilise les topics de réponse de MQTT 5.",
+  replyOn: "Réponse sur",
   publishedOutcomes: {
     queued: "Publié et mis en file. Aucun client ne peut le recevoir maintenant.",
     dropped: "Publié, mais aucun abonné ne le reçoit. La page Expliquer indique pourquoi.",

@@ -24,6 +24,7 @@ import io.relais.admin.endpoints.NodeEndpoints;
 import io.relais.admin.endpoints.PastMessageEndpoints;
 import io.relais.admin.endpoints.PluginEndpoints;
 import io.relais.admin.endpoints.QueueEndpoints;
+import io.relais.admin.endpoints.RequestEndpoint;
 import io.relais.admin.endpoints.RewriteEndpoints;
 import io.relais.admin.endpoints.SessionEndpoints;
 import io.relais.admin.endpoints.StoreEndpoints;
@@ -218,6 +219,7 @@ public final class AdminServer implements AdminListener {
     new ClientEndpoints(broker, audit).addTo(operations);
     new DeviceEndpoints(broker, audit, rpc).addTo(operations);
     new MessageEndpoints(broker, audit, audience, inspectors).addTo(operations);
+    new RequestEndpoint(broker, audience).addTo(operations);
     new MqttRelayEndpoints(node::openListeners, proxies::clientOf, node.clock()).addTo(operations);
     new AccessEndpoints(
             broker,

@@ -6,7 +6,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// An MQTT message, as `GET /api/v1/subscribe` streams it in a server-sent `message` event.
+/// An MQTT message, as `GET /api/v1/subscribe` streams it in a server-sent `message` event, and as
+/// `POST /api/v1/request` returns a reply.
 ///
 /// @param topic The topic.
 /// @param payload The payload, encoded as `encoding` specifies.

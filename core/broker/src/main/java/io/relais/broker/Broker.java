@@ -1,6 +1,5 @@
 package io.relais.broker;
 
-import io.relais.broker.settings.LiveTopicOptions;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -54,6 +53,7 @@ import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.settings.AckLevel;
 import io.relais.broker.settings.BrokerSettings;
+import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.settings.NodeSettings;
 import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
@@ -206,7 +206,8 @@ public final class Broker implements AutoCloseable {
     services =
         new Services(
             settings,
-            rules, new LiveTopicOptions(settings.mqtt().topicOptions()),
+            rules,
+            new LiveTopicOptions(settings.mqtt().topicOptions()),
             store,
             tree,
             remote,

@@ -1,6 +1,5 @@
 package io.relais.broker;
 
-import io.relais.broker.settings.LiveTopicOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +32,7 @@ import io.relais.broker.outbound.Outbound;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.Route;
 import io.relais.broker.routing.Router;
 import io.relais.broker.routing.Subscription;
 import io.relais.broker.routing.SubscriptionTree;
@@ -42,6 +42,7 @@ import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.settings.AckLevel;
 import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.settings.LimitsConfiguration;
+import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.settings.MqttConfiguration;
 import io.relais.broker.settings.NodeSettings;
 import io.relais.broker.settings.QueueFull;
@@ -255,7 +256,15 @@ public final class OneLoop implements AutoCloseable {
     /// Creates this client's `Inbound`, which handles its PUBLISH packets as in a cluster. The node
     /// assumes that other nodes may have subscribers that it does not know yet (see `Barrier`).
     public Inbound inboundInCluster() {
-      return inbound(new ClusterPaths(connection, parts.distributor(), store, remote, applied));
+      return inbound(pathsInCluster());
+    }
+
+    public ClusterPaths pathsInCluster() {
+      return new ClusterPaths(connection, parts.distributor(), store, remote, applied);
+    }
+
+    public Route route(String topic) {
+      return parts.distributor().routes().of(topic, Message.topicBytes(topic));
     }
 
     private Inbound inbound(PublishPaths paths) {

@@ -1,7 +1,7 @@
 package io.relais.connectors;
 
-import io.relais.broker.settings.TopicOptions;
 import io.relais.broker.administration.BacklogNames;
+import io.relais.broker.settings.TopicOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

@@ -55,7 +55,8 @@ public final class LimitException extends ApiException {
 
   /// @param callerName the name of the account or API key
   static LimitException tooManyStreams(String callerName, int maxStreams) {
-    String detail = "%s already has %d of these streams open".formatted(callerName, maxStreams);
+    String detail =
+        "%s already has %d of these streams or requests open".formatted(callerName, maxStreams);
     return new LimitException(503, BLANK, "Unavailable", detail, Map.of(), Reason.STREAMS);
   }
 

@@ -119,7 +119,10 @@ public record Operation(
   ///
   /// @return the scope, or null if scoped API keys cannot use this endpoint
   public @Nullable String scope() {
-    return requiresUnscopedKey ? null : path.segments().get(AREA) + (readOnly ? ":read" : ":write");
+    String segment = path.segments().get(AREA);
+    // A request publishes a message, so it has no scope of its own.
+    String area = segment.equals("request") ? "publish" : segment;
+    return requiresUnscopedKey ? null : area + (readOnly ? ":read" : ":write");
   }
 
   Operation withHandler(Handler replacement) {

@@ -48,7 +48,7 @@ public final class RelaisProcess implements BrokerUnderTest {
     return start(null, environment, settings);
   }
 
-  private static RelaisProcess start(
+  public static RelaisProcess start(
       @Nullable Path configuration, Map<String, String> environment, String... settings) {
     AssertionError last = null;
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {

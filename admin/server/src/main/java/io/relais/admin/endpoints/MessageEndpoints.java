@@ -1,10 +1,6 @@
 package io.relais.admin.endpoints;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.relais.api.Encoding;
 import io.relais.api.Items;
-import io.relais.api.Json;
 import io.relais.api.PublishRequest;
 import io.relais.api.PublishResult;
 import io.relais.api.Retained;
@@ -19,9 +15,6 @@ import io.relais.broker.routing.Tap;
 import io.relais.broker.settings.AckLevel;
 import io.relais.node.feature.MessageInspector;
 import io.relais.protocol.DelayedTopic;
-import io.relais.protocol.PacketEncoder;
-import io.relais.protocol.Properties;
-import io.relais.protocol.Property;
 import io.relais.protocol.Topics;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
@@ -36,7 +29,6 @@ import io.relais.storage.State.RetainedPage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /// The endpoints for publishing, subscribing and retained messages.
 public final class MessageEndpoints {
@@ -121,25 +112,11 @@ public final class MessageEndpoints {
   }
 
   private PublishResult publish(Call call) throws InterruptedException {
-    PublishRequest request = call.body(PublishRequest.class);
-    var check = new FieldCheck();
-    String topic = check.present("topic", request.topic(), "");
-    check.none("topic", request.topic() == null ? null : Topics.problemWithName(topic));
-    int qos = check.qos("qos", request.qos(), 0);
-    byte[] payload = payload(request.payload(), request.encoding(), check);
-    Properties properties = properties(request.properties(), check);
-    check.throwIfAny();
-    Long expiry = request.properties() == null ? null : request.properties().messageExpirySeconds();
-    var message =
-        new Message(
-            topic,
-            Message.topicBytes(topic),
-            payload,
-            PacketEncoder.properties(properties),
-            qos,
-            Boolean.TRUE.equals(request.retain()),
-            expiry == null ? 0 : broker.store().logTimeMillis() + expiry * 1000,
-            null);
+    Message message =
+        PublishRequests.toMessage(
+            call.body(PublishRequest.class), broker.store().logTimeMillis(), new FieldCheck());
+    String topic = message.topic();
+    int qos = message.qos();
     boolean isDelayed = topic.startsWith(DelayedTopic.PREFIX);
     if (qos > 0 || message.retain() || isDelayed) {
       QuorumCheck.require(broker.store());
@@ -150,82 +127,6 @@ public final class MessageEndpoints {
     AckLevel level = BrokerAnswers.await(broker.messages().publish(message));
     return new PublishResult(
         isDelayed ? 0 : found.count(), level.label(), found.missing(), outcome);
-  }
-
-  private static byte[] payload(
-      @Nullable JsonNode payload, @Nullable Encoding encoding, FieldCheck check) {
-    if (payload == null || payload.isNull() && encoding != Encoding.JSON) {
-      return new byte[0];
-    }
-    if (encoding == Encoding.JSON) {
-      return Json.MAPPER.writeValueAsBytes(payload);
-    }
-    if (!payload.isString()) {
-      check.require(
-          false, "payload", "is not a string; use the json encoding, or put it in quotation marks");
-      return new byte[0];
-    }
-    if (encoding != Encoding.BASE64) {
-      return payload.stringValue().getBytes(UTF_8);
-    }
-    try {
-      return Base64.getDecoder().decode(payload.stringValue());
-    } catch (IllegalArgumentException e) {
-      check.require(false, "payload", "is not valid base64: " + e.getMessage());
-      return new byte[0];
-    }
-  }
-
-  private static Properties properties(
-      PublishRequest.@Nullable Properties given, FieldCheck check) {
-    Properties.Builder properties = Properties.builder();
-    if (given == null) {
-      return properties.build();
-    }
-    if (given.contentType() != null) {
-      checkString("properties.contentType", given.contentType(), check);
-      properties.add(Property.CONTENT_TYPE, given.contentType());
-    }
-    if (given.responseTopic() != null) {
-      check.none("properties.responseTopic", Topics.problemWithName(given.responseTopic()));
-      properties.add(Property.RESPONSE_TOPIC, given.responseTopic());
-    }
-    if (given.correlationData() != null) {
-      try {
-        byte[] data = Base64.getDecoder().decode(given.correlationData());
-        check.require(
-            data.length <= 65_535, "properties.correlationData", "has more than 65535 bytes");
-        properties.add(Property.CORRELATION_DATA, data);
-      } catch (IllegalArgumentException e) {
-        check.require(
-            false, "properties.correlationData", "is not valid base64: " + e.getMessage());
-      }
-    }
-    Long expiry = given.messageExpirySeconds();
-    check.require(
-        expiry == null || expiry >= 1 && expiry <= 0xFFFF_FFFFL,
-        "properties.messageExpirySeconds",
-        "must be 1 to 4294967295");
-    List<List<String>> pairs = given.user() == null ? List.of() : given.user();
-    for (int i = 0; i < pairs.size(); i++) {
-      List<String> pair = pairs.get(i);
-      String at = "properties.user[" + i + "]";
-      if (pair == null || pair.size() != 2 || pair.get(0) == null || pair.get(1) == null) {
-        check.require(false, at, "must be a list with a name and a value");
-        continue;
-      }
-      checkString(at, pair.get(0), check);
-      checkString(at, pair.get(1), check);
-      properties.addUser(pair.get(0), pair.get(1));
-    }
-    return properties.build();
-  }
-
-  /// Checks that the string is valid in MQTT.
-  private static void checkString(String field, String text, FieldCheck check) {
-    check.require(text.indexOf('\0') < 0, field, "contains the character U+0000");
-    check.require(
-        text.getBytes(UTF_8).length <= 65_535, field, "has more than 65535 bytes of UTF-8");
   }
 
   // ---- subscribing

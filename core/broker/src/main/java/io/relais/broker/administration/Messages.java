@@ -1,8 +1,6 @@
 package io.relais.broker.administration;
 
 import io.relais.broker.count.Counter;
-import io.relais.broker.settings.TopicOptions;
-import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.limit.MessageLimits;
@@ -17,6 +15,8 @@ import io.relais.broker.routing.Tap;
 import io.relais.broker.session.Session;
 import io.relais.broker.settings.AckLevel;
 import io.relais.broker.settings.BrokerSettings;
+import io.relais.broker.settings.LiveTopicOptions;
+import io.relais.broker.settings.TopicOptions;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;

@@ -127,7 +127,12 @@ public final class Connection extends ChannelInboundHandlerAdapter
             services.rates(),
             services.store());
     this.claim =
-        new SessionClaim(loop, services.sessionRegistry(), services.store(), services.remote(), services.topicOptions());
+        new SessionClaim(
+            loop,
+            services.sessionRegistry(),
+            services.store(),
+            services.remote(),
+            services.topicOptions());
   }
 
   /// Returns how much of the connect timeout remains after the handshake.

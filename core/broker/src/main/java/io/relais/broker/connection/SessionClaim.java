@@ -1,9 +1,5 @@
 package io.relais.broker.connection;
 
-import java.time.Duration;
-import io.relais.storage.ArrivalStamp;
-import io.relais.broker.settings.TopicOptions;
-import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.count.Counter;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.forwarding.Takeover;
@@ -11,18 +7,22 @@ import io.relais.broker.listener.Cause;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionRegistry;
+import io.relais.broker.settings.LiveTopicOptions;
+import io.relais.broker.settings.TopicOptions;
 import io.relais.cluster.Store;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
+import io.relais.storage.ArrivalStamp;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.SessionUser;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -59,7 +59,12 @@ final class SessionClaim {
   private Command.Parting parting = Command.Parting.LOST;
   private List<Runnable> waiting = List.of(); // callbacks to run when the session has ended
 
-  SessionClaim(Loop loop, SessionRegistry sessionRegistry, Store store, RemoteNodes remote, LiveTopicOptions topicOptions) {
+  SessionClaim(
+      Loop loop,
+      SessionRegistry sessionRegistry,
+      Store store,
+      RemoteNodes remote,
+      LiveTopicOptions topicOptions) {
     this.topicOptions = topicOptions;
     this.sessionRegistry = sessionRegistry;
     this.store = store;
@@ -222,7 +227,8 @@ final class SessionClaim {
     if (options == null) {
       return will;
     }
-    Duration expiry = will.expirySeconds() < 0 && !message.retain() ? options.messageExpiry() : null;
+    Duration expiry =
+        will.expirySeconds() < 0 && !message.retain() ? options.messageExpiry() : null;
     return new Command.StoredWill(
         (options.timestamp() ? ArrivalStamp.replaced(message, null) : message)
             .withQos(options.qosOf(message.qos())),

@@ -192,8 +192,7 @@ public final class ClusterPaths implements PublishPaths {
     boolean needsOtherNodes = qos > 0 && route.hasOtherNodes();
     if (mustStore || !isComplete || needsOtherNodes && (qos == 2 || !canForward(route))) {
       followers[qos] = 0;
-    } else if (!needsOtherNodes && inLog[qos] == 0
-        || qos == 0 && isStoreSilent()) {
+    } else if (!needsOtherNodes && inLog[qos] == 0 || qos == 0 && isStoreSilent()) {
       // Bypass the Raft log. QoS 0 messages also bypass it while the cluster has no majority, so
       // that they keep flowing.
       if (route.hasOtherNodes()) {

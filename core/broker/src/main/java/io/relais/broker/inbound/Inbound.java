@@ -1,8 +1,6 @@
 package io.relais.broker.inbound;
 
 import io.relais.broker.access.Client;
-import io.relais.broker.settings.TopicOptions;
-import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.ConnectionControl;
@@ -22,6 +20,8 @@ import io.relais.broker.routing.Route;
 import io.relais.broker.routing.Router;
 import io.relais.broker.settings.AckLevel;
 import io.relais.broker.settings.BrokerSettings;
+import io.relais.broker.settings.LiveTopicOptions;
+import io.relais.broker.settings.TopicOptions;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;

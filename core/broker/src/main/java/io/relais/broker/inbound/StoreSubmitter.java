@@ -1,6 +1,5 @@
 package io.relais.broker.inbound;
 
-import io.relais.broker.trace.MessageTrace;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.inbound.PublishAcks.Owed;
@@ -12,6 +11,7 @@ import io.relais.broker.routing.Route;
 import io.relais.broker.settings.AckLevel;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
+import io.relais.broker.trace.MessageTrace;
 import io.relais.cluster.ordering.Lane;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.Properties;

@@ -47,7 +47,8 @@ final class UpgradedMessages {
     connection.resume(PauseReason.UPGRADE);
   }
 
-  /// Runs a task when the store has responded for all messages, and pauses the publisher until then.
+  /// Runs a task when the store has responded for all messages, and pauses the publisher until
+  /// then.
   void afterPending(Runnable task) {
     if (pending == 0) {
       task.run();

@@ -1,6 +1,5 @@
 package io.relais.broker.outbound;
 
-import io.relais.storage.ArrivalStamp;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.relais.broker.client.SessionStatus;
@@ -10,6 +9,7 @@ import io.relais.broker.routing.Subscription;
 import io.relais.protocol.Property;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
+import io.relais.storage.ArrivalStamp;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;

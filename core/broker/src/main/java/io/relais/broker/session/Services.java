@@ -1,6 +1,5 @@
 package io.relais.broker.session;
 
-import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.ClientMemory;
@@ -14,6 +13,7 @@ import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.settings.BrokerSettings;
+import io.relais.broker.settings.LiveTopicOptions;
 import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 

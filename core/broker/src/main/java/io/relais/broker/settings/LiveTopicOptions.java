@@ -43,7 +43,10 @@ public final class LiveTopicOptions {
     DelayedTopic delayed = DelayedTopic.parse(message.topic());
     Instant arrival = options.timestamp() ? nextStamp() : Instant.EPOCH;
     return options.applyTo(
-        message, nowMillis, arrival.plusSeconds(delayed == null ? 0 : delayed.seconds()), isTrusted);
+        message,
+        nowMillis,
+        arrival.plusSeconds(delayed == null ? 0 : delayed.seconds()),
+        isTrusted);
   }
 
   /// No two stamps are equal, because a database would take their readings for one.

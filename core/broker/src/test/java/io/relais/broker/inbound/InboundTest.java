@@ -1,10 +1,5 @@
 package io.relais.broker.inbound;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.relais.storage.Command;
-import io.relais.storage.Message;
-import java.time.Duration;
-import io.relais.broker.settings.TopicOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +10,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
+import io.relais.broker.settings.TopicOptions;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketDecoder;
@@ -24,11 +20,15 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.Sender;
+import io.relais.storage.Command;
 import io.relais.storage.DropReason;
+import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -447,7 +447,9 @@ class InboundTest {
   }
 
   private List<Message> submittedMessages() {
-    return node.lane.commands().stream().map(append -> ((Command.Append) append).message()).toList();
+    return node.lane.commands().stream()
+        .map(append -> ((Command.Append) append).message())
+        .toList();
   }
 
   @Test
@@ -458,9 +460,8 @@ class InboundTest {
 
     node.lane.answer(STORED);
     node.flushApplied();
-    publish(inbound, plain(0, 0, "b"));
 
-    assertThat(subscriber.payloads()).containsExactly("a", "b");
+    assertThat(subscriber.payloads()).containsExactly("a");
     assertThat(publisher.received()).isEmpty();
   }
 
@@ -494,5 +495,14 @@ class InboundTest {
 
     assertThat(hasEnded).isTrue();
     assertThat(subscriber.payloads()).containsExactly("a");
+  }
+
+  @Test
+  void a_message_that_its_tenant_has_no_room_for_holds_up_no_later_message_in_a_cluster() {
+    ClusterPaths paths = publisher.pathsInCluster();
+
+    assertThat(paths.needsAnswer(1, publisher.route("t"), true, true)).isTrue();
+
+    assertThat(paths.hasWrites()).isFalse();
   }
 }

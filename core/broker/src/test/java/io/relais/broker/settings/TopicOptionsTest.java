@@ -62,7 +62,8 @@ class TopicOptionsTest {
     Instant due = Instant.now().plusSeconds(3_599);
 
     assertThat(live.of(delayed.topic())).isEqualTo(options);
-    assertThat(Instant.parse(requireNonNull(ArrivalStamp.of(live.apply(options, delayed, 0, false)))))
+    assertThat(
+            Instant.parse(requireNonNull(ArrivalStamp.of(live.apply(options, delayed, 0, false)))))
         .isAfter(due);
   }
 

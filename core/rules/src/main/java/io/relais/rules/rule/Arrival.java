@@ -1,12 +1,10 @@
 package io.relais.rules.rule;
 
-import java.util.List;
-import io.relais.storage.ArrivalStamp;
-import io.relais.broker.settings.TopicOptions;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
+import io.relais.storage.ArrivalStamp;
 import io.relais.storage.Births;
 import io.relais.storage.Message;
 import io.relais.storage.StreamBlock;
@@ -70,11 +68,9 @@ public record Arrival(
         births);
   }
 
-  /// Takes the message's [ArrivalStamp] if it has one, and Relais vouches for it on this topic.
-  public Arrival withStamp(List<TopicOptions> options) {
-    return TopicOptions.isStamped(options, topic())
-        ? new Arrival(message, nanos, births, ArrivalStamp.of(message))
-        : this;
+  /// Takes the message's [ArrivalStamp], for which the caller vouches.
+  public Arrival withStamp() {
+    return new Arrival(message, nanos, births, ArrivalStamp.of(message));
   }
 
   public String topic() {

@@ -117,6 +117,10 @@ public class ApiException extends RuntimeException {
     return of(503, "Unavailable", detail);
   }
 
+  public static ApiException noReply(String detail) {
+    return new ApiException(504, TYPES + "no-reply", "No reply", detail, List.of(), Map.of());
+  }
+
   public static ApiException nodeNotResponding(String node, IOException cause) {
     return unavailable(
         "Node '%s' is not responding (%s); see 'relais ctl cluster status'"

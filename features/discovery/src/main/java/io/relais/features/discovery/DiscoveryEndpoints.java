@@ -10,6 +10,7 @@ import io.relais.api.DiscoveredDevice;
 import io.relais.api.DiscoveryProblems;
 import io.relais.api.DiscoverySettings;
 import io.relais.api.Items;
+import io.relais.api.Retained;
 import io.relais.api.Role;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
@@ -35,6 +36,7 @@ final class DiscoveryEndpoints {
   private final DeviceChoices choices;
   private final DeviceOwnership ownership;
   private final DeviceHistory history;
+  private final RetainedCommands retainedCommands;
   private final String prefix;
   private final AuditLog audit;
 
@@ -43,6 +45,7 @@ final class DiscoveryEndpoints {
       DeviceViews views,
       DeviceOwnership ownership,
       DeviceHistory history,
+      RetainedCommands retainedCommands,
       String prefix,
       AuditLog audit) {
     this.devices = devices;
@@ -50,6 +53,7 @@ final class DiscoveryEndpoints {
     choices = views.choices();
     this.ownership = ownership;
     this.history = history;
+    this.retainedCommands = retainedCommands;
     this.prefix = prefix;
     this.audit = audit;
   }
@@ -101,6 +105,14 @@ final class DiscoveryEndpoints {
         .handler(this::belongings);
     operations
         .get(
+            DEVICES + "/{device}/retained-commands",
+            Role.OPERATOR,
+            "List the retained messages that a device takes as commands at every reconnect; an API key"
+                + " also needs the retained:read scope")
+        .givesPageOf(Retained.class)
+        .handler(this::retainedCommands);
+    operations
+        .get(
             "/api/v1/discovery/leftovers",
             Role.OPERATOR,
             "List removed devices that still have tiles, data rules or alarms; an API key also needs the"
@@ -125,6 +137,11 @@ final class DiscoveryEndpoints {
         .query("topic", String.class, "The topic of the discovery message")
         .does(this::removeInvalid);
     addChoices(operations);
+  }
+
+  private Items<Retained> retainedCommands(Call call) {
+    call.caller().needs(Role.OPERATOR, "retained:read");
+    return new Items<>(retainedCommands.of(device(call)), null);
   }
 
   private void addChoices(Operations operations) {

@@ -77,6 +77,7 @@ public final class DiscoveryFeature implements Feature {
                 views,
                 ownership,
                 history,
+                new RetainedCommands(context.taps(), context.documents()),
                 settings.discoveryPrefix(),
                 context.api().audit())
             ::addTo);

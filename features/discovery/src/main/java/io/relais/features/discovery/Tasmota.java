@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the thread that parses the messages.
 final class Tasmota {
   static final String PREFIX = "tasmota/discovery/";
+  static final String ID_PREFIX = "tasmota:";
   private static final int DEPTH_MAX = 3;
   private static final int RELAYS_MAX = 32;
 
@@ -96,7 +97,7 @@ final class Tasmota {
             .findFirst()
             .orElse("");
     return new DeviceAnnouncement(
-        "tasmota:" + base.substring(PREFIX.length()),
+        ID_PREFIX + base.substring(PREFIX.length()),
         Entity.label(name),
         Entity.label(config.text("md")),
         "",

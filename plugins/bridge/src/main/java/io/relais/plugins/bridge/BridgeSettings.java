@@ -1,9 +1,8 @@
 package io.relais.plugins.bridge;
 
-import java.util.ArrayList;
-import io.relais.broker.settings.TopicOptions;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.settings.TopicOptions;
 import io.relais.connectors.Connector;
 import io.relais.connectors.Remote;
 import io.relais.protocol.ProtocolVersion;
@@ -16,6 +15,7 @@ import io.relais.spi.Violations;
 import io.relais.spi.toolkit.ConnectionKeys;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -175,7 +175,8 @@ public record BridgeSettings(
       String subject = "'%s' (mqtt.topic-options)".formatted(entry.filter());
       if (entry.upgradeQos() && sent.stream().anyMatch(map -> map.qos() == 0)) {
         warnings.add(
-            "sends %s with QoS 0, so an outage loses these messages. Set qos: 1".formatted(subject));
+            "sends %s with QoS 0, so an outage loses these messages. Set qos: 1"
+                .formatted(subject));
       }
       boolean needsProperties =
           (entry.timestamp() && receives)

@@ -46,6 +46,7 @@ class OperatorRoleTest {
       GET discovery/custom
       GET discovery/custom/{key}
       GET discovery/devices/{device}/belongings
+      GET discovery/devices/{device}/retained-commands
       POST discovery/devices/{device}/commands
       GET discovery/leftovers
       GET discovery/problems
@@ -75,6 +76,7 @@ class OperatorRoleTest {
       GET subscribe
       GET tenants/former-members
       POST topic-metrics
+      POST request
       GET traces
       POST traces
       GET traces/{name}

@@ -38,6 +38,7 @@ class RightsTest {
       DELETE discovery/devices/{device} | operator | discovery:write
       POST discovery/devices/{device}/history | administrator | no scopes
       GET discovery/devices/{device}/belongings | operator | discovery:read
+      GET discovery/devices/{device}/retained-commands | operator | discovery:read
       GET discovery/leftovers | operator | discovery:read
       GET discovery/problems | operator | discovery:read
       DELETE discovery/problems | operator | discovery:write
@@ -86,6 +87,7 @@ class RightsTest {
       DELETE devices/{clientId} | operator | devices:write
       GET subscriptions | viewer | subscriptions:read
       POST publish | operator | publish:write
+      POST request | operator | publish:write
       GET subscribe | operator | subscribe:read
       GET retained | viewer | retained:read
       GET retained/count | viewer | retained:read

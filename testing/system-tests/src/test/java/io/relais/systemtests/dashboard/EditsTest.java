@@ -178,4 +178,40 @@ class EditsTest {
       }
     }
   }
+
+  @Test
+  void a_retained_command_is_shown_on_its_device_and_can_be_removed() {
+    MqttSocket device = relais.clients().connected(MQTT_5);
+    device.publishRetained(
+        "homeassistant/switch/p/config", json("{'dev': {'ids': 'p'}, 'cmd_t': 'pump/set'}"), 1);
+    device.publishRetained("pump/set", "ON", 1);
+    soon(() -> api.get(API + "discovery/devices/ha:p").is(200));
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.switchTo("/devices/ha:p").page().locator("main");
+      assertThat(main).containsText("This command is retained");
+
+      visitor.button("Remove retained message").click();
+      visitor.dialog().locator("[type=submit]").click();
+
+      assertThat(main).not().containsText("This command is retained");
+    }
+    Assertions.assertThat(api.get(API + "retained?filter=pump/set").get("items")).isEmpty();
+  }
+
+  @Test
+  void the_publish_dialog_shows_the_reply() {
+    MqttSocket plug = relais.clients().connected(MQTT_5).subscribe("cmnd/plug", 0);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/topics").button("Publish").click();
+      visitor.dialog().getByLabel("Topic").first().fill("cmnd/plug");
+      visitor.dialog().getByLabel("Wait for a reply").check();
+      visitor.dialog().getByLabel("Reply topic").fill("stat/plug ");
+      visitor.dialog().locator("[type=submit]").click();
+
+      plug.receive();
+      plug.publish("stat/plug", "it is on", 0);
+
+      assertThat(visitor.dialog()).containsText("it is on");
+    }
+  }
 }

@@ -1,12 +1,12 @@
 package io.relais.cli.mosquitto;
 
-import java.util.TreeMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -182,7 +182,8 @@ final class GeneralOptions {
     if (line == null || !line.flag()) {
       return false;
     }
-    report.note(line, "becomes upgrade-qos for all topics in mqtt.topic-options, but " + difference);
+    report.note(
+        line, "becomes upgrade-qos for all topics in mqtt.topic-options, but " + difference);
     return true;
   }
 
@@ -230,8 +231,7 @@ final class GeneralOptions {
     if (sys != null) {
       mqtt.put("sys-interval", Math.clamp(sys.integer(), 0, 65_535) + "s");
     }
-    boolean queues =
-        isOn("queue_qos0_messages", "subscriptions with QoS 0 still have no queue");
+    boolean queues = isOn("queue_qos0_messages", "subscriptions with QoS 0 still have no queue");
     if (isOn("upgrade_outgoing_qos", "no message is raised to QoS 2") || queues) {
       mqtt.put("topic-options", List.of(new TreeMap<>(Map.of("filter", "#", "upgrade-qos", true))));
     }

@@ -82,7 +82,7 @@ final class EntryReader {
     if (sink instanceof Republisher || !(sink.needsPoints() || reader.isSelective())) {
       return List.of();
     }
-    Arrival arrival = Arrival.of(entry, metrics).withStamp(active.topicOptions());
+    Arrival arrival = active.withTrustedStamp(Arrival.of(entry, metrics));
     Decoded payload = reader.admit(arrival);
     if (payload == null) {
       return null;

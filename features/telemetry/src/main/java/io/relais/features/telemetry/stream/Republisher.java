@@ -1,9 +1,8 @@
 package io.relais.features.telemetry.stream;
 
-import java.time.Instant;
-import io.relais.broker.settings.TopicOptions;
 import static java.util.Objects.requireNonNull;
 
+import io.relais.broker.settings.TopicOptions;
 import io.relais.cluster.Store;
 import io.relais.cluster.ordering.Lane;
 import io.relais.features.telemetry.republish.Reshaper;
@@ -20,6 +19,7 @@ import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.StreamBlock;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -164,12 +164,11 @@ public final class Republisher implements Sink {
       expiresAt = expiresAt == 0 ? ruleExpiresAt : Math.min(ruleExpiresAt, expiresAt);
     }
     List<TopicOptions> options = run.active.topicOptions();
-    Arrival arrival = Arrival.of(entry, run.stream, store.births()).withStamp(options);
+    Arrival arrival = run.active.withTrustedStamp(Arrival.of(entry, run.stream, store.births()));
     List<Message> messages = new ArrayList<>(1);
     for (Reshaper.Output output :
         run.reshaper.reshape(
-            arrival,
-            failure -> run.active.errors().onUnreadable(entry, failure))) {
+            arrival, failure -> run.active.errors().onUnreadable(entry, failure))) {
       run.reshaper.requireNoLoop(
           output, name -> runs.containsKey(name) ? runs.get(name).reshaper : null);
       Message message = withOptions(output.message().withExpiry(expiresAt), arrival, options);

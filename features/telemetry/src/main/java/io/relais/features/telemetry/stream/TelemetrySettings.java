@@ -1,7 +1,7 @@
 package io.relais.features.telemetry.stream;
 
-import io.relais.broker.settings.TopicOptions;
 import io.relais.broker.limit.MessageLimits;
+import io.relais.broker.settings.TopicOptions;
 import io.relais.rules.history.History;
 import io.relais.rules.rule.Libraries;
 import io.relais.rules.rule.Rule;

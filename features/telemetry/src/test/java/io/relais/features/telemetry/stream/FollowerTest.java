@@ -116,7 +116,8 @@ class FollowerTest {
                 Rule.of("r", "{device}", "s"),
                 new RuleErrors(),
                 new NoLibraries(),
-                new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false), List.of(),
+                new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
+                List.of(),
                 Map.of(),
                 new SeriesKeyCache(0))));
     awaitStore();

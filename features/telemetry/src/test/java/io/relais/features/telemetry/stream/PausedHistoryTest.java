@@ -156,7 +156,8 @@ class PausedHistoryTest {
                 Rule.of("r", "{device}", "history"),
                 new RuleErrors(),
                 new NoLibraries(),
-                new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false), List.of(),
+                new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
+                List.of(),
                 Map.of(),
                 new SeriesKeyCache(0))));
     submit(

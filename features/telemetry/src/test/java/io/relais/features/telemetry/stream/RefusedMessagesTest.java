@@ -150,7 +150,8 @@ class RefusedMessagesTest {
         rule,
         errors,
         new NoLibraries(),
-        new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false), List.of(),
+        new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
+        List.of(),
         Map.of(),
         new SeriesKeyCache(0));
   }

@@ -27,7 +27,8 @@ class RetiredRulesTest {
         Rule.of(name, "{device}", "history"),
         new RuleErrors(),
         new NoLibraries(),
-        new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false), List.of(),
+        new MessageLimits(1_000, MessageLimits.PAYLOAD_SETTING, 200, false),
+        List.of(),
         Map.of(),
         new SeriesKeyCache(0));
   }
