@@ -63,6 +63,7 @@ class SitesTest {
         name,
         ManualExamples.yaml("sites.md", "Each site")
             .replace("north", name)
+            .replace("/etc/relais", folder.toString())
             .replace("mqtts://center.example.org:8883", "mqtt://127.0.0.1:" + mqttPort));
   }
 

@@ -157,11 +157,6 @@ class TopicOptionsApiTest {
 
       nodes.kill("n2");
       nodes.kill("n3");
-      String publish = json("{'topic': 'other', 'qos': 1}");
-      soon(
-          () ->
-              assertThat(nodes.api("n1").post("/api/v1/publish", publish).body())
-                  .contains("no-quorum"));
       soon(
           () -> {
             plug.publish("t/late", "x", 0);

@@ -187,7 +187,7 @@ class EditsTest {
     device.publishRetained("pump/set", "ON", 1);
     soon(() -> api.get(API + "discovery/devices/ha:p").is(200));
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      Locator main = visitor.switchTo("/devices/ha:p").page().locator("main");
+      Locator main = visitor.switchTo("/devices/named/ha:p").page().locator("main");
       assertThat(main).containsText("This command is retained");
 
       visitor.button("Remove retained message").click();
