@@ -353,6 +353,19 @@ public final class Broker implements AutoCloseable {
         });
   }
 
+  /// Disconnects the clients of a listener, because this node is cut off from its cluster. Does not
+  /// wait for the connections to close.
+  public void disconnectCutOff(OpenListener listener) {
+    eachConnection(
+        connection -> {
+          if (connection.via() == listener) {
+            connection
+                .life()
+                .disconnectForMaintenance(ReasonCode.SERVER_BUSY, Connection.NO_MAJORITY);
+          }
+        });
+  }
+
   /// Disconnects all clients, so that they use another node of the cluster. Does not wait for the
   /// connections to close.
   public void sendClientsAway() {

@@ -364,6 +364,18 @@ public final class Store implements AutoCloseable {
     return !isDraining() && (cluster == null || !(cluster.isCutOff() || cluster.isBehind()));
   }
 
+  /// Whether a node that this node can reach accepts clients, and follows a leader that has
+  /// committed more than this node knows. May be called from any thread.
+  public boolean reachesWorkingNode() {
+    ClusterView cluster = cluster();
+    return peers != null
+        && cluster != null
+        && peers.present().values().stream()
+            .anyMatch(
+                other ->
+                    other.isHealthy() && other.isServing() && other.applied() > cluster.applied());
+  }
+
   /// Whether this node sends its clients to the other nodes. May be called from any thread.
   public boolean isDraining() {
     return control != null && control.isDraining();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.ApiFailure;
 import io.relais.manager.deployment.Histories;
 import io.relais.manager.deployment.HostCheck;
+import io.relais.manager.deployment.SharedAddress;
 import io.relais.manager.group.Group;
 import io.relais.manager.group.Instance;
 import io.relais.manager.host.LocalHost;
@@ -12,6 +13,7 @@ import io.relais.manager.installation.Installation;
 import io.relais.manager.installation.Survey;
 import io.relais.manager.release.PackageCache;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -21,11 +23,47 @@ import tools.jackson.databind.node.MissingNode;
 ///
 /// @param provider where the machines come from, or null if the broker's definition file is damaged
 /// @param problem the error in the definition file, or null
+/// @param address null if the group has no shared address
 public record GroupStatus(
     String group,
     Group.@Nullable Provider provider,
     List<Entry> instances,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String problem) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String problem,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Address address) {
+
+  /// The status of a group without a shared address, or whose hosts have not been asked.
+  public GroupStatus(
+      String group,
+      Group.@Nullable Provider provider,
+      List<Entry> instances,
+      @Nullable String problem) {
+    this(group, provider, instances, problem, null);
+  }
+
+  /// The shared address of a cluster.
+  ///
+  /// @param holders the reachable instances that have the address now, normally one
+  public record Address(String ip, List<String> holders) {
+    static Address of(String ip, List<Installation> all, List<Entry> entries) throws IOException {
+      List<String> holders = new ArrayList<>();
+      for (int i = 0; i < all.size(); i++) {
+        boolean isReached = !entries.get(i).state().matches("unreachable|not-installed");
+        if (isReached && all.get(i).holds(ip)) {
+          holders.add(all.get(i).name());
+        }
+      }
+      return new Address(ip, holders);
+    }
+
+    public String describe() {
+      return switch (holders.size()) {
+        case 0 -> "No reachable instance has the shared address " + ip;
+        case 1 -> "The shared address %s is on %s".formatted(ip, holders.getFirst());
+        default -> SharedAddress.describeConflict(ip, holders);
+      };
+    }
+  }
+
   /// The status of one instance.
   ///
   /// @param state `running`, `starting`, `no-quorum`, `draining`, `stopped`, `failed`,

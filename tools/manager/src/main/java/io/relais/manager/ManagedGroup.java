@@ -143,6 +143,14 @@ public final class ManagedGroup implements AutoCloseable {
     open.edit(group().withDashboard(access, networks));
   }
 
+  /// Changes the shared address in the definition. The next `apply` installs it.
+  ///
+  /// @param address null for none
+  public void setAddress(@Nullable String address) throws IOException {
+    open.lock();
+    open.edit(group().withAddress(address));
+  }
+
   /// Sets an action to run after each write of the broker's definition file.
   public void onSave(Runnable action) {
     open.onSave = action;
@@ -362,8 +370,14 @@ public final class ManagedGroup implements AutoCloseable {
             : "";
     var check = new HostCheck(files, group(), secrets, steps);
     steps.each(all, node -> found.put(node, GroupStatus.Entry.of(group(), node, advice, check)));
+    List<GroupStatus.Entry> entries = all.stream().map(found::get).toList();
+    String ip = group().address();
     return new GroupStatus(
-        files.name(), group().provider(), all.stream().map(found::get).toList(), null);
+        files.name(),
+        group().provider(),
+        entries,
+        null,
+        ip == null ? null : GroupStatus.Address.of(ip, all, entries));
   }
 
   /// Returns instructions for finishing an interrupted restore or recovery, or null if there is

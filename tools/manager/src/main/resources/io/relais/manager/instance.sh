@@ -4,6 +4,7 @@
 #   instance       says which instance of which group owns this place
 #   releases/ID/   the files of a release
 #   current        a link to the release that runs. It changes only while Relais is stopped
+#   address        the shared address, if the manager has installed one
 #   good           a link to the last release that has passed the tests
 # The manager sets $instance, $runner, $provider, $base, $data and $programs. Every function can be cut off and run again.
 set -eu
@@ -42,6 +43,7 @@ survey() {
     [ ! -d "$release" ] || [ "$(contents "$release/sum")" != "$(checksum "$release")" ] || contents "$release/stamp"
   done | tr '\n' ' ')"
   echo "dashboard=$(contents "$base/current/relais.yaml" | sed -n '/^admin:/{n;s/.*:\([0-9]*\).*/\1/p;}')"
+  echo "address=$(contents "$base/address")"
   ! has_joined || echo "joined=true"
   ! has_joined && ! grep -qs '^cluster:' "$base/current/relais.yaml" || echo "clustered=true"
   members
@@ -72,7 +74,7 @@ members() {
 describe() {
   [ -s "$base/instance" ] || return 0
   members
-  for file in "$base/instance" "$base/runner" "$base/provider" "$base"/current/*; do
+  for file in "$base/instance" "$base/runner" "$base/provider" "$base/address" "$base"/current/*; do
     [ ! -f "$file" ] || base64 <"$file" | sed "s/^/file:${file##*/}=/"
   done
 }
@@ -219,10 +221,35 @@ last_words() { logs 8; }
 
 forget_good_if_joined() { ! has_joined || rm -f "$base/good"; }
 
+# relais_address SCRIPT ARGUMENT... Runs the script relais-address, whose text is the first argument.
+relais_address() (
+  script=$(mktemp)
+  trap 'rm -f "$script"' EXIT
+  printf %s "$1" >"$script"
+  shift
+  sh "$script" "$@"
+)
+
+# install_address SCRIPT ADDRESS PORT
+install_address() {
+  echo "$2" >"$base/address"
+  relais_address "$1" install "$2" "$3"
+}
+
+remove_address() {
+  [ -f "$base/address" ] || return 0
+  [ ! -f /etc/relais-address/relais-address ] || /etc/relais-address/relais-address remove
+  rm "$base/address"
+}
+
+# Prints yes if this host has the address now.
+holds_address() { [ -z "$(ip -o -4 address show to "$1/32")" ] || echo yes; }
+
 # uninstall keep|delete
 uninstall() {
   is_ours || return 0
   stop
+  remove_address
   unregister
   for package in $(packages); do delete_package "$package"; done
   rm -rf "${programs:?}"/.new.* "$base/releases" "$base/current" "$base/good" "$base/runner" "$base/provider"

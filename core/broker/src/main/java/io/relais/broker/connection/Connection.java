@@ -69,7 +69,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   private static final int LARGE_READ_BYTES = 16 * 1024;
 
-  static final String NO_MAJORITY =
+  public static final String NO_MAJORITY =
       "this node cannot reach a majority of its cluster, or the cluster is overloaded";
 
   private final Services services;

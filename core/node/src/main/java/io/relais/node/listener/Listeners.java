@@ -10,6 +10,8 @@ import io.relais.broker.settings.HostPort;
 import io.relais.broker.settings.Transport;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.cluster.Store;
+import io.relais.cluster.ordering.ClusterView;
 import io.relais.node.config.ClusterConfiguration;
 import io.relais.node.config.Configuration;
 import io.relais.node.config.ListenerConfiguration;
@@ -43,6 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class Listeners {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration ISOLATION_POLL_INTERVAL = Duration.ofSeconds(1);
 
   /// The configuration of one listener.
   private record ListenerSpec(
@@ -63,6 +66,8 @@ public final class Listeners {
   private record ClientAddress(List<Open> listeners, Tenancy tenancy, String address) {}
 
   private final Interval errorLog;
+  private final Isolation isolation = new Isolation();
+  private final Clock clock;
   private final Broker broker;
   private final @Nullable SSLContext tls;
   private final Plugins plugins;
@@ -71,6 +76,7 @@ public final class Listeners {
   private volatile boolean hasStarted;
 
   public Listeners(Broker broker, Clock clock, @Nullable SSLContext tls, Plugins plugins) {
+    this.clock = clock;
     this.plugins = plugins;
     this.tls = tls;
     errorLog = new Interval(clock, Duration.ofMinutes(1));
@@ -86,13 +92,21 @@ public final class Listeners {
   }
 
   /// Opens the ports of the listeners that have `only-when-ready` set if this node accepts clients,
-  /// and closes them otherwise. May be called from any thread that may block.
+  /// and closes them otherwise. Also disconnects clients, see [Isolation]. May be called from any
+  /// thread that may block.
   ///
   /// @return the delay until the next call
   public synchronized Duration followReadiness() {
-    boolean isReady = broker.administration().store().takesClients();
-    Duration pause = Worker.UNTIL_WOKEN;
+    Store store = broker.administration().store();
+    boolean isReady = store.takesClients();
+    ClusterView cluster = store.cluster();
+    isolation.observe(cluster != null && cluster.isCutOff(), clock.nanos());
+    boolean reachesWorkingNode = !isReady && store.reachesWorkingNode();
+    Duration pause = ISOLATION_POLL_INTERVAL;
     for (Open listener : open) {
+      if (isolation.disconnects(listener.as.listener.onlyWhenReady(), reachesWorkingNode)) {
+        broker.disconnectCutOff(listener.handle);
+      }
       try {
         listener.handle.setAccepting(isReady || !listener.as.listener.onlyWhenReady());
         pause = listener.as.listener.onlyWhenReady() ? POLL_INTERVAL : pause;

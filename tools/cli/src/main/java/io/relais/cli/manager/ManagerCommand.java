@@ -154,6 +154,10 @@ public final class ManagerCommand implements Callable<Integer> {
     if (name == null) {
       throw new InvalidInputException("give the group a name with --group");
     }
+    if (wanted.changesOnlyAddress() && options.group.files().exists()) {
+      install(options, null, wanted.dashboard, wanted.address);
+      return;
+    }
     change(
         options,
         group -> {
@@ -281,7 +285,8 @@ public final class ManagerCommand implements Callable<Integer> {
                   "An archive or image from 'relais package'. Default: the group's package, otherwise"
                       + " this program.")
           @Nullable Path file,
-      @Mixin DashboardOptions dashboard)
+      @Mixin DashboardOptions dashboard,
+      @Mixin AddressOption address)
       throws IOException {
     change(
         options,
@@ -292,6 +297,9 @@ public final class ManagerCommand implements Callable<Integer> {
             if (dashboard.access == Group.Dashboard.HTTPS) {
               group.onSave(() -> alternative = IF_OPENED);
             }
+          }
+          if (address.isGiven()) {
+            group.setAddress(address.value());
           }
           if (file == null) {
             group.apply();
@@ -668,8 +676,9 @@ public final class ManagerCommand implements Callable<Integer> {
         describeDashboard(group, option.files());
       }
       boolean isHealthy =
-          status.instances().stream()
-              .allMatch(entry -> entry.state().equals("running") && entry.problem() == null);
+          (status.address() == null || status.address().holders().size() == 1)
+              && status.instances().stream()
+                  .allMatch(entry -> entry.state().equals("running") && entry.problem() == null);
       return check && !isHealthy ? 1 : 0;
     }
   }
@@ -950,6 +959,7 @@ public final class ManagerCommand implements Callable<Integer> {
     List<String> problems = new ArrayList<>();
     for (GroupStatus group : groups) {
       Optional.ofNullable(group.problem()).ifPresent(problems::add);
+      Optional.ofNullable(group.address()).ifPresent(address -> problems.add(address.describe()));
       for (GroupStatus.Entry entry : group.instances()) {
         rows.add(Json.MAPPER.<ObjectNode>valueToTree(entry).put("group", group.group()));
         Optional.ofNullable(entry.problem())

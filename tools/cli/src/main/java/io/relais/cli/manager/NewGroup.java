@@ -78,11 +78,21 @@ final class NewGroup {
 
   @Mixin DashboardOptions dashboard = new DashboardOptions();
 
+  @Mixin AddressOption address = new AddressOption();
+
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
       description = "Read the whole group definition from this file.")
   @Nullable Path file;
+
+  /// Whether the options can be meant for an existing group, because they name no machines.
+  boolean changesOnlyAddress() {
+    return address.isGiven()
+        && machines.hosts.isEmpty()
+        && machines.instances == null
+        && file == null;
+  }
 
   void create(ManagedGroup managed, boolean mayAsk) throws IOException {
     var group =
@@ -95,6 +105,7 @@ final class NewGroup {
             dockerVersion,
             ssh.arguments(),
             listen,
+            address.value(),
             devices,
             null,
             null,

@@ -231,6 +231,7 @@ record Form(Dialogs dialogs, String title) {
         null,
         key == null ? List.of() : List.of("-i", key.toString()),
         null,
+        null,
         Group.defaultDevices(provider, IMAGES.get(software)),
         null,
         null,

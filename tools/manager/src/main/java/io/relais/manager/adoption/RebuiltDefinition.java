@@ -54,6 +54,7 @@ final class RebuiltDefinition {
         before.dockerVersion(),
         before.sshOptions(),
         isUsualListen && !Objects.equals(listen, before.listen()) ? null : listen,
+        host.text("address").isBlank() ? null : host.text("address").strip(),
         devices(binds, before),
         !isLocal && yaml.path("admin").has("tls") ? Group.Dashboard.HTTPS : null,
         host.variable("RELAIS_JVM_OPTIONS"),

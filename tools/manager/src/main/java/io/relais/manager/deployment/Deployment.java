@@ -84,6 +84,7 @@ public final class Deployment {
     }
     requireMajorityWithData();
     checkMachines();
+    new SharedAddress(group.address(), fleet.all, steps).check();
     List<Installation> incompatible = incompatibleNodes();
     if (!incompatible.isEmpty()) {
       steps.approve(
@@ -213,7 +214,9 @@ public final class Deployment {
     bringUp(down, outdated.keySet());
     fleet.roll(outdated, "restart with " + program() + " and the group's settings");
     steps.each(fleet.all, this::finish);
-    if (!outdated.isEmpty() && fleet.all.size() > 1 && group.image() == null) {
+    new SharedAddress(group.address(), fleet.all, steps).apply();
+    boolean spreadsClients = fleet.all.size() > 1 && group.address() == null;
+    if (!outdated.isEmpty() && spreadsClients && group.image() == null) {
       steps.dialog.report(
           "The clients may now be spread unevenly over the nodes. To even them out, use Rebalance on the dashboard's Nodes page, or run `relais ctl cluster rebalance --wait`.");
     }
@@ -452,7 +455,10 @@ public final class Deployment {
 
   /// Returns the node's own certificate, because an adopted group may lack the CA's.
   private String certificatePem(Use use, Installation node) throws IOException {
-    return secrets.devices.certificate(use, node.instance.address()).certificatePem();
+    return secrets
+        .devices
+        .certificate(use, node.instance.address(), group.address())
+        .certificatePem();
   }
 
   private void connect(Installation node, int port, @Nullable String caPem) {

@@ -379,8 +379,9 @@ public final class Fleet {
     }
   }
 
-  /// Restarts nodes one at a time, the cluster leader last. If a node fails, it is rolled back to
-  /// its previous package and configuration, and the other nodes are left as they are.
+  /// Restarts nodes one at a time, the cluster leader last. The holder of a shared address comes
+  /// even later, so that its clients move only once. If a node fails, it is rolled back to its
+  /// previous package and configuration, and the other nodes are left as they are.
   ///
   /// @param releases for each node, the ID of the release (package and configuration) that it
   ///   should run
@@ -391,7 +392,8 @@ public final class Fleet {
       Map<String, JsonNode> members = members();
       remaining.sort(
           Comparator.comparing(candidate -> role(members.get(candidate.name())).equals("leader")));
-      Installation node = remaining.removeFirst();
+      Installation node =
+          remaining.remove(remaining.size() > 1 && holdsAddress(remaining.getFirst()) ? 1 : 0);
       String release = requireNonNull(releases.get(node));
       if (all.size() > 1) {
         steps.step(
@@ -421,6 +423,11 @@ public final class Fleet {
         throw rollBack(release.equals(node.lastSurvey().good()) ? List.of() : List.of(node), e);
       }
     }
+  }
+
+  private static boolean holdsAddress(Installation node) throws IOException {
+    String address = node.lastSurvey().sharedAddress();
+    return !address.isEmpty() && node.holds(address);
   }
 
   /// Rolls nodes back to their last working release.

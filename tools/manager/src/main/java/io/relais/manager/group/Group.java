@@ -22,6 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param sshOptions additional arguments for `ssh`
 /// @param listen the bind address for MQTT and WebSocket. If null, local nodes bind to loopback,
 ///   and remote nodes to all addresses
+/// @param address an IPv4 address that keepalived moves to a node that is ready, or null for none
 /// @param devices how devices connect. If null, they connect without TLS
 /// @param dashboard who can reach the dashboard and the API. If null, only the host itself can
 /// @param settings Relais settings, in the format of its configuration file
@@ -34,6 +35,7 @@ public record Group(
     @Nullable String dockerVersion,
     List<String> sshOptions,
     @Nullable String listen,
+    @Nullable String address,
     @Nullable Devices devices,
     @Nullable Dashboard dashboard,
     @Nullable String jvmOptions,
@@ -174,6 +176,29 @@ public record Group(
               + " is limited to one instance");
     }
     requireDistinct(provider, instances);
+    if (address != null) {
+      requireSharable(address, instances);
+      require(
+          provider == Provider.SSH && image == null,
+          provider.isCloud()
+              ? "a cloud does not let machines move an address; use your provider's load balancer"
+              : "a shared address needs Relais on your own hosts; use --hosts");
+      require(
+          listen == null || listen.equals("0.0.0.0") || listen.equals("::"),
+          "with a shared address, the nodes must listen on all addresses; remove listen");
+    }
+  }
+
+  private static void requireSharable(String address, List<Instance> instances) {
+    String number = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+    require(
+        address.matches("(%1$s\\.){3}%1$s".formatted(number)),
+        "address is '" + address + "'; write a free IPv4 address, like 192.168.1.50");
+    for (Instance instance : instances) {
+      require(
+          !address.equals(instance.address()) && !address.equals(instance.peerHost()),
+          "%s is the address of %s; choose a free one".formatted(address, instance.name()));
+    }
   }
 
   private static boolean namesDashboardCertificate(@Nullable ObjectNode settings) {
@@ -338,6 +363,7 @@ public record Group(
         null,
         List.of(),
         null,
+        null,
         defaultDevices(provider, image),
         null,
         null,
@@ -356,6 +382,7 @@ public record Group(
         dockerVersion,
         sshOptions,
         listen,
+        address,
         devices == null ? defaultDevices(provider, image) : devices,
         dashboard,
         jvmOptions,
@@ -373,6 +400,25 @@ public record Group(
         dockerVersion,
         sshOptions,
         listen,
+        address,
+        devices,
+        dashboard,
+        jvmOptions,
+        settings,
+        instances);
+  }
+
+  public Group withAddress(@Nullable String shared) {
+    return new Group(
+        provider,
+        terraform,
+        software,
+        image,
+        packageId,
+        dockerVersion,
+        sshOptions,
+        listen,
+        shared,
         devices,
         dashboard,
         jvmOptions,
@@ -390,6 +436,7 @@ public record Group(
         dockerVersion,
         sshOptions,
         listen,
+        address,
         devices,
         dashboard,
         jvmOptions,
@@ -407,6 +454,7 @@ public record Group(
         dockerVersion,
         options,
         listen,
+        address,
         devices,
         dashboard,
         jvmOptions,
@@ -424,6 +472,7 @@ public record Group(
         dockerVersion,
         sshOptions,
         listen,
+        address,
         devices,
         dashboard,
         jvmOptions,
@@ -452,6 +501,7 @@ public record Group(
         dockerVersion,
         sshOptions,
         listen,
+        address,
         devices,
         access == Dashboard.LOOPBACK ? null : access,
         jvmOptions,
@@ -490,6 +540,7 @@ public record Group(
         dockerVersion,
         sshOptions,
         listen,
+        address,
         devices,
         dashboard,
         jvmOptions,

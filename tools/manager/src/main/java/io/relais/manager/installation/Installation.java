@@ -277,6 +277,14 @@ public final class Installation implements AutoCloseable {
     return owns;
   }
 
+  /// Whether the host has this IP address now. Needs no sudo.
+  public boolean holds(String address) throws IOException {
+    String call = Programs.quoted(List.of("holds_address", address));
+    return new Script(library + call, null, Programs.SHORT_TIMEOUT)
+        .runOn(host, false, _ -> {})
+        .equals("yes");
+  }
+
   /// Whether the node is ready or draining. A draining node still works with the other nodes, but
   /// accepts no clients.
   public boolean isUp() throws IOException {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param packageId the package ID of the current release
 /// @param clustered whether the instance has a cluster's configuration or data
 /// @param joined whether the instance has a cluster's data
+/// @param sharedAddress the cluster's one address, for which the manager has installed keepalived
 /// @param stamps the content hashes (`Release.stamp`) of the releases whose files on the host are
 ///   complete and unmodified
 /// @param otherOwner the other instance that the host belongs to, or null
@@ -27,6 +28,7 @@ public record Survey(
     boolean clustered,
     boolean joined,
     String dashboardPort,
+    String sharedAddress,
     List<String> packages,
     List<String> stamps,
     @Nullable Owner otherOwner,
@@ -57,6 +59,7 @@ public record Survey(
         all.has("clustered"),
         all.has("joined"),
         all.text("dashboard"),
+        all.text("address"),
         List.of(all.text("packages").split(" ")),
         List.of(all.text("stamps").split(" ")),
         null,
@@ -65,7 +68,7 @@ public record Survey(
 
   private static Survey unclaimed(@Nullable Owner other, ClusterFiles cluster) {
     return new Survey(
-        false, "", "", "", "", false, false, "", List.of(), List.of(), other, cluster);
+        false, "", "", "", "", false, false, "", "", List.of(), List.of(), other, cluster);
   }
 
   public boolean isRunning() {

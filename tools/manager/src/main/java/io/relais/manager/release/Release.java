@@ -104,7 +104,7 @@ public record Release(
           .put("certificate", folder + "/server.crt")
           .put("key", folder + "/server.key");
       CertificateAuthority.Issued issued =
-          secrets.devices.certificate(Use.SERVER, instance.address());
+          secrets.devices.certificate(Use.SERVER, instance.address(), group.address());
       files.putAll(Map.of("server.crt", issued.certificatePem(), "server.key", issued.keyPem()));
     }
     if (group.issuesDashboardCertificate(instance)) {
@@ -113,7 +113,7 @@ public record Release(
           .put("certificate", folder + "/dashboard.crt")
           .put("key", folder + "/dashboard.key");
       CertificateAuthority.Issued issued =
-          secrets.devices.certificate(Use.DASHBOARD, instance.address());
+          secrets.devices.certificate(Use.DASHBOARD, instance.address(), group.address());
       files.putAll(
           Map.of("dashboard.crt", issued.certificatePem(), "dashboard.key", issued.keyPem()));
     }

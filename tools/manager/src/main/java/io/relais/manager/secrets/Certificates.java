@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -51,6 +52,16 @@ public final class Certificates {
   public static String commonName(String pem) throws IOException {
     X500Name subject = X500Name.getInstance(parse(pem).getSubjectX500Principal().getEncoded());
     return subject.getRDNs(BCStyle.CN)[0].getFirst().getValue().toString();
+  }
+
+  /// Whether a certificate has a host among its subject alternative names.
+  static boolean names(String pem, String host) throws IOException {
+    try {
+      Collection<List<?>> names = parse(pem).getSubjectAlternativeNames();
+      return names != null && names.stream().anyMatch(name -> host.equals(name.get(1)));
+    } catch (GeneralSecurityException e) {
+      throw new IOException("a certificate of the group is damaged: " + e.getMessage(), e);
+    }
   }
 
   static boolean isIssuedBy(String pem, String caPem) throws IOException {

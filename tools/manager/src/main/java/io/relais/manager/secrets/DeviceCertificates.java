@@ -9,6 +9,7 @@ import io.relais.manager.secrets.CertificateAuthority.Issued;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The CA that devices trust, and the certificates that nodes present to devices and browsers. This
@@ -33,8 +34,10 @@ public final class DeviceCertificates {
     }
 
     /// The dashboard's certificate is also valid at the local end of an SSH tunnel.
-    private List<String> hosts(String address) {
-      return this == SERVER ? List.of(address) : List.of(address, "127.0.0.1", "localhost");
+    private List<String> hosts(String address, @Nullable String shared) {
+      List<String> own =
+          this == SERVER ? List.of(address) : List.of(address, "127.0.0.1", "localhost");
+      return Stream.concat(own.stream(), Stream.ofNullable(shared)).toList();
     }
   }
 
@@ -106,19 +109,27 @@ public final class DeviceCertificates {
   }
 
   /// Returns a node's certificate, and issues it if necessary.
-  public synchronized Issued certificate(Use use, String address) throws IOException {
+  ///
+  /// @param shared the address of the whole cluster, which the certificate must name too, or null
+  public synchronized Issued certificate(Use use, String address, @Nullable String shared)
+      throws IOException {
     Issued existing = existing(use, address);
-    if (existing != null) {
+    if (existing != null
+        && (shared == null || Certificates.names(existing.certificatePem(), shared))) {
       return existing;
     }
     Issued ca = isUnused() ? createAuthority() : authority();
     if (ca == null) {
       throw new WrongCommandException(
           "The manager cannot issue a certificate for %s, because %s or its private key is missing, and devices trust no other CA; restore the files, for example with `relais manager import FILE`. If they are lost for good, `relais manager renew --devices` creates a new CA, which every TLS device must then get"
-              .formatted(address, stored.files().devicesAuthority()));
+              .formatted(existing == null ? address : shared, stored.files().devicesAuthority()));
+    }
+    if (existing != null) {
+      stored.setAside(adoptedName(use, address));
+      stored.setAside(issuedName(use, address, ca));
     }
     return stored.issue(
-        issuedName(use, address, ca), ca, issuer -> issuer.issueServer(use.hosts(address)));
+        issuedName(use, address, ca), ca, issuer -> issuer.issueServer(use.hosts(address, shared)));
   }
 
   /// Returns a node's certificate, or null if the folder has none.
