@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// A publisher that sends up to 100 QoS 1 messages per second, and a persistent subscriber. Each
@@ -27,7 +28,7 @@ final class Traffic implements AutoCloseable {
   private static final int WINDOW = Integer.getInteger("relais.traffic", 100) / 10;
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private final List<String> addresses;
+  private final IntFunction<MqttSocket> dial;
   private final BitSet received = new BitSet(); // guarded by its own monitor
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final AtomicLong longestGapNanos = new AtomicLong();
@@ -35,7 +36,12 @@ final class Traffic implements AutoCloseable {
   private volatile boolean closed;
 
   Traffic(List<String> addresses) {
-    this.addresses = addresses;
+    this(node -> Shell.open(addresses.get(node % addresses.size())));
+  }
+
+  /// @param dial opens a connection. Its argument grows with each attempt
+  Traffic(IntFunction<MqttSocket> dial) {
+    this.dial = dial;
     try (MqttSocket first = connect(0, "subscriber")) {
       first.subscribe("load", 1).disconnect();
     }
@@ -45,7 +51,7 @@ final class Traffic implements AutoCloseable {
   }
 
   private MqttSocket connect(int node, String id) {
-    MqttSocket client = Shell.open(addresses.get(node % addresses.size()));
+    MqttSocket client = dial.apply(node);
     try {
       client.connect(id, options -> options.persistent().username(USER).password(PASSWORD));
     } catch (AssertionError refused) {
