@@ -72,6 +72,7 @@ class SitesTest {
         "center",
         ManualExamples.yaml("sites.md", "The center"),
         "listeners.1.bind=127.0.0.1:" + mqttPort,
+        "listeners.1.transport=tcp",
         "admin.bind=127.0.0.1:" + apiPort);
   }
 
