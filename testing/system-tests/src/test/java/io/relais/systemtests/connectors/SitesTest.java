@@ -105,11 +105,10 @@ class SitesTest {
       String stored =
           "SELECT count(*), count(DISTINCT site || n) FROM readings WHERE time BETWEEN '%s' AND '%s'";
       soon(() -> assertThat(sql(api, stored.formatted(began, ended))).isEqualTo("[[60,60]]"));
-      assertThat(
-              sql(
-                  api,
-                  "SELECT list(n ORDER BY time) = list(n ORDER BY n) FROM readings GROUP BY site"))
-          .isEqualTo("[[true],[true],[true]]");
+      String overtaken =
+          "SELECT count(*) FROM readings a, readings b"
+              + " WHERE a.site = b.site AND a.n < b.n AND a.time >= b.time";
+      assertThat(sql(api, overtaken)).isEqualTo("[[0]]");
       sendCommand(api, north);
     }
   }
