@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -125,8 +126,8 @@ record Bench(Path root, Children children) {
     if (!needs.contains(Need.TLS)) {
       return broker;
     }
-    Path folder = Files.createDirectories(root.resolve("testing/benchmarks/target/tls"));
-    Path certificate = folder.resolve("crt");
+    Path certificate = certificate();
+    Path folder = Files.createDirectories(certificate.resolveSibling(""));
     Path key = folder.resolve("key");
     if (!Files.exists(certificate)) {
       runTool(
@@ -251,5 +252,24 @@ record Bench(Path root, Children children) {
                         + "; install it (Debian: apt-get install "
                         + name
                         + ") or leave it out with --brokers"));
+  }
+
+  /// The certificate of the brokers that [#listening] sets up for TLS.
+  Path certificate() {
+    return root.resolve("testing/benchmarks/target/tls/crt");
+  }
+
+  /// Runs a command to its end.
+  ///
+  /// @return its elapsed time in seconds
+  double time(ProcessBuilder command, Path log) throws IOException, InterruptedException {
+    long startNanos = System.nanoTime();
+    Process process =
+        children.start(command.redirectErrorStream(true).redirectOutput(log.toFile()));
+    if (!process.waitFor(10, TimeUnit.MINUTES) || process.exitValue() != 0) {
+      children.end(process, Duration.ofSeconds(1));
+      throw new IOException(command.command() + " has failed: " + Files.readString(log));
+    }
+    return (System.nanoTime() - startNanos) / 1e9;
   }
 }

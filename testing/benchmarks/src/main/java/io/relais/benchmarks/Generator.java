@@ -73,7 +73,10 @@ record Generator(
     List<String> command = new ArrayList<>(pinning.generator());
     command.add(executable.toString());
     command.addAll(options);
-    command.addAll(List.of("-h", broker.host(), "-p", Integer.toString(broker.port())));
+    command.addAll(List.of("-h", broker.host()));
+    if (!options.contains("-p")) {
+      command.addAll(List.of("-p", Integer.toString(broker.port())));
+    }
     broker.pid().ifPresent(pid -> command.addAll(List.of("--pid", Long.toString(pid))));
     return command;
   }

@@ -1,5 +1,7 @@
 package io.relais.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.benchmarks.Broker.Relais;
 import io.relais.benchmarks.Comparison.Reading;
 import io.relais.benchmarks.Comparison.Trial;
@@ -30,7 +32,9 @@ final class Regressions {
                       testing/benchmarks/fleet; cluster, or cluster-PART with a part of
                       testing/benchmarks/rabbitmq; devices-LOAD or warm-LOAD with a cold or
                       warm load of testing/benchmarks/devices; applier-p2p or
-                      applier-fanout, also with -3nodes, for the CPU time of the applier
+                      applier-fanout, also with -3nodes, for the CPU time of the applier;
+                      everyday, or some of its loads: import, pub, workers, bridge, rules,
+                      search, wake, payload and stored
                       (default %s)
         --rounds N    default 3, the least that gives a verdict
         --seconds S   measured time of a timed load (default 2)
@@ -81,10 +85,18 @@ final class Regressions {
   private static Map<String, Trial> trials(
       Bench bench, List<String> names, Generator generator, int devices) throws IOException {
     Map<String, Trial> trials = new LinkedHashMap<>();
+    Map<String, Trial> everyday = EverydayLoads.all(bench, generator);
     List<String> clusterParts = new ArrayList<>();
     for (String name : names) {
       String rest = name.substring(name.indexOf('-') + 1);
-      if (name.equals("idle")) {
+      List<String> everydayNames =
+          everyday.keySet().stream()
+              .filter(load -> name.equals("everyday") || (load + "-").startsWith(name + "-"))
+              .toList();
+      if (!everydayNames.isEmpty()) {
+        everydayNames.forEach(
+            load -> trials.put(load, named(load, requireNonNull(everyday.get(load)))));
+      } else if (name.equals("idle")) {
         trials.put(name, idle(bench));
       } else if (name.startsWith("fleet-")) {
         trials.put(
@@ -129,6 +141,18 @@ final class Regressions {
               devices));
     }
     return trials;
+  }
+
+  /// Puts a name in front of each figure of a trial.
+  private static Trial named(String name, Trial trial) {
+    return (broker, directory, readings) ->
+        trial.run(
+            broker,
+            directory,
+            reading ->
+                readings.accept(
+                    new Reading(
+                        name + ", " + reading.figure(), reading.value(), reading.moreIsBetter())));
   }
 
   private static Trial idle(Bench bench) {
