@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A list of access rules. The first rule that applies decides. If none applies, the request is
@@ -30,7 +31,7 @@ public final class Rules implements Policy {
   ///
   /// @param forAll the rule with its parsed filter, or null if the filter contains `%u` or `%c`,
   ///   and so differs for each client
-  private record Prepared(Rule rule, @Nullable Applied forAll) {
+  private record Prepared(Rule rule, int position, @Nullable Applied forAll) {
     /// @return null if the rule does not apply to this client
     @Nullable Applied to(Client client, @Nullable String commonName, Set<String> groups) {
       return rule.appliesTo(client, commonName, groups) ? withNamesOf(client) : null;
@@ -41,11 +42,15 @@ public final class Rules implements Policy {
         return forAll;
       }
       FilterPattern pattern = FilterPattern.of(rule.filter(), client);
-      return pattern == null ? null : new Applied(rule, pattern);
+      return pattern == null ? null : new Applied(rule, position, pattern);
     }
   }
 
+  /// Trying this many rules costs no more than a search in the index.
+  private static final int UNINDEXED_MAX = 8;
+
   private final List<Prepared> rules;
+  private final @Nullable RuleIndex index;
   private final boolean usesCertificateNames;
   private final boolean usesGroups;
   private final boolean usesAddresses;
@@ -62,7 +67,8 @@ public final class Rules implements Policy {
   private Rules(List<Rule> rules, boolean denyByDefault, @Nullable Rules written) {
     this.written = written;
     this.denyByDefault = denyByDefault;
-    this.rules = rules.stream().map(Rules::prepared).toList();
+    this.rules = IntStream.range(0, rules.size()).mapToObj(i -> prepared(rules.get(i), i)).toList();
+    this.index = rules.size() > UNINDEXED_MAX ? new RuleIndex(rules) : null;
     this.usesCertificateNames = rules.stream().anyMatch(rule -> rule.certificateName() != null);
     this.usesGroups = rules.stream().anyMatch(rule -> rule.group() != null);
     this.usesAddresses =
@@ -83,12 +89,13 @@ public final class Rules implements Policy {
     return new Rules(stricter, denyByDefault, this);
   }
 
-  private static Prepared prepared(Rule rule) {
+  private static Prepared prepared(Rule rule, int position) {
     return new Prepared(
         rule,
+        position,
         FilterPattern.namesClients(rule.filter())
             ? null
-            : new Applied(rule, FilterPattern.of(rule.filter())));
+            : new Applied(rule, position, FilterPattern.of(rule.filter())));
   }
 
   @Override
@@ -341,7 +348,9 @@ public final class Rules implements Policy {
   }
 
   /// A rule that applies to a client, with the client's user name and ID inserted into its filter.
-  private record Applied(Rule rule, FilterPattern pattern) {
+  ///
+  /// @param position the rule's index in the whole list
+  private record Applied(Rule rule, int position, FilterPattern pattern) {
     Verdict verdict() {
       return rule.effect() == Effect.ALLOW ? Verdict.ALLOW : Verdict.DENY;
     }
@@ -386,12 +395,57 @@ public final class Rules implements Policy {
     public Verdict mayPublish(
         Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
       String effectiveTopic = DelayedTopic.inner(topic);
-      for (Applied candidate : applied) {
-        if (candidate.decidesPublish(effectiveTopic, qos, retain)) {
-          return candidate.verdict();
-        }
+      Applied deciding =
+          firstFor(
+              effectiveTopic, candidate -> candidate.decidesPublish(effectiveTopic, qos, retain));
+      if (deciding != null) {
+        return deciding.verdict();
       }
       return open ? Verdict.ALLOW : Verdict.DENY;
+    }
+
+    /// @param decides is true only for rules whose filter matches the topic
+    private @Nullable Applied firstFor(String topic, Predicate<Applied> decides) {
+      RuleIndex index = all.index;
+      if (index == null || applied.length <= UNINDEXED_MAX || !RuleIndex.covers(topic)) {
+        for (Applied candidate : applied) {
+          if (decides.test(candidate)) {
+            return candidate;
+          }
+        }
+        return null;
+      }
+      int[] first = {applied.length};
+      index.forEach(topic, positions -> first[0] = firstAmong(positions, first[0], decides));
+      return first[0] < applied.length ? applied[first[0]] : null;
+    }
+
+    /// @return the index in `applied` of the first deciding rule among `positions`, or `end` if
+    ///   there is none before that index
+    private int firstAmong(int[] positions, int end, Predicate<Applied> decides) {
+      int at = 0;
+      for (int position : positions) {
+        at = indexFrom(position, at, end);
+        if (at == end || (applied[at].position == position && decides.test(applied[at]))) {
+          return at;
+        }
+      }
+      return end;
+    }
+
+    /// Searches `applied` between two indexes for the first rule at or after a position.
+    private int indexFrom(int position, int from, int end) {
+      int low = from;
+      int high = end;
+      while (low < high) {
+        int middle = (low + high) >>> 1;
+        if (applied[middle].position < position) {
+          low = middle + 1;
+        } else {
+          high = middle;
+        }
+      }
+      return low;
     }
 
     @Override
@@ -426,12 +480,12 @@ public final class Rules implements Policy {
 
     @Override
     public boolean mayReceive(Client client, String topic) {
-      for (Applied candidate : applied) {
-        if (candidate.rule.action().isSubscribe() && candidate.pattern.matches(topic)) {
-          return candidate.rule.effect() == Effect.ALLOW;
-        }
-      }
-      return defaultVerdict(topic) == Verdict.ALLOW;
+      Applied deciding =
+          firstFor(
+              topic,
+              candidate ->
+                  candidate.rule.action().isSubscribe() && candidate.pattern.matches(topic));
+      return (deciding == null ? defaultVerdict(topic) : deciding.verdict()) == Verdict.ALLOW;
     }
   }
 }
