@@ -273,8 +273,9 @@ public final class RetainedMessages {
     // next topic. Limit the cursor to the keys that can match, or it might have to step over many
     // deleted keys beyond them.
     try (Cursor cursor = batch.cursor(from, keyFilter.behind())) {
-      while (cursor.isValid()) {
-        byte[] key = cursor.key();
+      byte[] nextKey = keyOf(cursor);
+      while (nextKey != null) {
+        byte[] key = nextKey;
         byte[] seekKey = keyFilter.match(key);
         if (seekKey == RetainedFilter.END) {
           return new Page(found, null);
@@ -292,9 +293,13 @@ public final class RetainedMessages {
                     ? match.message.bytes()
                     : match.message.heapBytes();
           }
-          cursor.next();
-        } else {
+        }
+        // The next key is often the one to seek, and a step costs a fraction of a seek.
+        cursor.next();
+        nextKey = keyOf(cursor);
+        if (seekKey != null && nextKey != null && Arrays.compareUnsigned(nextKey, seekKey) < 0) {
           cursor.seek(seekKey);
+          nextKey = keyOf(cursor);
         }
         if (--room.steps <= 0) {
           return new Page(found, topic(key));
@@ -302,6 +307,10 @@ public final class RetainedMessages {
       }
     }
     return new Page(found, null);
+  }
+
+  private static byte @Nullable [] keyOf(Cursor cursor) {
+    return cursor.isValid() ? cursor.key() : null;
   }
 
   /// See [KeptState#unlessOutdated].
