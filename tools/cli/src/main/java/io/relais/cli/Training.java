@@ -73,6 +73,8 @@ final class Training {
       System.out.println(NodeProcess.readyMessage(single.serving(), single.api(), false));
       TrainingFleet.visit(port(single));
       sendMessages(port(single), optimizes);
+      run("pub -t training -m 1 -r -q 1 -p " + port(single) + " -u u -P p");
+      run("sub -t training -C 1 -p " + port(single) + " -u u -P p");
       run("ctl clients -n 1 --url http://127.0.0.1:" + single.api().getPort());
     }
   }
