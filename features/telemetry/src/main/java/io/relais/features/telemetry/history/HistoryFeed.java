@@ -95,8 +95,8 @@ public final class HistoryFeed implements Import.Destination {
       if (clock.nanos() - deadline > 0) {
         throw new IOException("the backlog of the history is too high");
       }
-      history.wake();
-      Thread.sleep(POLL);
+      history.wakeNow();
+      Thread.sleep(QUICK_POLL);
     }
   }
 

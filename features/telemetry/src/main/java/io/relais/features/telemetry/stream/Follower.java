@@ -323,6 +323,10 @@ public final class Follower implements Worker.Task {
       boolean isDue =
           schedule.isRequested(stream, place.offset)
               || waiting >= task.batchPoints
+              // An entry of an import or of /write has thousands of points.
+              || sink instanceof History
+                  && waiting > 0
+                  && schedule.isBacklogLarge(stream, place.offset)
               || waiting > 0 && clock.nanos() - place.dueNanos >= 0;
       if (isDue
           && sink instanceof History
@@ -824,6 +828,11 @@ public final class Follower implements Worker.Task {
       wokenNanos = clock.nanos();
       worker.wake();
     }
+  }
+
+  /// Like [#wake], for a caller that waits until the backlog has shrunk.
+  public void wakeNow() {
+    worker.wake();
   }
 
   /// Requests an immediate write to the sink of the messages that are delayed only to save disk
