@@ -1,5 +1,6 @@
 package io.relais.broker.outbound;
 
+import io.relais.broker.client.BridgeWindow;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.loop.Outbox;
@@ -29,6 +30,7 @@ public final class FlowControl {
   private final Window window;
   private final int windowMax;
   private final boolean isPaced;
+  private final boolean limitsBytes;
   private final InFlightPacer pacer = new InFlightPacer();
   private boolean waitsForPace;
 
@@ -38,7 +40,10 @@ public final class FlowControl {
       LoopBudgets budgets,
       Window window,
       int windowMax,
-      boolean isPaced) {
+      boolean isPaced,
+      boolean isBridge) {
+    // With a larger window, a bridge looks past refused messages, and limits the bytes itself.
+    this.limitsBytes = isBridge && windowMax <= BridgeWindow.MESSAGES_MAX;
     this.outbound = outbound;
     this.loop = outbound.session().loop();
     this.out = out;
@@ -51,7 +56,7 @@ public final class FlowControl {
   /// Whether a QoS 1 or 2 message may be sent. If the window has room but the [InFlightPacer]
   /// allows no more messages, this schedules a retry through [Outbound#drain].
   boolean hasRoom() {
-    if (window.inFlight() >= windowMax || !window.hasFreeId()) {
+    if (window.inFlight() >= windowMax || !window.hasFreeId() || isFullOfBytes()) {
       return false;
     }
     if (pacer.hasMeasuredRoom() || budgets.hasWindowRoom() && (!isPaced || pacer.room() > 0)) {
@@ -64,6 +69,10 @@ public final class FlowControl {
               .schedule(this::onWaited, InFlightPacer.SILENCE_MILLIS, TimeUnit.MILLISECONDS);
     }
     return false;
+  }
+
+  private boolean isFullOfBytes() {
+    return limitsBytes && BridgeWindow.isFull(window.inFlight(), window.inFlightBytes());
   }
 
   private void onWaited() {
@@ -80,7 +89,7 @@ public final class FlowControl {
   }
 
   int roomInWindow() {
-    int room = windowMax - window.inFlight();
+    int room = isFullOfBytes() ? 0 : windowMax - window.inFlight();
     return isPaced ? Math.min(room, pacer.room()) : room;
   }
 

@@ -125,7 +125,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
     this.rights = new ReadRights(session, connection);
     this.budgets = budgets;
     this.window = new Window(budgets);
-    this.flow = new FlowControl(this, out, budgets, window, windowMax, isPaced);
+    this.flow = new FlowControl(this, out, budgets, window, windowMax, isPaced, isBridge);
     this.timer = new SendTimer(loop, this, slow);
     this.backlog = new Backlog(this, settings, budgets.messages());
     this.queue = new QueueSender(session, this, out, window, timer, settings.limits());

@@ -70,6 +70,7 @@ final class Window {
 
   private int size;
   private int inFlight;
+  private long inFlightBytes; // of the payloads
 
   Window(LoopBudgets budgets) {
     this.budgets = budgets;
@@ -83,6 +84,10 @@ final class Window {
 
   int inFlight() {
     return inFlight;
+  }
+
+  long inFlightBytes() {
+    return inFlightBytes;
   }
 
   boolean hasFreeId() {
@@ -138,6 +143,7 @@ final class Window {
     sent.storedBytes = 0;
     size++;
     inFlight++;
+    inFlightBytes += payloadBytes;
     budgets.chargeWindow(sent.heapBytes());
     return sent;
   }
@@ -163,6 +169,7 @@ final class Window {
   void finish(Sent sent) {
     sent.enter(State.DONE);
     inFlight--;
+    inFlightBytes -= sent.payloadBytes;
   }
 
   /// Releases the packet ID of a message. Does nothing after [#end].
@@ -195,6 +202,7 @@ final class Window {
     all().forEach(this::free);
     replaceSlots(EMPTY);
     inFlight = 0;
+    inFlightBytes = 0;
   }
 
   /// Returns the unacknowledged messages, oldest first.

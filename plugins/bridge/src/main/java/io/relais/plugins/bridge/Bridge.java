@@ -1,6 +1,7 @@
 package io.relais.plugins.bridge;
 
 import io.relais.broker.administration.BacklogNames;
+import io.relais.broker.client.BridgeWindow;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorThread;
 import io.relais.connectors.Connectors;
@@ -37,7 +38,7 @@ public record Bridge(
     boolean cleanSession,
     boolean bridgeBit,
     int keepAliveSeconds,
-    int window,
+    @Nullable Integer maxInflight,
     int packetBytesMax,
     @Nullable String stateTopic,
     boolean outgoingRetain,
@@ -146,5 +147,13 @@ public record Bridge(
       link.disconnect();
       return "%s accepts the client %s with MQTT %s".formatted(link.name, id, link.version.label());
     }
+  }
+
+  /// Returns the most unacknowledged messages in each direction, unless a broker accepts fewer.
+  int window(ProtocolVersion used) {
+    // Behind a rate limit, more messages would only wait in memory, where they do not expire.
+    boolean isLarge = used.isV5() && rate == 0;
+    return Objects.requireNonNullElse(
+        maxInflight, isLarge ? BridgeWindow.MESSAGES_MAX : BridgeWindow.MESSAGES_MIN);
   }
 }

@@ -154,7 +154,9 @@ final class BridgeConnection {
   }
 
   void run() throws IOException, InterruptedException {
-    int windowIn = Math.min(bridge.window(), thread.broker().settings().limits().receiveMaximum());
+    int windowIn =
+        Math.min(
+            bridge.window(bridge.version()), thread.broker().settings().limits().receiveMaximum());
     Dialer.Line line;
     try {
       // The link truncates oversized packets to this size. Add a margin, so that a truncated packet
@@ -178,10 +180,11 @@ final class BridgeConnection {
     if (line.lacksSession() && Objects.equals(remoteSession, stored.remoteSession())) {
       thread.onSessionLost();
     }
+    int window = bridge.window(line.link().version);
     int windowOut =
         Math.min(
-            Math.min(bridge.window(), thread.broker().settings().limits().maxInflight()),
-            line.link().limit(Property.RECEIVE_MAXIMUM, bridge.window()));
+            Math.min(window, thread.broker().settings().limits().maxInflight()),
+            line.link().limit(Property.RECEIVE_MAXIMUM, window));
     try (MqttLink remote = line.link();
         var givenUp =
             new GivenUpMessages(

@@ -2,6 +2,7 @@ package io.relais.plugins.bridge;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.client.BridgeWindow;
 import io.relais.broker.settings.TopicOptions;
 import io.relais.connectors.Connector;
 import io.relais.connectors.Remote;
@@ -54,12 +55,10 @@ public record BridgeSettings(
     @Key(value = "Keep-alive interval, 5 to 65535 seconds.", defaultValue = "60s")
         Duration keepAlive,
     @Key(
-            value =
-                "Maximum number of unacknowledged messages in each direction, 1 to 1024. They are held"
-                    + " in memory. In MQTT 3, Mosquitto silently drops QoS 2 messages beyond its"
-                    + " `max_inflight_messages`.",
-            defaultValue = "20")
-        int maxInflight,
+            "Maximum number of unacknowledged messages in each direction, 1 to 1024. Default: as many"
+                + " as an MQTT 5 broker accepts, and 20 in MQTT 3 or with a `rate`. In MQTT 3,"
+                + " Mosquitto silently drops QoS 2 messages beyond its `max_inflight_messages`.")
+        @Nullable Integer maxInflight,
     @Key(
             value =
                 "Largest packet that the remote broker accepts. Relais rejects larger packets. An MQTT 5"
@@ -121,7 +120,9 @@ public record BridgeSettings(
         "client-id",
         "must have 1 to 1024 characters, and no control characters");
     violations.range("keep-alive", keepAlive, Duration.ofSeconds(5), Duration.ofSeconds(65_535));
-    violations.range("max-inflight", maxInflight, 1, 1_024);
+    if (maxInflight != null) {
+      violations.range("max-inflight", maxInflight, 1, BridgeWindow.MESSAGES_MAX);
+    }
     violations.size("packet-bytes", packetBytes, 64, 256 << 20);
     violations.require(
         stateTopic == null || Topics.problemWithName(stateTopic) == null,

@@ -3,6 +3,7 @@ package io.relais.plugins.bridge;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.client.BridgeWindow;
 import io.relais.connectors.ConnectorThread;
 import io.relais.connectors.Remote;
 import io.relais.protocol.Packet;
@@ -43,9 +44,9 @@ import org.jspecify.annotations.Nullable;
 /// acknowledged while an earlier, refused message is still waiting, and the later message is not
 /// sent again.
 ///
-/// Owner: its lock. Limits: a window of unacknowledged messages. If refused messages fill that
-/// window, this class holds up to [#LARGE_WINDOW_MESSAGES] messages and [#BYTES_MAX], so that it
-/// can try later messages.
+/// Owner: its lock. Limits: the [BridgeWindow], which the local session observes. If refused
+/// messages fill that window, this class holds up to [#LARGE_WINDOW_MESSAGES] messages and
+/// [#BYTES_MAX], so that it can try later messages.
 final class Outflow implements Flow {
   static final int LARGE_WINDOW_MESSAGES = 30_000;
 
@@ -644,7 +645,7 @@ final class Outflow implements Flow {
       return hasOverflowed && bytes == 0;
     }
     int held = waiting.size() + (setAside.problem() == null ? 0 : unstored);
-    return held >= window
+    return (held >= window || BridgeWindow.isFull(held, bytes))
         && (waiting.isEmpty() || delivery.state() == DeliveryMachine.State.REFUSED)
         && waiting.values().stream().allMatch(pending -> pending.refusal != null);
   }
