@@ -50,7 +50,7 @@ public final class EventStream implements AutoCloseable {
       String caller = call.caller().name();
       if (byCaller.merge(caller, 1, Integer::sum) > maxPerCaller) {
         giveBack(caller);
-        throw LimitException.tooManyStreams(caller, maxPerCaller);
+        throw LimitException.tooManyStreams(caller, maxPerCaller, errorSuffix);
       }
       if (taken.incrementAndGet() > maxStreams) {
         taken.decrementAndGet();

@@ -54,9 +54,8 @@ public final class LimitException extends ApiException {
   }
 
   /// @param callerName the name of the account or API key
-  static LimitException tooManyStreams(String callerName, int maxStreams) {
-    String detail =
-        "%s already has %d of these streams or requests open".formatted(callerName, maxStreams);
+  static LimitException tooManyStreams(String callerName, int maxStreams, String what) {
+    String detail = "%d %s for %s".formatted(maxStreams, what, callerName);
     return new LimitException(503, BLANK, "Unavailable", detail, Map.of(), Reason.STREAMS);
   }
 

@@ -6,6 +6,7 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Properties.UserProperty;
 import io.relais.protocol.Property;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,17 @@ public final class ArrivalStamp {
       }
     }
     return null;
+  }
+
+  /// Returns the time of the first stamp, or null if there is none in the format that Relais
+  /// writes.
+  public static @Nullable Instant timeOf(Message message) {
+    String stamp = of(message);
+    try {
+      return stamp == null ? null : Instant.parse(stamp);
+    } catch (DateTimeParseException otherFormat) {
+      return null;
+    }
   }
 
   /// Replaces all stamps of a message.

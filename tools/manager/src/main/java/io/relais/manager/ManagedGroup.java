@@ -391,7 +391,8 @@ public final class ManagedGroup implements AutoCloseable {
   public @Nullable String dashboardFingerprint(Instance instance) throws IOException {
     CertificateAuthority.Issued issued =
         group().issuesDashboardCertificate(instance)
-            ? secrets.devices.existing(DeviceCertificates.Use.DASHBOARD, instance.address())
+            ? secrets.devices.existing(
+                DeviceCertificates.Use.DASHBOARD, instance.address(), group().address())
             : null;
     return issued == null ? null : Certificates.fingerprint(issued.certificatePem());
   }

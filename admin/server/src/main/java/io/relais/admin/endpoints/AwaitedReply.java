@@ -3,8 +3,10 @@ package io.relais.admin.endpoints;
 import io.relais.broker.routing.Tap;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.Property;
+import io.relais.storage.ArrivalStamp;
 import io.relais.storage.Message;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -15,11 +17,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread. Limits: one message.
 final class AwaitedReply implements Tap {
+  /// How far the clock of another site may be behind.
+  private static final Duration SKEW_MAX = Duration.ofSeconds(5);
+
   private final BlockingQueue<Message> first = new ArrayBlockingQueue<>(1);
   private final Message request;
   private final byte @Nullable [] correlation;
   private final boolean needsCorrelation;
-  private volatile boolean isSent;
+  private volatile @Nullable Instant sentAt;
 
   /// @param needsCorrelation whether a message without Correlation Data is ignored. A message with
   ///   other Correlation Data than the request's always is
@@ -36,8 +41,14 @@ final class AwaitedReply implements Tap {
   }
 
   /// Earlier messages cannot be replies.
-  void onSending() {
-    isSent = true;
+  void onSending(Instant now) {
+    sentAt = now;
+  }
+
+  /// Recognizes a retained value that a bridge sends again when it connects.
+  private static boolean isOlder(Message message, Instant sent) {
+    Instant stamped = message.retain() ? ArrivalStamp.timeOf(message) : null;
+    return stamped != null && stamped.isBefore(sent.minus(SKEW_MAX));
   }
 
   @Override
@@ -48,7 +59,8 @@ final class AwaitedReply implements Tap {
         given == null
             ? !needsCorrelation
             : correlation == null || Arrays.equals(given, correlation);
-    if (isSent && fits && !isRequest) {
+    Instant sent = sentAt;
+    if (sent != null && fits && !isRequest && !isOlder(message, sent)) {
       var unused = first.offer(message);
     }
   }

@@ -141,7 +141,7 @@ public final class RequestEndpoint {
       Message message, AwaitedReply awaited, String filter, int seconds)
       throws InterruptedException {
     BrokerAnswers.await(broker.messages().afterAllKnow());
-    awaited.onSending();
+    awaited.onSending(Instant.now());
     BrokerAnswers.await(broker.messages().publish(message));
     Message reply = awaited.await(Duration.ofSeconds(seconds));
     if (reply == null) {
@@ -167,7 +167,7 @@ public final class RequestEndpoint {
     Audience found = audience.of(message.topic());
     return found.count() == 0 && found.missing() == null
         ? "No client subscribes to '" + message.topic() + "' now"
-        : "The device may still have carried out the command. Check that it is online, and that"
-            + " the access rules let it publish the reply";
+        : "The device may still have carried out the command. Check that it is online, that the"
+            + " access rules let it publish the reply, and that no bridge has a backlog";
   }
 }

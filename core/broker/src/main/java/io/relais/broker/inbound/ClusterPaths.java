@@ -18,8 +18,10 @@ import io.relais.cluster.ordering.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,8 @@ public final class ClusterPaths implements PublishPaths {
   private final AppliedMessages applied;
   private final int[] inLog = new int[3]; // messages pending in the log, indexed by QoS
   private final int[] followers = new int[3];
+  // the deliveries of the messages in the log that were raised from QoS 0, oldest first
+  private final ArrayDeque<Consumer<Distributor>> upgradedInLog = new ArrayDeque<>(0);
   private long forwardsUntilMillis;
   // a log position that includes this publisher's last message that went through the log
   private long stored;
@@ -222,7 +226,12 @@ public final class ClusterPaths implements PublishPaths {
         // hand off earlier messages to the other loops now, so that this one cannot overtake them
         distributor.flush();
       }
-      log(append, series, to -> to.distributeStored(message, route, members, trace), onOutcome);
+      Consumer<Distributor> send = to -> to.distributeStored(message, route, members, trace);
+      if (series != null && series.isOffered()) {
+        logUpgraded(append, series, send, onOutcome);
+      } else {
+        log(append, series, send, onOutcome);
+      }
       return;
     }
     unconfirmedForwards++;
@@ -231,6 +240,23 @@ public final class ClusterPaths implements PublishPaths {
         route.nodes(),
         isConfirmed -> onSettled(isConfirmed, append, series, onOutcome));
     distributor.distribute(route, members, true);
+  }
+
+  /// Like [#log], but lets [#onSilentStore] deliver the message first.
+  private void logUpgraded(
+      Command.Append append,
+      Lane.Series series,
+      Consumer<Distributor> send,
+      Consumer<Outcome> onOutcome) {
+    var isSent = new AtomicBoolean();
+    Consumer<Distributor> once =
+        to -> {
+          if (!isSent.getAndSet(true)) {
+            send.accept(to);
+          }
+        };
+    upgradedInLog.add(once);
+    log(append, series, once, onOutcome.andThen(unused -> upgradedInLog.remove(once)));
   }
 
   /// Sends a message through the cluster's log.
@@ -287,6 +313,10 @@ public final class ClusterPaths implements PublishPaths {
 
   @Override
   public void onSilentStore() {
+    // The publisher's next messages keep QoS 0 and bypass the log, so they would overtake these.
+    for (Consumer<Distributor> send; (send = upgradedInLog.poll()) != null; ) {
+      send.accept(distributor);
+    }
     stopWaiting();
   }
 

@@ -507,7 +507,11 @@ public final class Inbound {
     if (!options.upgradeQos() || message.qos() > 0) {
       return message;
     }
-    if (paths.isStoreSilent() || !loop.lane().canOffer()) {
+    boolean isSilent = paths.isStoreSilent();
+    if (isSilent) {
+      paths.onSilentStore();
+    }
+    if (isSilent || !loop.lane().canOffer()) {
       loop.counters().increment(Counter.PUBLISH_NOT_UPGRADED);
       return message;
     }

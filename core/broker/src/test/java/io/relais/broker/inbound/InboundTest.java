@@ -505,4 +505,19 @@ class InboundTest {
 
     assertThat(paths.hasWrites()).isFalse();
   }
+
+  @Test
+  void without_a_majority_upgraded_messages_are_delivered_before_later_ones_and_only_once()
+      throws MalformedPacket {
+    upgradeAndStamp();
+    Inbound inCluster = publisher.inboundInCluster();
+    publish(inCluster, retained(0, 0, "a"));
+
+    inCluster.onSilentStore();
+    assertThat(subscriber.payloads()).containsExactly("a");
+    node.lane.answer(STORED);
+    node.flushApplied();
+
+    assertThat(subscriber.payloads()).doesNotHaveDuplicates();
+  }
 }

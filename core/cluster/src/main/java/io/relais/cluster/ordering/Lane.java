@@ -42,6 +42,10 @@ public interface Lane {
       this.isOffered = isOffered;
     }
 
+    public boolean isOffered() {
+      return isOffered;
+    }
+
     /// Creates a series of messages for which no client waits. Like those of [Lane#offer], they
     /// share a later sync, and count toward [Lane#canOffer] instead of [Lane#isCongested].
     public static Series offered() {

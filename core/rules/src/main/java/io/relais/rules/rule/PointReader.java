@@ -188,7 +188,7 @@ public final class PointReader {
         stampProblem =
             new Unreadable(
                 Reason.WRONG_CLOCK,
-                "The message's relais-time is \"%s\". Check the clock of the broker that has received it first."
+                "The message's relais-time is \"%s\". Check the clock of the broker that first received it."
                     .formatted(Texts.cut(String.valueOf(stamp), 40)));
         return local;
       }

@@ -174,10 +174,12 @@ public record BridgeSettings(
           in(topics).stream()
               .anyMatch(map -> Topics.overlap(map.reversed().filter(), entry.filter()));
       String subject = "'%s' (mqtt.topic-options)".formatted(entry.filter());
-      if (entry.upgradeQos() && sent.stream().anyMatch(map -> map.qos() == 0)) {
-        warnings.add(
-            "sends %s with QoS 0, so an outage loses these messages. Set qos: 1"
-                .formatted(subject));
+      for (TopicMap map : sent) {
+        if (entry.upgradeQos() && map.qos() == 0) {
+          warnings.add(
+              "sends '%s' with QoS 0, so an outage loses the messages that %s raises to QoS 1. Set qos: 1"
+                  .formatted(map.filter(), subject));
+        }
       }
       boolean needsProperties =
           (entry.timestamp() && receives)

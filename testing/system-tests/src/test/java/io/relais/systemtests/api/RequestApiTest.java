@@ -59,6 +59,12 @@ class RequestApiTest {
         request(api, "{'topic': 'cmnd/plug', 'replyFilter': '+/plug', 'timeoutSeconds': 30}");
 
     plug.receive();
+    Properties old = Properties.builder().addUser("relais-time", "2026-01-01T00:00:00Z").build();
+    relais
+        .clients()
+        .connected(MQTT_5)
+        .send(new Packet.Publish(false, 1, true, "stat/plug", 1, old, "resent".getBytes(UTF_8)))
+        .expect(Packet.Puback.class);
     plug.publish("stat/plug", "ON", 0);
 
     assertThat(response.join().is(200).text("payload")).isEqualTo("ON");

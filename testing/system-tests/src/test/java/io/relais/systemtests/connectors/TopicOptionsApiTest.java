@@ -19,12 +19,14 @@ import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests `mqtt.topic-options` on each way that a message can enter.
 class TopicOptionsApiTest {
@@ -133,8 +135,7 @@ class TopicOptionsApiTest {
       change(api, "bridges.b", bridge.formatted(ServerProcess.freePort()));
 
       assertThat(api.get("/api/v1/configuration/warnings").body())
-          .contains(
-              "bridges.b sends 't/#' (mqtt.topic-options) with QoS 0", "bridges.b uses MQTT 3.1.1");
+          .contains("bridges.b sends '+/a' with QoS 0", "bridges.b uses MQTT 3.1.1");
     }
   }
 
@@ -164,6 +165,37 @@ class TopicOptionsApiTest {
           });
     } finally {
       nodes.stopAll();
+    }
+  }
+
+  @Test
+  void an_old_reading_of_a_site_neither_triggers_a_command_nor_looks_current(@TempDir Path data) {
+    try (var relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais)) {
+      change(api, KEY, "[{'filter': 't', 'timestamp': true, 'trusted-users': ['site']}]");
+      String rule = "{'filter': 't', 'republish': {'topic': 'command', 'expirySeconds': 60}}";
+      api.put("/api/v1/rules/r", json(rule)).is(204);
+      String tile = "{'kind': 'value', 'title': 'T', 'measurement': 'r', 'field': 'value'}";
+      api.put("/api/v1/boards/b", json("{'tiles': [" + tile + "]}")).is(204);
+      api.post("/api/v1/users", json("{'username': 'site', 'password': 'of the site'}")).is(201);
+      MqttSocket site =
+          relais
+              .clients()
+              .connected(MQTT_5, connect -> connect.username("site").password("of the site"));
+      MqttSocket reader = site.subscribe("command", 0);
+
+      site.publish("t", "100", 0).send(forged("t")).publish("t", "{\"other\": 1}", 0);
+
+      assertThat(Stream.generate(reader::receive).limit(2).map(MqttSocket::text))
+          .doesNotContain("1");
+      soon(
+          () ->
+              assertThat(
+                      api.get("/api/v1/boards/b")
+                          .content()
+                          .at("/tiles/0/latest/0/values/0/value")
+                          .asInt(0))
+                  .isEqualTo(100));
     }
   }
 }

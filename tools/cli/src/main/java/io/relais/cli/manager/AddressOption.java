@@ -10,7 +10,7 @@ final class AddressOption {
       paramLabel = "IP",
       description =
           "A free IPv4 address on the hosts' network, which keepalived moves to a node that is ready."
-              + " 'none' removes it.")
+              + " For an installed group, the change is applied at once. 'none' removes the address.")
   private @Nullable String given;
 
   boolean isGiven() {

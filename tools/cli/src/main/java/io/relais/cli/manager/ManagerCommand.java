@@ -154,7 +154,7 @@ public final class ManagerCommand implements Callable<Integer> {
     if (name == null) {
       throw new InvalidInputException("give the group a name with --group");
     }
-    if (wanted.changesOnlyAddress() && options.group.files().exists()) {
+    if (wanted.changesOnlyAddress() && options.group.files().installed().isPresent()) {
       install(options, null, wanted.dashboard, wanted.address);
       return;
     }

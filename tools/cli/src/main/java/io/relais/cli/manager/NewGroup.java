@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -86,12 +87,12 @@ final class NewGroup {
       description = "Read the whole group definition from this file.")
   @Nullable Path file;
 
-  /// Whether the options can be meant for an existing group, because they name no machines.
+  /// Whether the options can be meant for an existing group, because they set nothing else.
   boolean changesOnlyAddress() {
     return address.isGiven()
         && machines.hosts.isEmpty()
-        && machines.instances == null
-        && file == null;
+        && Stream.of(machines.instances, file, listen, devices, software, image, dockerVersion)
+            .allMatch(Objects::isNull);
   }
 
   void create(ManagedGroup managed, boolean mayAsk) throws IOException {

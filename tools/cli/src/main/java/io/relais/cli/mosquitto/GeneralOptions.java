@@ -231,7 +231,10 @@ final class GeneralOptions {
     if (sys != null) {
       mqtt.put("sys-interval", Math.clamp(sys.integer(), 0, 65_535) + "s");
     }
-    boolean queues = isOn("queue_qos0_messages", "subscriptions with QoS 0 still have no queue");
+    boolean queues =
+        isOn(
+            "queue_qos0_messages",
+            "subscriptions and bridge topics with QoS 0 still have no queue");
     if (isOn("upgrade_outgoing_qos", "no message is raised to QoS 2") || queues) {
       mqtt.put("topic-options", List.of(new TreeMap<>(Map.of("filter", "#", "upgrade-qos", true))));
     }

@@ -34,10 +34,16 @@ public final class SharedAddress {
     return Script.of(Map.of(), "relais-address");
   }
 
+  /// Returns the nodes that were not set up for the address when the command began.
+  private List<Installation> lacking() {
+    return nodes.stream()
+        .filter(node -> !node.lastSurvey().sharedAddress().equals(address))
+        .toList();
+  }
+
   /// Fails unless the address is on the network of every host, and either free or the group's own.
   void check() throws IOException {
-    List<Installation> lacking =
-        nodes.stream().filter(node -> !node.lastSurvey().sharedAddress().equals(address)).toList();
+    List<Installation> lacking = lacking();
     if (address == null || lacking.isEmpty()) {
       return;
     }
@@ -90,8 +96,9 @@ public final class SharedAddress {
       throw new IOException(
           "no instance has taken the address; see `journalctl -u relais-address` on a host");
     }
-    steps.each(nodes, node -> node.call("remove_address"));
-    throw new IOException(describeConflict(ip, holders) + ". The address was removed again");
+    // The hosts that had the address before keep it, because devices depend on them.
+    steps.each(lacking(), node -> node.call("remove_address"));
+    throw new IOException(describeConflict(ip, holders) + ", and run the command again");
   }
 
   private List<String> holders(String ip) throws IOException {

@@ -113,27 +113,41 @@ public final class DeviceCertificates {
   /// @param shared the address of the whole cluster, which the certificate must name too, or null
   public synchronized Issued certificate(Use use, String address, @Nullable String shared)
       throws IOException {
-    Issued existing = existing(use, address);
-    if (existing != null
-        && (shared == null || Certificates.names(existing.certificatePem(), shared))) {
-      return existing;
+    if (existing(use, address) == null) {
+      var _ = issue(use, address, null);
     }
+    Issued found = existing(use, address, shared);
+    return found == null ? issue(use, address, shared) : found;
+  }
+
+  /// Returns a node's certificate that also names the address of the whole cluster, or null if the
+  /// folder has none. That is a second certificate, so that a dry run or a refused address replaces
+  /// nothing.
+  public synchronized @Nullable Issued existing(Use use, String address, @Nullable String shared)
+      throws IOException {
+    Issued own = existing(use, address);
+    if (own == null || shared == null || Certificates.names(own.certificatePem(), shared)) {
+      return own;
+    }
+    Issued ca = authority();
+    return ca == null ? null : stored.issued(issuedName(use, address + " " + shared, ca));
+  }
+
+  private Issued issue(Use use, String address, @Nullable String shared) throws IOException {
     Issued ca = isUnused() ? createAuthority() : authority();
     if (ca == null) {
       throw new WrongCommandException(
           "The manager cannot issue a certificate for %s, because %s or its private key is missing, and devices trust no other CA; restore the files, for example with `relais manager import FILE`. If they are lost for good, `relais manager renew --devices` creates a new CA, which every TLS device must then get"
-              .formatted(existing == null ? address : shared, stored.files().devicesAuthority()));
-    }
-    if (existing != null) {
-      stored.setAside(adoptedName(use, address));
-      stored.setAside(issuedName(use, address, ca));
+              .formatted(shared == null ? address : shared, stored.files().devicesAuthority()));
     }
     return stored.issue(
-        issuedName(use, address, ca), ca, issuer -> issuer.issueServer(use.hosts(address, shared)));
+        issuedName(use, shared == null ? address : address + " " + shared, ca),
+        ca,
+        issuer -> issuer.issueServer(use.hosts(address, shared)));
   }
 
   /// Returns a node's certificate, or null if the folder has none.
-  public synchronized @Nullable Issued existing(Use use, String address) throws IOException {
+  private @Nullable Issued existing(Use use, String address) throws IOException {
     Issued adopted = stored.issued(adoptedName(use, address));
     Issued ca = authority();
     return adopted != null || ca == null ? adopted : stored.issued(issuedName(use, address, ca));

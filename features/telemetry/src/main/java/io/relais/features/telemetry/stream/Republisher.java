@@ -14,6 +14,7 @@ import io.relais.rules.sink.StreamBatch;
 import io.relais.runtime.Clock;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
+import io.relais.storage.ArrivalStamp;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
@@ -157,21 +158,22 @@ public final class Republisher implements Sink {
   private List<Message> messages(Run run, StreamBlock.Entry entry) throws Unreadable {
     Rule.Republish rule = requireNonNull(run.active.rule().republish());
     long now = store.logTimeMillis();
+    Arrival arrival = run.active.withTrustedStamp(Arrival.of(entry, run.stream, store.births()));
+    long originMillis = now - ageMillis(arrival);
     long expiresAt = entry.message().expiresAtMillis();
     if (rule.expiry() != null) {
-      long ruleExpiresAt =
-          now + rule.expiry().toMillis() - Math.max(0, clock.millis() - entry.arrivalMillis());
+      long ruleExpiresAt = Math.max(1, originMillis + rule.expiry().toMillis());
       expiresAt = expiresAt == 0 ? ruleExpiresAt : Math.min(ruleExpiresAt, expiresAt);
     }
     List<TopicOptions> options = run.active.topicOptions();
-    Arrival arrival = run.active.withTrustedStamp(Arrival.of(entry, run.stream, store.births()));
     List<Message> messages = new ArrayList<>(1);
     for (Reshaper.Output output :
         run.reshaper.reshape(
             arrival, failure -> run.active.errors().onUnreadable(entry, failure))) {
       run.reshaper.requireNoLoop(
           output, name -> runs.containsKey(name) ? runs.get(name).reshaper : null);
-      Message message = withOptions(output.message().withExpiry(expiresAt), arrival, options);
+      Message message =
+          withOptions(output.message().withExpiry(expiresAt), arrival, originMillis, options);
       if (!message.isExpired(now) && throttle.passes(run.number, rule, output, entry)) {
         messages.add(message);
       }
@@ -179,17 +181,30 @@ public final class Republisher implements Sink {
     return messages;
   }
 
-  /// Applies the options of its new topic to a message. Its expiry counts from the arrival of the
-  /// original, whose stamp is kept only if Relais vouches for it.
-  private Message withOptions(Message message, Arrival original, List<TopicOptions> entries) {
+  /// The time since a message reached its first broker, which may be at another site.
+  private long ageMillis(Arrival arrival) {
+    Instant stamped = arrival.stamp() == null ? null : ArrivalStamp.timeOf(arrival.message());
+    Instant local = Instant.ofEpochMilli(arrival.millis());
+    Instant origin =
+        stamped != null && stamped.isBefore(local) && stamped.isAfter(Instant.EPOCH)
+            ? stamped
+            : local;
+    return Math.max(0, clock.millis() - origin.toEpochMilli());
+  }
+
+  /// Applies the options of its new topic to a message. The stamp of the original is kept only if
+  /// Relais vouches for it.
+  ///
+  /// @param originMillis the original's arrival on the store's clock, from which the expiry counts
+  private static Message withOptions(
+      Message message, Arrival original, long originMillis, List<TopicOptions> entries) {
     TopicOptions options = TopicOptions.find(entries, message.topic());
     if (options == null) {
       return message;
     }
-    long arrivalMillis = store.logTimeMillis() - Math.max(0, clock.millis() - original.millis());
     Instant time = Instant.EPOCH.plusNanos(original.nanos());
     return options
-        .applyTo(message, arrivalMillis, time, original.stamp() != null)
+        .applyTo(message, originMillis, time, original.stamp() != null)
         .withQos(options.qosOf(message.qos()));
   }
 

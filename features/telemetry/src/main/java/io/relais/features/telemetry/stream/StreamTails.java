@@ -208,7 +208,7 @@ public final class StreamTails {
       if (WrittenLines.isIn(entry.message())) {
         return WrittenLines.read(entry.message(), tail.active.seriesKeys());
       }
-      Arrival arrival = Arrival.of(entry, streamId, store.births());
+      Arrival arrival = tail.active.withTrustedStamp(Arrival.of(entry, streamId, store.births()));
       Decoded payload = tail.reader.admit(arrival);
       return payload == null
           ? List.of()
