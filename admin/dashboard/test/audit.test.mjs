@@ -53,3 +53,11 @@ test("each call that changes something has a text", () => {
     [],
   );
 });
+
+test("a muted alarm is named, and unmuting is told apart", () => {
+  const action = "PUT /api/v1/alarms/7/mute";
+  const after = { name: "value-out-of-range", watch: { title: "Too warm" } };
+
+  assert.deepEqual(describe({ action, after }), { deed: "Unmuted an alarm", subject: "Too warm" });
+  assert.equal(describe({ action, after: { ...after, mutedUntil: "2027-01-01T00:00:00Z" } }).deed, "Muted an alarm");
+});

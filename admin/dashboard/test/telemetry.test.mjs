@@ -6,7 +6,7 @@ import { close, load } from "./load.mjs";
 after(close);
 const { matched } = await load("/src/pages/telemetry/filter.ts");
 const { addressOf, viewOf, scaled } = await load("/src/pages/telemetry/view.ts");
-const { draftOf, definitionOf } = await load("/src/pages/telemetry/draft.ts");
+const { draftOf, definitionOf, numberOf, numberText, rescaledFields } = await load("/src/pages/telemetry/draft.ts");
 
 test("a filter gives the tags and the field of a topic", () => {
   assert.deepEqual(matched("home/{room}/{field}", "home/hall/noise"), { tags: ["room:hall"], field: "noise" });
@@ -106,4 +106,23 @@ test("the form keeps the keys of a rule that it has no input for", () => {
   );
 
   assert.deepEqual([rule.later, rule.fields[0].later, rule.alarms[0].later, rule.republish.later], [1, 2, 3, 4]);
+});
+
+test("a number that may have a thousands separator is refused", () => {
+  assert.deepEqual(
+    ["15.000", "15,000", "0.125", "15000"].map((text) => numberOf(text, "es")),
+    [NaN, 15, 0.125, 15_000],
+  );
+  assert.deepEqual([numberOf("15,000", "en"), numberOf("15 000", "fr")], [NaN, NaN]);
+  for (const lang of ["en", "es", "fr"]) {
+    assert.equal(numberOf(numberText(1.125, lang), lang), 1.125);
+  }
+});
+
+test("a field that keeps its name with another scale or unit is found", () => {
+  const rule = (...fields) => ({ filter: "t", fields });
+  const saved = rule({ from: "p", unit: "W" }, { from: "t" });
+
+  assert.deepEqual(rescaledFields(saved, rule({ from: "p", unit: "kW" }, { from: "t", scale: 0.1 })), ["p", "t"]);
+  assert.deepEqual(rescaledFields(saved, rule({ from: "p", unit: "W", scale: 1 }, { from: "t", unit: "°C" })), []);
 });

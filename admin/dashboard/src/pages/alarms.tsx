@@ -28,6 +28,7 @@ import {
 } from "../ui";
 import { here } from "./here";
 import { AlarmActions, called, hasSeparateSubject, headline } from "./home/alarm-actions";
+import { reading } from "./home/readings";
 import { Channels } from "./home/channels";
 import { SetAlarms } from "./home/set-alarms";
 import "./alarms.css";
@@ -54,8 +55,10 @@ export default function Alarms() {
 }
 
 /** A value or threshold in the unit of its alarm. */
-function measured(name: string, of: number): string {
+function measured({ name, watch }: Alarm, of: number): string {
   switch (name) {
+    case "value-out-of-range":
+      return reading(of, watch?.unit);
     case "memory-high":
     case "connections-high":
     case "store-nearly-full":
@@ -85,6 +88,9 @@ function measured(name: string, of: number): string {
 function isMeasured(of: Alarm): boolean {
   if (of.name === "disk-nearly-full" && of.subject != null) {
     return false; // the disk of another node
+  }
+  if (!of.watch && ["value-out-of-range", "value-missing", "device-offline"].includes(of.name)) {
+    return false; // it may count series, and its message has the figures
   }
   return ![
     "listener-down",
@@ -177,7 +183,7 @@ function Active() {
               </div>
               {!one.watch && <p lang="en">{visible(one.message)}</p>}
               {isMeasured(one) && !one.watch?.binary && (
-                <p class="quiet small num">{words.against(measured(one.name, one.value), measured(one.name, one.threshold))}</p>
+                <p class="quiet small num">{words.against(measured(one, one.value), measured(one, one.threshold))}</p>
               )}
               {one.name.startsWith("queue-") && (
                 <p>
@@ -214,6 +220,11 @@ function Active() {
 function lasted(of: Alarm): string {
   const end = of.clearedAt ? Date.parse(of.clearedAt) : Date.now();
   return duration((end - Date.parse(of.raisedAt)) / 1_000);
+}
+
+/** The history has the value that raised an alarm, or the last one if an alarm of a data rule has cleared. */
+function pastValue(of: Alarm): string {
+  return (of.watch && of.clearedAt ? t().system.lastValue : t().system.firstValue)(measured(of, of.value));
 }
 
 function named(of: Alarm): string {
@@ -258,10 +269,10 @@ function Past() {
           {
             key: "value",
             title: words.value,
-            width: "9rem",
+            width: "13rem",
             end: true,
             wide: true,
-            cell: (one) => (isMeasured(one) ? measured(one.name, one.value) : <span class="quiet">–</span>),
+            cell: (one) => (isMeasured(one) ? pastValue(one) : <span class="quiet">–</span>),
           },
         ]}
         empty={
@@ -281,8 +292,8 @@ function Past() {
                 !!open.node && [t().common.node, <Name of={open.node} />],
                 !!open.clientId && [t().common.clientId, <Client id={open.clientId} />],
                 !!open.subject && [words.subject, <Name of={open.subject} mono />],
-                isMeasured(open) && [words.value, <span class="num">{measured(open.name, open.value)}</span>],
-                isMeasured(open) && [words.threshold, <span class="num">{measured(open.name, open.threshold)}</span>],
+                isMeasured(open) && [words.value, <span class="num">{pastValue(open)}</span>],
+                isMeasured(open) && [words.threshold, <span class="num">{measured(open, open.threshold)}</span>],
                 [words.raised, <Time of={open.raisedAt} />],
                 !!open.clearedAt && [words.clearedAt, <Time of={open.clearedAt} />],
                 [words.lasted, <span class="num">{lasted(open)}</span>],

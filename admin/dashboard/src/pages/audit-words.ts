@@ -1,4 +1,4 @@
-import type { AuditEntry } from "../api/types";
+import type { Alarm, AuditEntry } from "../api/types";
 import { match } from "../route";
 import { t } from "../text";
 import { isSame } from "../api/same";
@@ -13,9 +13,13 @@ export function describe(entry: AuditEntry): { deed: string; subject: string | n
     .find((one) => typeof one === "string");
   const keys = action.includes(" /configuration") ? Object.keys(values).join(", ") : "";
   const exactDeed = entry.action.endsWith("?session=true") ? words.removedSession : "password" in values && isSame({ ...values, password: null }, entry.before) && words.resetPassword;
+  const alarm = action.includes(" /alarms/") ? (entry.after as Alarm | null) : null;
   for (const [call, usualDeed] of Object.entries(words.deeds)) {
-    const deed = exactDeed || usualDeed;
+    const deed = exactDeed || (alarm && action.endsWith("/mute") && !alarm.mutedUntil ? words.unmuted : usualDeed);
     const parts = match(call.replace(/\{(\w+)}/g, ":$1"), action);
+    if (parts && alarm) {
+      return { deed, subject: alarm.watch?.title ?? [alarm.name, alarm.subject].filter(Boolean).join(" ") };
+    }
     if (parts) {
       // The name of a key, a ban or a device says more than its ID.
       const { id, device, ...named } = parts;

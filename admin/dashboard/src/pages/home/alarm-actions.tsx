@@ -1,12 +1,12 @@
 import type { JSX } from "preact";
-import { Bell, ChartLine, Check, KeyRound } from "lucide";
+import { Bell, BellOff, ChartLine, Check, KeyRound } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
 import type { Alarm } from "../../api/types";
 import { useAction } from "../../api/use";
 import { t } from "../../text";
 import { dateTime, duration } from "../../text/format";
-import { Badge, Button, confirm, cut, Problem, Select } from "../../ui";
+import { Badge, Button, confirm, cut, Menu, MenuItem, Problem } from "../../ui";
 import { addressOf } from "../telemetry/view";
 import { reading } from "./readings";
 
@@ -28,8 +28,10 @@ export function headline(of: Alarm): string {
   const seconds = watch.seconds + Math.max(0, Date.now() - Date.parse(of.raisedAt)) / 1_000;
   const { silence, offline } = t().telemetry.conditions;
   const states: Record<string, string> = { "value-missing": silence, "device-offline": offline };
-  const finding = states[of.name] ?? (watch.binary ? "" : reading(of.value, watch.unit));
-  return words.sentence(cut(watch.title, 200), finding, duration(seconds));
+  const finding = states[of.name] ?? (watch.binary ? "" : null);
+  return finding === null
+    ? words.withValue(cut(watch.title, 200), reading(of.value, watch.unit), duration(seconds))
+    : words.sentence(cut(watch.title, 200), finding, duration(seconds));
 }
 
 /** Whether the alarm has a subject that its headline does not name. */
@@ -81,14 +83,20 @@ export function AlarmActions({ of, onChange }: { of: Alarm; onChange: () => void
         </Button>
       )}
       {may("operator") && !of.mutedUntil && (
-        <div>
-          <Select
-            label={words.mute}
-            value={String(0)}
-            options={[["0", words.mute], ...MUTE_SECONDS.map((one) => [String(one), duration(one)] as const)]}
-            onChange={(seconds) => void change.run(Number(seconds))}
-          />
-        </div>
+        <Menu icon={BellOff} label={words.mute} text={words.mute}>
+          {(close) =>
+            MUTE_SECONDS.map((seconds) => (
+              <MenuItem
+                onClick={() => {
+                  close();
+                  void change.run(seconds);
+                }}
+              >
+                {duration(seconds)}
+              </MenuItem>
+            ))
+          }
+        </Menu>
       )}
       {change.failure && <Problem of={change.failure} />}
     </div>

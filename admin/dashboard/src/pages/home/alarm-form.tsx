@@ -86,7 +86,9 @@ type AlarmValue = Pick<DiscoveredDeviceEntity, "name" | "nameTerms" | "value" | 
 export type AlarmSubject = { owner: string; entity: AlarmValue; mayBeNumber?: boolean; stored: () => Promise<StoredField> };
 
 export function subjectOfEntity(device: DiscoveredDevice, entity: DiscoveredDeviceEntity): AlarmSubject {
-  return { owner: device.name, entity, stored: () => storedField(device, entity) };
+  const { recorded } = entity;
+  const compared = recorded ? { ...entity, value: recorded.value ?? null, unit: recorded.unit ?? null } : entity;
+  return { owner: device.name, entity: compared, stored: () => storedField(device, entity) };
 }
 
 function firstDraft({ value: now, binary, deviceClass }: AlarmValue): AlarmDraft {

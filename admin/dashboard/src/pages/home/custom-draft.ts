@@ -1,5 +1,5 @@
 import type { CustomDevice, CustomDeviceEntity } from "../../api/types";
-import { numberOf, secondsOf } from "../telemetry/draft";
+import { numberOf, numberText, secondsOf } from "../telemetry/draft";
 import { durationText } from "../telemetry/view";
 
 export type Kind = CustomDeviceEntity["kind"];
@@ -47,8 +47,8 @@ export function entityDraftOf(entity: CustomDeviceEntity): EntityDraft {
     ...(Object.fromEntries(TEXTS.map((key) => [key, entity[key] ?? ""])) as Record<(typeof TEXTS)[number], string>),
     id: entity.id,
     kind: entity.kind,
-    min: String(entity.min ?? ""),
-    max: String(entity.max ?? ""),
+    min: numberText(entity.min),
+    max: numberText(entity.max),
     options: entity.options?.join("\n") ?? "",
     retain: entity.retain ?? false,
   };

@@ -9,7 +9,7 @@ import { t } from "../../text";
 import { duration } from "../../text/format";
 import { Button, CheckField, cut, Dialog, FormActions, Problem, SelectField, TextField, toast } from "../../ui";
 import { DeclaredWarning } from "../declared";
-import { numberOf } from "../telemetry/draft";
+import { numberOf, numberText } from "../telemetry/draft";
 import { LENGTHS, localZone, type Range } from "../telemetry/view";
 import { fitted, sizeOf } from "./layout";
 import { submitting } from "./submitting";
@@ -39,9 +39,9 @@ type DialogProps = {
 export function TileDialog({ of, title, defaultTitle, children, onSave, onClose }: DialogProps): JSX.Element {
   const words = t().boards;
   const [tile, setTile] = useState(of);
-  const [lines, setLines] = useState((of.thresholds ?? []).join("; "));
+  const [lines, setLines] = useState((of.thresholds ?? []).map((one) => numberText(one)).join("; "));
   const set = (part: Partial<BoardTile>): void => setTile({ ...tile, ...part });
-  const thresholds = lines.split(/;|,?\s/).map(numberOf).filter((one) => one !== null);
+  const thresholds = lines.split(/;|,?\s/).map((one) => numberOf(one)).filter((one) => one !== null);
   const isWrong = thresholds.some(Number.isNaN);
   const saving = useAction(async () => {
     await onSave({ ...tile, thresholds, timeZone: tile.aggregate === "increase" ? (tile.timeZone ?? localZone()) : null });

@@ -1,4 +1,4 @@
-import type { RuleDefinition } from "../../api/types";
+import type { RuleDefinition, RuleDefinitionField } from "../../api/types";
 import { durationText, millisOf } from "./view";
 
 /** The seconds that the configuration writes as `never`. */
@@ -90,8 +90,8 @@ export function draftOf(rule: RuleDefinition): Draft {
     fields: (rule.fields ?? []).map((one) => ({
       ...one,
       name: text(one.name),
-      scale: text(one.scale),
-      offset: text(one.offset),
+      scale: numberText(one.scale),
+      offset: numberText(one.offset),
       type: text(one.type),
       map: one.map ?? [],
       unit: text(one.unit),
@@ -104,9 +104,9 @@ export function draftOf(rule: RuleDefinition): Draft {
       field: text(one.field),
       tags: (one.tags ?? []).join(", "),
       kind: one.offline ? "offline" : one.silenceSeconds ? "silence" : !text(one.below) ? "above" : !text(one.above) ? "below" : "outside",
-      above: text(one.above),
-      below: text(one.below),
-      hysteresis: text(one.hysteresis),
+      above: numberText(one.above),
+      below: numberText(one.below),
+      hysteresis: numberText(one.hysteresis),
       duration: time(one.silenceSeconds || one.durationSeconds),
       repeat: time(one.repeatSeconds),
       channels: one.channels ?? [],
@@ -114,11 +114,34 @@ export function draftOf(rule: RuleDefinition): Draft {
   };
 }
 
-/** Null if the text is empty, NaN if it is not a number. A comma is a decimal separator, except in English. */
-export function numberOf(text: string): number | null {
-  const hasDecimalComma = typeof document !== "undefined" && document.documentElement.lang !== "en";
-  const number = Number(hasDecimalComma ? text.replace(",", ".") : text);
-  return text.trim() === "" ? null : Number.isFinite(number) ? number : NaN;
+function language(): string {
+  return typeof document === "undefined" ? "en" : document.documentElement.lang;
+}
+
+/**
+ * Null if the text is empty, NaN if it is not a number. A comma is a decimal separator, except in English. Spanish
+ * writes thousands as 15.000, so that form is ambiguous there.
+ */
+export function numberOf(text: string, lang = language()): number | null {
+  const isAmbiguous = lang === "es" && /^[+-]?[1-9]\d{0,2}\.\d{3}$/.test(text.trim());
+  const number = Number(lang === "en" ? text : text.replace(",", "."));
+  return text.trim() === "" ? null : Number.isFinite(number) && !isAmbiguous ? number : NaN;
+}
+
+/** The text that `numberOf` reads as this number. */
+export function numberText(number: number | null | undefined, lang = language()): string {
+  return String(number ?? "").replace(".", lang === "en" ? "." : ",");
+}
+
+/** The stored fields whose numbers get another meaning if a rule is saved as `next`. */
+export function rescaledFields(saved: RuleDefinition, next: RuleDefinition): string[] {
+  const nameOf = (field: RuleDefinitionField): string => field.name ?? field.from;
+  const isRescaled = (before: RuleDefinitionField | undefined, after: RuleDefinitionField): boolean =>
+    (before?.scale ?? 1) !== (after.scale ?? 1) ||
+    (before?.offset ?? 0) !== (after.offset ?? 0) ||
+    (!!before?.unit && !!after.unit && before.unit !== after.unit);
+  const changed = (next.fields ?? []).filter((after) => isRescaled(saved.fields?.find((one) => nameOf(one) === nameOf(after)), after));
+  return [...new Set(changed.map(nameOf))];
 }
 
 /** Null if the text is empty, NaN if it is not a duration. */

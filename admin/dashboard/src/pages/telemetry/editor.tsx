@@ -8,7 +8,7 @@ import { num } from "../../text/format";
 import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField, TextField, toast } from "../../ui";
 import { DeclaredWarning } from "../declared";
 import { usePausedBacklogs } from "../paused-backlogs";
-import { type AlarmDraft, definitionOf, type Draft, draftOf, secondsOf } from "./draft";
+import { type AlarmDraft, definitionOf, type Draft, draftOf, rescaledFields, secondsOf } from "./draft";
 import { DurationField, Entries, ListField, More, NumberField, type Part } from "./form-parts";
 import { ComputedFields, Conditions, PayloadLayout } from "./payload-form";
 import { namesIn, Preview, type Sample, usePreview } from "./preview";
@@ -93,6 +93,7 @@ export function RuleEditor({
     }
   }, [preview.messages]);
   const part = { draft, change, fields: sources };
+  const rescaled = isNew || !rule ? [] : rescaledFields(opened, rule).filter((field) => earlier.includes(field));
   const filterError = preview.failure?.at("rule.filter");
   return (
     <Dialog title={title} wide onClose={onClose}>
@@ -177,6 +178,7 @@ export function RuleEditor({
           <Alarms {...part} fields={[...new Set([...stored, ...earlier])]} />
         </div>
         {!isNew && <PausedDestinations rule={name} saved={destinations(definition)} chosen={draft.to} />}
+        {rescaled.length > 0 && <Notice tone="warn">{words.rescaled(rescaled.join(", "))}</Notice>}
         {saving.failure && <Problem of={saving.failure} />}
         <FormActions
           onCancel={onClose}

@@ -14,7 +14,12 @@ export function ImportPreview({ of, replaces }: { of: HistoryImport; replaces: b
   return (
     <div class="stack" aria-live="polite">
       <ImportCounts of={of} isDone={false} />
-      {replaces && of.points > 0 && <Notice tone="warn">{t().imports.replaces(num(of.points))}</Notice>}
+      {replaces && of.points > 0 && (
+        <Notice tone="warn">
+          {of.points > of.overSummaries && <p>{t().imports.replaces(num(of.points - of.overSummaries))}</p>}
+          {of.overSummaries > 0 && <p>{t().imports.replacesSummaries(num(of.overSummaries))}</p>}
+        </Notice>
+      )}
       <Facts
         of={[
           [t().imports.file, format],

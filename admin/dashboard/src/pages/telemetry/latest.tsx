@@ -123,7 +123,7 @@ export function Latest({
       cell: ({ recorded, value, choice }) =>
         recorded ? (
           <bdi class="num">
-            {reading(translated(value, recorded.entity.deviceClass), recorded.entity.unit, statesOf(recorded.entity))}
+            {reading(translated(value, recorded.entity.deviceClass), (recorded.entity.recorded ?? recorded.entity).unit, statesOf(recorded.entity))}
           </bdi>
         ) : (
           <bdi>

@@ -55,8 +55,10 @@ export default function Rule({ name = "" }: Record<string, string>) {
   const [editing, setEditing] = useState(false);
   const remove = async () => {
     const act = () => call("DELETE /rules/{name}", { path: { name } });
+    const alarms = (rule?.definition.alarms ?? []).map((one) => one.name);
+    const lost = alarms.length > 0 ? ` ${words.removeRuleAlarms(num(alarms.length), cut(alarms.join(", "), 300))}` : "";
     const warning = <DeclaredWarning kind="data-rules" name={name} />;
-    if (await confirm({ title: words.removeOne(name), text: words.removeRuleText, warning, verb: t().common.remove, act })) {
+    if (await confirm({ title: words.removeOne(name), text: words.removeRuleText + lost, warning, verb: t().common.remove, act })) {
       go("/rules");
     }
   };

@@ -83,7 +83,7 @@ export function subjectOf(
   latest: readonly unknown[],
 ): Subject {
   const marks = marksIn(rule, choice);
-  const unit = marks.unit ?? entity?.unit ?? null;
+  const unit = marks.unit ?? (entity?.recorded ?? entity)?.unit ?? null;
   const map = rule?.fields?.find((field) => (field.name ?? field.from) === choice.field)?.map ?? [];
   const stateNames = new Map<number, string>(
     entity?.binary

@@ -318,6 +318,7 @@ export const access = {
     subject: "Target",
     search: "Search for an account, name or value",
     nothingLike: "No entry contains this text",
+    unmuted: "Unmuted an alarm",
     removedSession: "Removed a session",
     resetPassword: "Set a new password",
     deeds: {
@@ -374,7 +375,7 @@ export const access = {
       "PUT /channels/{name}": "Saved a channel",
       "DELETE /channels/{name}": "Removed a channel",
       "PUT /alarms/{id}/acknowledge": "Acknowledged an alarm",
-      "PUT /alarms/{id}/mute": "Muted or unmuted an alarm",
+      "PUT /alarms/{id}/mute": "Muted an alarm",
       "POST /discovery/devices/{device}/history": "Started recording a device’s history",
       "DELETE /discovery/devices/{device}": "Removed a discovered device",
       "DELETE /discovery/problems": "Removed a discovery message",

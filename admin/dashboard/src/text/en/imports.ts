@@ -24,6 +24,8 @@ export const imports = {
   firstPoints: "First points of the file",
   replaces: (count: string): string =>
     `The import overwrites stored values that have the same series, field and time. Points affected: up to ${count}.`,
+  replacesSummaries: (count: string): string =>
+    `Points in times of which only 15-minute summaries remain: ${count}. They replace those summaries whole, with all the values that were in them.`,
   found: (count: string): string => `Points in the file: ${count}. Nothing has been imported yet.`,
   done: (count: string): string => `The import is finished. Points in the file: ${count}.`,
   expired: (count: string): string => `Left out, because they are older than the retention: ${count}`,

@@ -1,5 +1,6 @@
 /** Alarms on values, and their notification channels. */
 export const notifications = {
+  withValue: (title: string, value: string, time: string): string => `${title}: ${value} (in alarm for ${time})`,
   sentence: (title: string, finding: string, time: string): string => `${title}: ${finding} for ${time}`,
   alarmText: "Alarm message",
   isNumber: "This value is a number, not on or off",

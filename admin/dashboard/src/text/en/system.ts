@@ -304,6 +304,8 @@ export const system = {
   isActive: "active",
   lasted: "Duration",
   threshold: "Threshold",
+  firstValue: (value: string) => `${value} at the start`,
+  lastValue: (value: string) => `${value} at the end`,
   against: (value: string, threshold: string) => `${value}, threshold ${threshold}`,
   certificate: {
     names: "Certificate for",

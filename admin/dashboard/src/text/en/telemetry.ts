@@ -162,6 +162,9 @@ export const telemetry = {
   editRule: "Edit rule",
   startRecording: "Start recording",
   ruleSaved: (name: string) => `The rule ${name} has been saved.`,
+  rescaled: (fields: string) =>
+    `The values that are already stored in ${fields} are not converted, so charts and alarms will read them in the new unit. To keep them apart, enter a new name under “Store as”.`,
+  removeRuleAlarms: (count: string, names: string) => `Its alarms (${count}) are deleted: ${names}.`,
   removeRuleText:
     "The rule stops recording. Waiting messages are kept as a paused backlog, and recorded data is kept until it expires.",
   states: {
@@ -174,7 +177,7 @@ export const telemetry = {
   },
   messageRate: "Rate",
   received: "Messages received",
-  totals: (received: string, written: string) => `${received} in total with imported batches, ${written} written`,
+  totals: (received: string, written: string) => `${received} in total with imported batches, ${written} processed by all destinations`,
   backlog: "Backlog",
   failed: "Unreadable",
   failedNote: "messages that produced no point",

@@ -315,6 +315,7 @@ export const access: typeof English = {
     subject: "Objeto",
     search: "Buscar una cuenta, un nombre o un valor",
     nothingLike: "Ninguna entrada contiene este texto",
+    unmuted: "Reactivó una alarma",
     removedSession: "Eliminó una sesión",
     resetPassword: "Estableció una contraseña nueva",
     deeds: {
@@ -371,7 +372,7 @@ export const access: typeof English = {
       "PUT /channels/{name}": "Guardó un canal",
       "DELETE /channels/{name}": "Eliminó un canal",
       "PUT /alarms/{id}/acknowledge": "Confirmó una alarma",
-      "PUT /alarms/{id}/mute": "Silenció o reactivó una alarma",
+      "PUT /alarms/{id}/mute": "Silenció una alarma",
       "POST /discovery/devices/{device}/history": "Activó el historial de un dispositivo",
       "DELETE /discovery/devices/{device}": "Quitó un dispositivo descubierto",
       "DELETE /discovery/problems": "Quitó un mensaje de descubrimiento",

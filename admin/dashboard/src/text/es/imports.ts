@@ -24,6 +24,8 @@ export const imports: typeof English = {
   firstPoints: "Primeros puntos del archivo",
   replaces: (count) =>
     `La importación sobrescribe los valores guardados con la misma serie, campo y hora. Puntos afectados: hasta ${count}.`,
+  replacesSummaries: (count) =>
+    `Puntos en horas de las que solo quedan resúmenes de 15 minutos: ${count}. Sustituyen esos resúmenes enteros, con todos los valores que contenían.`,
   found: (count) => `Puntos en el archivo: ${count}. Aún no se ha importado nada.`,
   done: (count) => `La importación ha terminado. Puntos en el archivo: ${count}.`,
   expired: (count) => `Omitidos por ser más antiguos que la retención: ${count}`,

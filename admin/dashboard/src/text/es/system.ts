@@ -308,6 +308,8 @@ export const system: typeof English = {
   isActive: "activa",
   lasted: "Duración",
   threshold: "Umbral",
+  firstValue: (value) => `${value} al inicio`,
+  lastValue: (value) => `${value} al final`,
   against: (value, threshold) => `${value}, umbral ${threshold}`,
   certificate: {
     names: "Certificado para",

@@ -164,6 +164,9 @@ export const telemetry: Text["telemetry"] = {
   editRule: "Editar la regla",
   startRecording: "Empezar a registrar",
   ruleSaved: (name) => `Se ha guardado la regla ${name}.`,
+  rescaled: (fields) =>
+    `Los valores ya guardados en ${fields} no se convierten, así que los gráficos y las alarmas los leerán en la nueva unidad. Para separarlos, guarde el campo con otro nombre.`,
+  removeRuleAlarms: (count, names) => `Se eliminan sus alarmas (${count}): ${names}.`,
   removeRuleText:
     "La regla deja de grabar. Los mensajes en espera se conservan en una cola en pausa, y los datos hasta que caduquen.",
   states: {
@@ -176,7 +179,7 @@ export const telemetry: Text["telemetry"] = {
   },
   messageRate: "Ritmo",
   received: "Mensajes recibidos",
-  totals: (received, written) => `total con lotes importados: ${received}, escritos: ${written}`,
+  totals: (received, written) => `total con lotes importados: ${received}, procesados por todos los destinos: ${written}`,
   backlog: "Pendientes",
   failed: "Ilegibles",
   failedNote: "mensajes que no dieron ningún punto",
@@ -233,7 +236,7 @@ export const telemetry: Text["telemetry"] = {
   defaultRetention: "la predeterminada del historial",
   byDefault: (time) => `${time} (por defecto)`,
   forever: "ilimitada",
-  notNumber: "Escriba un número, como 0.5.",
+  notNumber: "Escriba un número sin separador de miles, como 15000 o 1,5",
   notDuration: "Escriba una duración, como 30s, 5m, 1h o 7d.",
   fields: "Campos",
   allFields: "todos",

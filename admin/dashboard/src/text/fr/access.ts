@@ -319,6 +319,7 @@ export const access: typeof English = {
     subject: "Cible",
     search: "Chercher un compte, un nom ou une valeur",
     nothingLike: "Aucune entrée ne contient ce texte",
+    unmuted: "A réactivé une alarme",
     removedSession: "A supprimé une session",
     resetPassword: "A défini un nouveau mot de passe",
     deeds: {
@@ -375,7 +376,7 @@ export const access: typeof English = {
       "PUT /channels/{name}": "A enregistré un canal",
       "DELETE /channels/{name}": "A supprimé un canal",
       "PUT /alarms/{id}/acknowledge": "A acquitté une alarme",
-      "PUT /alarms/{id}/mute": "A réglé la sourdine d’une alarme",
+      "PUT /alarms/{id}/mute": "A mis une alarme en sourdine",
       "POST /discovery/devices/{device}/history": "A activé l’historique d’un appareil",
       "DELETE /discovery/devices/{device}": "A retiré un appareil découvert",
       "DELETE /discovery/problems": "A retiré un message de découverte",

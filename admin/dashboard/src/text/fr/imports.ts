@@ -25,6 +25,8 @@ export const imports: typeof English = {
   firstPoints: "Premiers points du fichier",
   replaces: (count) =>
     `L’import écrase les valeurs enregistrées de même série, champ et heure. Points concernés\u00a0: jusqu’à ${count}.`,
+  replacesSummaries: (count) =>
+    `Points à des heures dont il ne reste que des résumés de 15 minutes\u00a0: ${count}. Ils remplacent ces résumés en entier, avec toutes les valeurs qu’ils contenaient.`,
   found: (count) => `Points dans le fichier : ${count}. Rien n’a encore été importé.`,
   done: (count) => `L’import est terminé. Points dans le fichier : ${count}.`,
   expired: (count) => `Omis, car plus anciens que la rétention : ${count}`,

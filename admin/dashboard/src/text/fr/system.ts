@@ -307,6 +307,8 @@ export const system: typeof English = {
   isActive: "active",
   lasted: "Durée",
   threshold: "Seuil",
+  firstValue: (value) => `${value} au début`,
+  lastValue: (value) => `${value} à la fin`,
   against: (value, threshold) => `${value}, seuil ${threshold}`,
   certificate: {
     names: "Certificat pour",

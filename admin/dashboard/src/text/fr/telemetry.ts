@@ -165,6 +165,9 @@ export const telemetry: Text["telemetry"] = {
   editRule: "Modifier la règle",
   startRecording: "Lancer l’enregistrement",
   ruleSaved: (name) => `La règle ${name} a été enregistrée.`,
+  rescaled: (fields) =>
+    `Les valeurs déjà enregistrées dans ${fields} ne sont pas converties\u00a0: les graphiques et les alarmes les liront dans la nouvelle unité. Pour les séparer, enregistrez le champ sous un autre nom.`,
+  removeRuleAlarms: (count, names) => `Ses alarmes (${count}) sont supprimées\u00a0: ${names}.`,
   removeRuleText:
     "La règle cesse d’enregistrer. Les messages en attente sont conservés dans une file en pause, et les données jusqu’à leur expiration.",
   states: {
@@ -177,7 +180,7 @@ export const telemetry: Text["telemetry"] = {
   },
   messageRate: "Débit",
   received: "Messages reçus",
-  totals: (received, written) => `avec les lots importés, total : ${received}, écrits : ${written}`,
+  totals: (received, written) => `avec les lots importés, total : ${received}, traités par toutes les destinations : ${written}`,
   backlog: "En attente",
   failed: "Illisibles",
   failedNote: "messages n’ayant donné aucun point",

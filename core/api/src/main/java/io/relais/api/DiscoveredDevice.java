@@ -106,6 +106,8 @@ public record DiscoveredDevice(
   ///   2`. A user interface may translate these terms. The rest of the name comes from the device.
   /// @param stateClass The Home Assistant state class, such as `total_increasing` for a meter. Null
   ///   if the device announces no state class.
+  /// @param recorded The value as the history stores it and as alarms compare it. Null unless a
+  ///   user has changed its scale, offset or unit in the data rule.
   public record Entity(
       String name,
       String topic,
@@ -124,5 +126,12 @@ public record DiscoveredDevice(
       List<String> alarms,
       @JsonInclude(NON_NULL) @Nullable DeviceControl control,
       List<String> nameTerms,
-      @JsonInclude(NON_NULL) @Nullable String stateClass) {}
+      @JsonInclude(NON_NULL) @Nullable String stateClass,
+      @JsonInclude(NON_NULL) @Nullable Recorded recorded) {}
+
+  /// The value of an [Entity] after the conversion by its data rule ([RuleDefinition]).
+  ///
+  /// @param value The converted value. Null unless the entity's `value` is a number.
+  /// @param unit The unit in the data rule. Null if it has none.
+  public record Recorded(@Nullable Double value, @Nullable String unit) {}
 }

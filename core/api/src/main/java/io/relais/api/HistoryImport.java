@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///   tell whether they are new.
 /// @param summarized The number of points that are not skipped, but are older than the retention
 ///   period for points. Only their 15-minute summaries (aggregated values) will remain.
+/// @param overSummaries With `replace`, the number of points for whose series and time the history
+///   keeps only a 15-minute summary. They replace such a summary whole, with all its values.
 /// @param expired The number of points that are left out, because they are older than the retention
 ///   periods for both points and summaries.
 /// @param refusedLines The lines that a database cannot store, and that the import has left out.
@@ -31,6 +33,7 @@ public record HistoryImport(
     Reading reading,
     long skipped,
     long summarized,
+    long overSummaries,
     long expired,
     @JsonInclude(NON_NULL) @Nullable List<RefusedLine> refusedLines) {
 

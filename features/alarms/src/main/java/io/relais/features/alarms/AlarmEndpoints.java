@@ -110,8 +110,11 @@ record AlarmEndpoints(
     if (alarm.clearedAt() != null) {
       throw ApiException.conflict("This alarm has already ended");
     }
-    incidents.acknowledge(alarm, call.caller().name());
-    audit.note(call, null, described(alarm));
+    Alarm before = described(alarm);
+    if (before.acknowledgedBy() == null) {
+      incidents.acknowledge(alarm, call.caller().name());
+    }
+    audit.note(call, before, described(alarm));
   }
 
   private void mute(Call call) {
@@ -123,7 +126,8 @@ record AlarmEndpoints(
             "must be between 0 and a year")
         .throwIfAny();
     Alarm alarm = alarm(call);
+    Alarm before = described(alarm);
     incidents.mute(alarm, Duration.ofSeconds(seconds));
-    audit.note(call, null, described(alarm));
+    audit.note(call, before, described(alarm));
   }
 }

@@ -168,6 +168,11 @@ public final class AlarmsFeature implements Feature {
     return incidents.watches();
   }
 
+  /// Returns the conditions whose ongoing alarm counts series, or has none.
+  public List<Trouble.Origin> withoutSeries() {
+    return incidents.withoutSeries();
+  }
+
   /// Returns the last alarm of each open incident of a data rule.
   public Map<Trouble.Origin, Alarm> openIncidents() {
     Map<Trouble.Origin, Alarm> found = new HashMap<>();

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks, for each ongoing problem (an incident), which channels were notified and whether the
@@ -77,6 +78,15 @@ public final class Incidents {
   /// series that meets it.
   public List<Alarm.Watch> watches() {
     return open.all().values().stream().map(Incident::watch).filter(Objects::nonNull).toList();
+  }
+
+  /// Returns the conditions that have an ongoing alarm without a series, such as one that counts
+  /// the series beyond the limit of alarms.
+  List<Trouble.Origin> withoutSeries() {
+    return open.all().values().stream()
+        .flatMap(incident -> Stream.ofNullable(incident.origin()))
+        .filter(origin -> origin.tags() == null)
+        .toList();
   }
 
   @Nullable Instant mutedUntil(String key) {

@@ -13,6 +13,7 @@ import io.relais.api.ValueStatus;
 import io.relais.broker.control.DocumentStore;
 import io.relais.features.telemetry.board.TileDevices;
 import io.relais.rest.Caller;
+import io.relais.rules.rule.Rule;
 import io.relais.rules.rule.Unreadable;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Describes devices for the API and for dashboard tiles.
 ///
@@ -161,7 +163,24 @@ record DeviceViews(
           stored == null ? List.of() : alarms(stored),
           control,
           entity.nameTerms(),
-          entity.stateClass().isEmpty() ? null : entity.stateClass());
+          entity.stateClass().isEmpty() ? null : entity.stateClass(),
+          found != null && found.isCurrent()
+              ? recorded(entity, withValues ? state.value() : null, found.field())
+              : null);
+    }
+
+    private static DiscoveredDevice.@Nullable Recorded recorded(
+        Entity entity, @Nullable JsonNode value, Rule.Mapping field) {
+      // Without a template, the field's scale is the one that the device announces.
+      double scale = field.template() == null ? 1 : field.scale();
+      if (scale == 1
+          && field.offset() == 0
+          && entity.unit().equals(requireNonNullElse(field.unit(), ""))) {
+        return null;
+      }
+      return new DiscoveredDevice.Recorded(
+          value != null && value.isNumber() ? value.doubleValue() * scale + field.offset() : null,
+          field.unit());
     }
 
     private List<String> alarms(StoredField stored) {

@@ -3,6 +3,7 @@ package io.relais.features.discovery;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.api.DiscoveredDevice;
 import io.relais.api.RuleDefinition.Field;
 import io.relais.features.telemetry.rule.RuleChangeEndpoints;
 import io.relais.rules.rule.Rule;
@@ -75,6 +76,17 @@ class AnnouncedUnitsTest {
         .extracting(Rule.Mapping::unit)
         .containsExactly("kW");
     assertThat(home.device().detached()).isFalse();
+  }
+
+  @Test
+  void a_scaled_value_is_also_shown_as_it_is_recorded() {
+    home.publish("plug/p", "1500", false);
+    assertThat(home.device().entities().getFirst().recorded()).isNull();
+
+    scaleToKilowatts();
+
+    assertThat(home.device().entities().getFirst().recorded())
+        .isEqualTo(new DiscoveredDevice.Recorded(1.5, "kW"));
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.relais.features.telemetry.alarm.EndedAlarms;
 import io.relais.features.telemetry.alarm.RuleConditions;
 import io.relais.features.telemetry.alarm.TelemetryHealth;
 import io.relais.features.telemetry.board.BoardEndpoints;
+import io.relais.features.telemetry.board.TileAlarms;
 import io.relais.features.telemetry.board.TileDevices;
 import io.relais.features.telemetry.database.Databases;
 import io.relais.features.telemetry.history.HistoryRepair;
@@ -122,7 +123,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Histor
         new BoardEndpoints(
             context.broker(),
             history,
-            alarms::watches,
+            () -> new TileAlarms(alarms.watches(), alarms.withoutSeries(), rules()),
             caller -> tileDevices.apply(caller),
             context.api().audit(),
             context.memoryBytes(),

@@ -77,7 +77,8 @@ class HomePagesTest {
               .locator(".home-health .home-line:has-text('Freezer too warm: -4 °C')");
       alarm.getByText("Acknowledge").click();
       assertThat(alarm).containsText("Acknowledged by admin");
-      alarm.locator("select").selectOption("3600");
+      alarm.getByText("Mute for…").click();
+      alarm.locator(".menu-item").first().click();
       assertThat(alarm).containsText("Muted until");
       alarm.getByText("Chart").click();
       assertThat(page.locator(".chart-key")).containsText("°C");

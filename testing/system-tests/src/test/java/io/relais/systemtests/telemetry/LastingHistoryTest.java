@@ -157,6 +157,9 @@ class LastingHistoryTest {
       assertThat(ctl(relais, "history import meter --dry-run " + file))
           .contains(
               "Would import 1 of 91 points", "90 points are skipped", "left out, like \"NaN\"");
+      assertThat(ctl(relais, "history import meter --dry-run --replace " + file))
+          .contains(
+              "For the series and times of 90 points, the history has only 15-minute summaries");
       assertThat(influxQl(api, "derivative(last(kwh),1h)", "20m")).contains("time(30m)");
       assertThat(influxQl(api, "count(kwh)", "5m")).contains("time(15m)");
       assertThat(influxQl(api, "sum(kwh)", "1h,5m")).contains("time(60m) without an offset");

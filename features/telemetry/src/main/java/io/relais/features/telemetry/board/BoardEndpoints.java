@@ -2,7 +2,6 @@ package io.relais.features.telemetry.board;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.api.Alarm;
 import io.relais.api.Board;
 import io.relais.api.BoardValues;
 import io.relais.api.Role;
@@ -64,7 +63,7 @@ public final class BoardEndpoints {
   public BoardEndpoints(
       Administration broker,
       HistoryEndpoints history,
-      Supplier<List<Alarm.Watch>> watches,
+      Supplier<TileAlarms> alarms,
       Function<@Nullable Caller, TileDevices> devices,
       AuditLog audit,
       long heapBytes,
@@ -80,7 +79,7 @@ public final class BoardEndpoints {
         new BoardReader(
             history::latestReadings,
             new BoardCurves(history::curves, history::flushForBoard, heapBytes, clock),
-            watches,
+            alarms,
             clock);
   }
 

@@ -2,7 +2,6 @@ package io.relais.features.telemetry.board;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.api.Alarm;
 import io.relais.api.Board;
 import io.relais.api.BoardValues;
 import io.relais.api.LatestValues;
@@ -29,17 +28,17 @@ final class BoardReader {
 
   private final Function<Set<String>, LatestReadings> latestOfMeasurements;
   private final BoardCurves curves;
-  private final Supplier<List<Alarm.Watch>> watches;
+  private final Supplier<TileAlarms> activeAlarms;
   private final Clock clock;
 
   BoardReader(
       Function<Set<String>, LatestReadings> latestOfMeasurements,
       BoardCurves curves,
-      Supplier<List<Alarm.Watch>> watches,
+      Supplier<TileAlarms> activeAlarms,
       Clock clock) {
     this.latestOfMeasurements = latestOfMeasurements;
     this.curves = curves;
-    this.watches = watches;
+    this.activeAlarms = activeAlarms;
     this.clock = clock;
   }
 
@@ -118,14 +117,14 @@ final class BoardReader {
           .map(tile -> withoutHistory(tile, devices, tile.measurement().isEmpty() ? null : problem))
           .toList();
     }
-    List<Alarm.Watch> alarms = watches.get();
+    TileAlarms alarms = activeAlarms.get();
     return board.tiles().stream()
         .map(tile -> currentValues(tile, devices, readings, alarms))
         .toList();
   }
 
   private BoardValues.Tile currentValues(
-      Board.Tile tile, TileDevices devices, LatestReadings readings, List<Alarm.Watch> alarms) {
+      Board.Tile tile, TileDevices devices, LatestReadings readings, TileAlarms alarms) {
     List<LatestValues> latest =
         readings.of(tile.measurement(), tile.field(), tagsOf(tile), SERIES_MAX + 1);
     if (latest.size() > SERIES_MAX) {
@@ -137,10 +136,7 @@ final class BoardReader {
     return new BoardValues.Tile(
         latest,
         List.of(),
-        alarms.stream()
-            .filter(alarm -> shows(tile, latest, alarm.series()))
-            .map(Alarm.Watch::title)
-            .toList(),
+        alarms.of(tile, latest),
         null,
         null,
         TileStatus.of(tile, latest, devices.of(tile), clock.instant()));
@@ -150,13 +146,6 @@ final class BoardReader {
       Board.Tile tile, TileDevices devices, @Nullable String problem) {
     BoardValues.Live live = TileStatus.of(tile, List.of(), devices.of(tile), clock.instant());
     return new BoardValues.Tile(List.of(), List.of(), List.of(), problem, null, live);
-  }
-
-  private static boolean shows(Board.Tile tile, List<LatestValues> latest, StoredField watched) {
-    return watched.measurement().equalsIgnoreCase(tile.measurement())
-        && (watched.field().isEmpty() || watched.field().equals(tile.field()))
-        && latest.stream()
-            .anyMatch(series -> StoredField.tagsOf(series.tags()).equals(watched.tags()));
   }
 
   static Set<String> measurementsOf(Board board) {

@@ -117,6 +117,7 @@ final class DatabaseFile implements PointSource {
         0,
         0,
         0,
+        0,
         skipsRefused ? List.copyOf(refused) : null);
   }
 

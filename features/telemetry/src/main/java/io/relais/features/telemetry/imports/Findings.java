@@ -79,6 +79,7 @@ final class Findings {
         0,
         0,
         0,
+        0,
         null);
   }
 }

@@ -1,15 +1,12 @@
 package io.relais.features.telemetry.imports;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.relais.api.HistoryImport;
-import io.relais.rules.history.Deletion;
 import io.relais.rules.history.History;
 import io.relais.rules.history.Measurement;
 import io.relais.rules.history.Queries;
 import io.relais.rules.history.QueryException;
-import io.relais.rules.history.TagFilter;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Clock;
 import io.relais.spi.Point;
@@ -134,11 +131,6 @@ public final class Import {
       losses.flush();
       HistoryImport.Reading read = checked.reading();
       List<String> notes = new ArrayList<>(read.notes());
-      if (replaces && coversSummaries(read)) {
-        notes.add(
-            "For some of these times, the history has only 15-minute summaries. A value from the file"
-                + " replaces the whole summary that covers it.");
-      }
       notes.addAll(losses.notes());
       if (expired.sum() > 0) {
         notes.add(
@@ -155,6 +147,7 @@ public final class Import {
           withNotes(read, notes),
           losses.skipped(),
           losses.summarized(),
+          losses.overSummaries(),
           expired.sum(),
           checked.refusedLines());
     }
@@ -183,15 +176,6 @@ public final class Import {
         stored,
         options,
         clock.millis());
-  }
-
-  private boolean coversSummaries(HistoryImport.Reading read) throws IOException {
-    if (read.from() == null || read.to() == null) {
-      return false;
-    }
-    var range =
-        new Deletion(TagFilter.ALL, null, read.from().toEpochMilli(), read.to().toEpochMilli() + 1);
-    return requireNonNull(history.corrections()).preview(rule.name(), range).summaries() > 0;
   }
 
   private static HistoryImport.Reading withNotes(HistoryImport.Reading read, List<String> notes) {

@@ -27,6 +27,7 @@ final class SummaryLosses {
   private long batchBytes;
   private long skipped;
   private long summarized;
+  private long overSummaries;
   private boolean losesStrings;
 
   /// @param replaces whether the points replace the stored 15-minute aggregates that cover their
@@ -49,9 +50,11 @@ final class SummaryLosses {
   /// Counts the buffered points. Call this after the last point.
   void flush() throws IOException {
     BitSet covered =
-        replaces
-            ? new BitSet()
-            : history.read(snapshot -> snapshot.findSummarized(rule, batch)).orElseGet(BitSet::new);
+        history.read(snapshot -> snapshot.findSummarized(rule, batch)).orElseGet(BitSet::new);
+    if (replaces) {
+      overSummaries += covered.cardinality();
+      covered.clear();
+    }
     skipped += covered.cardinality();
     for (int i = covered.nextClearBit(0); i < batch.size(); i = covered.nextClearBit(i + 1)) {
       Point point = batch.get(i);
@@ -72,8 +75,17 @@ final class SummaryLosses {
     return summarized;
   }
 
+  long overSummaries() {
+    return overSummaries;
+  }
+
   List<String> notes() {
     List<String> notes = new ArrayList<>();
+    if (overSummaries > 0) {
+      notes.add(
+          "For the series and times of %d points, the history has only 15-minute summaries. A value from the file replaces the whole summary that covers it."
+              .formatted(overSummaries));
+    }
     if (skipped > 0) {
       notes.add(
           ("%d points are skipped, wholly or in part, because the history already has 15-minute summaries for their series and times."

@@ -10,7 +10,10 @@ import io.relais.api.Json;
 import io.relais.api.StoredField;
 import io.relais.features.telemetry.historyapi.LatestReadings;
 import io.relais.features.telemetry.stream.StreamTails;
+import io.relais.node.feature.Trouble;
+import io.relais.node.loader.ConfigurationLoader;
 import io.relais.rules.history.Query;
+import io.relais.rules.rule.Rule;
 import io.relais.runtime.ManualClock;
 import io.relais.spi.Point;
 import java.time.Instant;
@@ -26,13 +29,15 @@ class BoardReaderTest {
   private final ManualClock clock = new ManualClock();
   private final List<StreamTails.Value> points = new ArrayList<>();
   private final List<Alarm.Watch> alarms = new ArrayList<>();
+  private final List<Trouble.Origin> counting = new ArrayList<>();
+  private final List<Rule> rules = new ArrayList<>();
   private final List<Query> queries = new ArrayList<>();
   private Map<String, Double> aggregates = Map.of("mean", 50.0);
   private final BoardReader reader =
       new BoardReader(
           _ -> new LatestReadings(Map.of("plug", points), List.of()),
           new BoardCurves(this::query, (_, _) -> {}, 10 << 10, clock),
-          () -> alarms,
+          () -> new TileAlarms(alarms, counting, rules),
           clock);
 
   private Curves query(Query query) {
@@ -93,6 +98,20 @@ class BoardReaderTest {
     assertThat(after.alarms()).containsExactly("Overload");
     assertThat(after.sparkline()).isNotEmpty().isEqualTo(before.sparkline());
     assertThat(queries).isEmpty();
+  }
+
+  @Test
+  void a_series_that_an_alarm_only_counts_is_marked_too() {
+    String setting =
+        "{\"filter\": \"plug\", \"alarms\": [{\"name\": \"Overload\", \"field\": \"power\", \"above\": 1000}]}";
+    rules.add(ConfigurationLoader.rule("plug", Json.MAPPER.readTree(setting)).rule("plug"));
+    counting.add(new Trouble.Origin("plug", "Overload", null));
+
+    report(94.1, 1);
+    assertThat(readOne(false).alarms()).isEmpty();
+
+    report(2_000, 2);
+    assertThat(readOne(false).alarms()).containsExactly("Overload");
   }
 
   @Test
