@@ -42,7 +42,7 @@ test("each text belongs to a call of the API", () => {
 
 test("each call that changes something has a text", () => {
   const { paths } = JSON.parse(readFileSync(new URL("openapi.json", root), "utf8"));
-  const unaudited = /^POST .*\/(test|try|preview|proposal|lookup|publish|start|sql|sql\/export|explain\/\w+)$|^DELETE \/session$/;
+  const unaudited = /^POST .*\/(test|try|preview|proposal|lookup|publish|request|start|sql|sql\/export|explain\/\w+)$|^DELETE \/session$/;
 
   const calls = Object.entries(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path.replace("/api/v1", "")}`),

@@ -30,7 +30,9 @@ export function ImportPreview({ of, replaces }: { of: HistoryImport; replaces: b
           [t().telemetry.fields, cut(described.join(", "), NAMES_CHARS_MAX)],
         ]}
       />
-      {firstRows.length > 0 && <Preview label={t().imports.firstPoints} messages={[{ topic: "", matches: true, rows: firstRows }]} />}
+      {firstRows.length > 0 && (
+        <Preview label={t().imports.firstPoints} messages={[{ topic: "", matches: true, rows: firstRows }]} />
+      )}
       {notes.length > 0 && (
         <Notice>
           {notes.map((note) => (

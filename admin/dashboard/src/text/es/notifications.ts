@@ -1,7 +1,8 @@
 import type { Text } from "..";
 
 export const notifications: Text["notifications"] = {
-  withValue: (title: string, value: string, time: string): string => `${title}: ${value} (en alarma desde hace ${time})`,
+  withValue: (title: string, value: string, time: string): string =>
+    `${title}: ${value} (en alarma desde hace ${time})`,
   sentence: (title: string, finding: string, time: string): string => `${title}: ${finding} desde hace ${time}`,
   alarmText: "Mensaje de la alarma",
   isNumber: "Este valor es un número, no un estado",

@@ -1,7 +1,8 @@
 import type { Text } from "..";
 
 export const notifications: Text["notifications"] = {
-  withValue: (title: string, value: string, time: string): string => `${title}\u00a0: ${value} (en alarme depuis ${time})`,
+  withValue: (title: string, value: string, time: string): string =>
+    `${title}\u00a0: ${value} (en alarme depuis ${time})`,
   sentence: (title: string, finding: string, time: string): string => `${title} : ${finding} depuis ${time}`,
   alarmText: "Message de l’alarme",
   isNumber: "Cette valeur est un nombre, pas un état",
