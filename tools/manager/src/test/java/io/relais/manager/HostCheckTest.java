@@ -24,7 +24,7 @@ class HostCheckTest {
   private static final Set<String> EXEMPT =
       Set.of(
           ("add backUp close create dashboard dashboardFingerprint export firstPasswordOnce group"
-                  + " importFrom logs onSave process run setDashboard setVariables shell status"
+                  + " importFrom logs onSave process run setAddress setDashboard setVariables shell status"
                   + " unfinishedWork")
               .split(" "));
 
