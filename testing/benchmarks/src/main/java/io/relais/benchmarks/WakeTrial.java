@@ -31,7 +31,7 @@ record WakeTrial(Bench bench, Generator generator, boolean isTls) implements Tri
     Launched listening = bench.listening(broker, isTls ? Set.of(Need.TLS) : Set.of());
     try (var node = RunningBroker.start(listening, directory, Pinning.NONE, bench.children())) {
       SocketFactory sockets = isTls ? trustingBroker() : SocketFactory.getDefault();
-      var unused = wake(sockets, node.port(), generator.warmSeconds());
+      var _ = wake(sockets, node.port(), generator.warmSeconds());
       Duration before = Footprint.of(node).cpu();
       int count = wake(sockets, node.port(), generator.seconds());
       Duration cpu = Footprint.of(node).cpu().minus(before);

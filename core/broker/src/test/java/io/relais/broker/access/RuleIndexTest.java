@@ -49,7 +49,7 @@ class RuleIndexTest {
         String topic = path("a", "b", "ann", "$ann", "xc");
         int qos = any(0, 1);
 
-        assertThat(policy.mayPublish(client, topic, qos, false, unused -> {}) == Verdict.ALLOW)
+        assertThat(policy.mayPublish(client, topic, qos, false, _ -> {}) == Verdict.ALLOW)
             .as("%s in %s", topic, list)
             .isEqualTo(allows(list, rules.onPublish(client, topic, qos, false)));
         assertThat(policy.mayReceive(client, topic))
