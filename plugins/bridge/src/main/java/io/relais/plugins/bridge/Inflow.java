@@ -1,11 +1,8 @@
 package io.relais.plugins.bridge;
 
-import io.relais.broker.client.BridgeWindow;
 import io.relais.connectors.ConnectorThread;
 import io.relais.protocol.Packet;
-import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
-import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.runtime.Clock;
 import java.util.LinkedHashMap;
@@ -16,14 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the messages that arrive from the remote broker.
 ///
-/// Owner: its lock. Limits: the [BridgeWindow].
+/// Owner: its lock. Limits: a window of unacknowledged messages.
 final class Inflow implements Flow {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// A message whose sender is waiting for the acknowledgement.
   private static final class Pending {
     final int qos;
-    final int bytes;
     Packet.@Nullable Publish message; // null once the receiver has responded
     @Nullable String refusal;
     long sentAs; // the number from Link.send, or 0 while the message waits for a retry
@@ -31,7 +27,6 @@ final class Inflow implements Flow {
     Pending(int qos, Packet.@Nullable Publish message) {
       this.qos = qos;
       this.message = message;
-      bytes = message == null ? 0 : PacketEncoder.size(message, ProtocolVersion.MQTT_5);
     }
   }
 
@@ -41,7 +36,6 @@ final class Inflow implements Flow {
   private final ConnectorThread thread;
   private final SequencedMap<Integer, Pending> pending = new LinkedHashMap<>();
   private final Clock clock;
-  private long pendingBytes;
   private long retriedNanos;
   // time of the last response, or when the first pending message arrived
   private long answeredNanos;
@@ -91,14 +85,13 @@ final class Inflow implements Flow {
   }
 
   private synchronized void track(int packetId, Pending entry) throws InterruptedException {
-    while (pending.size() >= window || BridgeWindow.isFull(pending.size(), pendingBytes)) {
-      wait(); // block the reader, because only MQTT 5 can limit a sender, and only by count
+    while (pending.size() >= window) {
+      wait(); // block the reader, because an MQTT 3 sender cannot be told the window size
     }
     if (pending.isEmpty()) {
       answeredNanos = clock.nanos();
     }
     if (pending.putIfAbsent(packetId, entry) == null && entry.message != null) {
-      pendingBytes += entry.bytes;
       entry.sentAs = to.send(entry.message);
     }
     acknowledge();
@@ -136,7 +129,6 @@ final class Inflow implements Flow {
   private void acknowledge() {
     while (!pending.isEmpty() && pending.firstEntry().getValue().message == null) {
       Map.Entry<Integer, Pending> done = pending.pollFirstEntry();
-      pendingBytes -= done.getValue().bytes;
       from.send(Flow.acknowledgement(done.getValue().qos, done.getKey()));
       notifyAll();
     }

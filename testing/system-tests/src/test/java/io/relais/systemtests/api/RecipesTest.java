@@ -41,8 +41,9 @@ class RecipesTest {
   }
 
   private static MqttSocket member(Api api, Clients clients, String name, String group) {
-    String user = "{'username': '%s', 'password': '%s', 'groups': ['%s']}";
-    api.post("/api/v1/users", json(user.formatted(name, PASSWORD, group))).is(201);
+    String user =
+        "{'username': '%s', 'password': '%s', 'groups': ['%s']}".formatted(name, PASSWORD, group);
+    api.post("/api/v1/users", json(user)).is(201);
     return clients.connected(MQTT_5, connect -> connect.username(name).password(PASSWORD));
   }
 

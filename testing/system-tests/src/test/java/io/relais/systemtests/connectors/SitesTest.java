@@ -85,8 +85,9 @@ class SitesTest {
     RelaisProcess center = startCenter();
     try (Api api = Api.ready(new InetSocketAddress(InetAddress.getLoopbackAddress(), apiPort))) {
       for (String site : SITES) {
-        String user = "{'username': '%s', 'password': '%s', 'groups': ['sites']}";
-        api.post("/api/v1/users", json(user.formatted(site, PASSWORD))).is(201);
+        String user =
+            "{'username': '%s', 'password': '%s', 'groups': ['sites']}".formatted(site, PASSWORD);
+        api.post("/api/v1/users", json(user)).is(201);
       }
       center.close();
 
@@ -103,8 +104,9 @@ class SitesTest {
       startSite("west");
 
       String stored =
-          "SELECT count(*), count(DISTINCT site || n) FROM readings WHERE time BETWEEN '%s' AND '%s'";
-      soon(() -> assertThat(sql(api, stored.formatted(began, ended))).isEqualTo("[[60,60]]"));
+          "SELECT count(*), count(DISTINCT site || n) FROM readings WHERE time BETWEEN '%s' AND '%s'"
+              .formatted(began, ended);
+      soon(() -> assertThat(sql(api, stored)).isEqualTo("[[60,60]]"));
       String overtaken =
           "SELECT count(*) FROM readings a, readings b"
               + " WHERE a.site = b.site AND a.n < b.n AND a.time >= b.time";

@@ -57,8 +57,9 @@ class TopicOptionsApiTest {
       device.send(forged("t/client")).send(forged("$delayed/1/t/delayed")).send(forged("in"));
       var will = new Packet.Will("t/will", new byte[1], 0, false, FORGERY);
       relais.clients().connected(MQTT_5, connect -> connect.will(will)).cut();
-      String body = "{'topic': 't/api', 'properties': {'user': [['relais-time', '%s']]}}";
-      api.post("/api/v1/publish", json(body.formatted(FORGED))).is(200);
+      String body =
+          "{'topic': 't/api', 'properties': {'user': [['relais-time', '%s']]}}".formatted(FORGED);
+      api.post("/api/v1/publish", json(body)).is(200);
 
       List<Packet.Publish> received = Stream.generate(reader::receive).limit(5).toList();
       assertThat(received)
@@ -130,9 +131,10 @@ class TopicOptionsApiTest {
         Api api = Api.ready(relais)) {
       change(api, KEY, ALL);
       String bridge =
-          "{'url': 'mqtt://127.0.0.1:%d', 'protocol': '3.1.1', 'topics': [{'filter': '+/a', 'qos': 0}]}";
+          "{'url': 'mqtt://127.0.0.1:%d', 'protocol': '3.1.1', 'topics': [{'filter': '+/a', 'qos': 0}]}"
+              .formatted(ServerProcess.freePort());
 
-      change(api, "bridges.b", bridge.formatted(ServerProcess.freePort()));
+      change(api, "bridges.b", bridge);
 
       assertThat(api.get("/api/v1/configuration/warnings").body())
           .contains("bridges.b sends '+/a' with QoS 0", "bridges.b uses MQTT 3.1.1");
