@@ -1,11 +1,11 @@
 package io.relais.broker.outbound;
 
-import io.relais.broker.client.BridgeWindow;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.outbound.Window.Sent;
 import io.relais.broker.outbound.Window.State;
+import io.relais.broker.settings.BridgeWindow;
 import io.relais.broker.view.InFlight;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.relais.plugins.bridge;
 
 import io.relais.broker.administration.BacklogNames;
-import io.relais.broker.client.BridgeWindow;
+import io.relais.broker.settings.BridgeWindow;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorThread;
 import io.relais.connectors.Connectors;

@@ -2,7 +2,7 @@ package io.relais.plugins.bridge;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.client.BridgeWindow;
+import io.relais.broker.settings.BridgeWindow;
 import io.relais.broker.settings.TopicOptions;
 import io.relais.connectors.Connector;
 import io.relais.connectors.Remote;

@@ -3,7 +3,7 @@ package io.relais.plugins.bridge;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.client.BridgeWindow;
+import io.relais.broker.settings.BridgeWindow;
 import io.relais.connectors.ConnectorThread;
 import io.relais.connectors.Remote;
 import io.relais.protocol.Packet;

@@ -1,4 +1,4 @@
-package io.relais.broker.client;
+package io.relais.broker.settings;
 
 /// The limits on the unacknowledged messages that a bridge holds in memory, in each direction.
 public final class BridgeWindow {
