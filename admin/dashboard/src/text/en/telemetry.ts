@@ -197,6 +197,7 @@ export const telemetry = {
     "invalid-time": "Invalid time",
     "needs-decimal": "Ambiguous number",
     "needs-time-zone": "No time zone",
+    expired: "Expired",
     "wrong-clock": "Wrong clock",
     "too-large": "Too large",
     "invalid-payload": "Invalid payload",

@@ -31,7 +31,7 @@ export const keyHints: typeof French = {
     "clean-session": "Si se activa, el broker remoto no guarda mensajes mientras el puente está desconectado.",
     "try-private": "En MQTT 3, indica al broker remoto que es un puente, para que no devuelva los mensajes. Si lo rechaza, Relais prescinde de ello.",
     "keep-alive": "Intervalo de keep alive, de 5 a 65535 segundos.",
-    "max-inflight": "Mensajes sin confirmar en cada sentido, de 1 a 1024. Por defecto, tantos como acepte un broker MQTT 5, y 20 en MQTT 3 o con `rate`. En MQTT 3, Mosquitto descarta sin avisar los mensajes de QoS 2 que superan su max_inflight_messages.",
+    "max-inflight": "Mensajes sin confirmar en cada sentido, de 1 a 1024. Por defecto 20, pero sin `rate` se envían a un broker MQTT 5 tantos como acepte. En MQTT 3, Mosquitto descarta sin avisar los mensajes de QoS 2 que superan su max_inflight_messages.",
     "packet-bytes":
       "Tamaño máximo de paquete que acepta el broker remoto. Relais rechaza los paquetes mayores. En MQTT 5, el propio broker puede anunciarlo.",
     "state-topic": "Topic del broker remoto que retiene 1 mientras el puente está conectado, y 0 si no.",

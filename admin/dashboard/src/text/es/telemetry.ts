@@ -199,6 +199,7 @@ export const telemetry: Text["telemetry"] = {
     "invalid-time": "Hora no válida",
     "needs-decimal": "Número ambiguo",
     "needs-time-zone": "Sin zona horaria",
+    expired: "Caducado",
     "wrong-clock": "Reloj desajustado",
     "too-large": "Demasiado grande",
     "invalid-payload": "Contenido no válido",

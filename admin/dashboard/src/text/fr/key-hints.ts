@@ -30,7 +30,7 @@ export const keyHints = {
       "Si cette option est activée, le broker distant ne conserve aucun message quand le pont est déconnecté.",
     "try-private": "En MQTT 3, annonce un pont au broker distant pour qu’il ne renvoie pas les messages. Relais s’en passe en cas de refus.",
     "keep-alive": "Intervalle de keep alive, de 5 à 65535 secondes.",
-    "max-inflight": "Messages non acquittés dans chaque sens, de 1 à 1024. Par défaut, autant qu’en accepte un broker MQTT 5, et 20 en MQTT 3 ou avec `rate`. En MQTT 3, Mosquitto écarte sans prévenir les messages de QoS 2 au-delà de son max_inflight_messages.",
+    "max-inflight": "Messages non acquittés dans chaque sens, de 1 à 1024. Par défaut 20, mais sans `rate`, un broker MQTT 5 en reçoit autant qu’il en accepte. En MQTT 3, Mosquitto écarte sans prévenir les messages de QoS 2 au-delà de son max_inflight_messages.",
     "packet-bytes":
       "Taille maximale des paquets acceptés par le broker distant. Relais rejette les paquets plus grands. En MQTT 5, le broker peut l’annoncer lui-même.",
     "state-topic": "Topic du broker distant qui retient 1 tant que le pont est connecté, et 0 sinon.",

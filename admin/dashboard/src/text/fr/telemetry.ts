@@ -200,6 +200,7 @@ export const telemetry: Text["telemetry"] = {
     "invalid-time": "Heure non valide",
     "needs-decimal": "Nombre ambigu",
     "needs-time-zone": "Pas de fuseau horaire",
+    expired: "Expiré",
     "wrong-clock": "Horloge déréglée",
     "too-large": "Trop grand",
     "invalid-payload": "Contenu invalide",

@@ -219,7 +219,7 @@ public final class AdminServer implements AdminListener {
     new ClientEndpoints(broker, audit).addTo(operations);
     new DeviceEndpoints(broker, audit, rpc).addTo(operations);
     new MessageEndpoints(broker, audit, audience, inspectors).addTo(operations);
-    new RequestEndpoint(broker, audience).addTo(operations);
+    new RequestEndpoint(broker, audience, node.clock()).addTo(operations);
     new MqttRelayEndpoints(node::openListeners, proxies::clientOf, node.clock()).addTo(operations);
     new AccessEndpoints(
             broker,

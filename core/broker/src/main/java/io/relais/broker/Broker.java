@@ -65,6 +65,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -207,7 +208,7 @@ public final class Broker implements AutoCloseable {
         new Services(
             settings,
             rules,
-            new LiveTopicOptions(settings.mqtt().topicOptions()),
+            new LiveTopicOptions(settings.mqtt().topicOptions(), InstantSource.system()),
             store,
             tree,
             remote,

@@ -66,6 +66,7 @@ import io.relais.storage.table.HeapTables;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -135,7 +136,8 @@ public final class OneLoop implements AutoCloseable {
           });
   public final State state = State.open(new HeapTables(), new NoEffects(), progress -> {});
   public final SubscriptionTree tree = new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN);
-  public final LiveTopicOptions topicOptions = new LiveTopicOptions(List.of());
+  public final LiveTopicOptions topicOptions =
+      new LiveTopicOptions(List.of(), InstantSource.system());
   private final BrokerSettings settings;
   public final Loop loop;
   private final LoopParts parts;

@@ -5,8 +5,6 @@ import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Properties.UserProperty;
 import io.relais.protocol.Property;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,26 +25,15 @@ public final class ArrivalStamp {
     return null;
   }
 
-  /// Returns the time of the first stamp, or null if there is none in the format that Relais
-  /// writes.
-  public static @Nullable Instant timeOf(Message message) {
-    String stamp = of(message);
-    try {
-      return stamp == null ? null : Instant.parse(stamp);
-    } catch (DateTimeParseException otherFormat) {
-      return null;
-    }
-  }
-
   /// Replaces all stamps of a message.
   ///
   /// @param time the new stamp, or null for none
-  public static Message replaced(Message message, @Nullable Instant time) {
+  public static Message replaced(Message message, @Nullable String time) {
     List<Properties.Entry> entries = new ArrayList<>(propertiesOf(message).entries());
     entries.removeIf(
         entry -> entry.value() instanceof UserProperty user && user.name().equals(PROPERTY));
     if (time != null) {
-      var stamp = new UserProperty(PROPERTY, time.toString());
+      var stamp = new UserProperty(PROPERTY, time);
       entries.add(new Properties.Entry(Property.USER_PROPERTY, stamp));
     }
     return message.withProperties(PacketEncoder.properties(Properties.of(entries)));

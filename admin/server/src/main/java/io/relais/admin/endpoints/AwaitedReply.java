@@ -7,6 +7,7 @@ import io.relais.storage.ArrivalStamp;
 import io.relais.storage.Message;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -25,6 +26,7 @@ final class AwaitedReply implements Tap {
   private final byte @Nullable [] correlation;
   private final boolean needsCorrelation;
   private volatile @Nullable Instant sentAt;
+  private volatile boolean hasIgnoredOld;
 
   /// @param needsCorrelation whether a message without Correlation Data is ignored. A message with
   ///   other Correlation Data than the request's always is
@@ -45,10 +47,18 @@ final class AwaitedReply implements Tap {
     sentAt = now;
   }
 
-  /// Recognizes a retained value that a bridge sends again when it connects.
+  /// Recognizes a message from a bridge's backlog, or a retained value that it sends again.
   private static boolean isOlder(Message message, Instant sent) {
-    Instant stamped = message.retain() ? ArrivalStamp.timeOf(message) : null;
-    return stamped != null && stamped.isBefore(sent.minus(SKEW_MAX));
+    String stamp = ArrivalStamp.of(message);
+    try {
+      return stamp != null && Instant.parse(stamp).isBefore(sent.minus(SKEW_MAX));
+    } catch (DateTimeParseException notOfRelais) {
+      return false;
+    }
+  }
+
+  boolean hasIgnoredOld() {
+    return hasIgnoredOld;
   }
 
   @Override
@@ -60,7 +70,12 @@ final class AwaitedReply implements Tap {
             ? !needsCorrelation
             : correlation == null || Arrays.equals(given, correlation);
     Instant sent = sentAt;
-    if (sent != null && fits && !isRequest && !isOlder(message, sent)) {
+    if (sent == null || !fits || isRequest) {
+      return;
+    }
+    if ((given == null || correlation == null) && isOlder(message, sent)) {
+      hasIgnoredOld = true;
+    } else {
       var unused = first.offer(message);
     }
   }

@@ -18,10 +18,10 @@ import io.relais.rest.Operation;
 import io.relais.rest.Operations;
 import io.relais.rest.Payloads;
 import io.relais.rest.QuorumCheck;
+import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Message;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.UUID;
@@ -35,12 +35,18 @@ public final class RequestEndpoint {
   private static final int TIMEOUT_SECONDS_MAX = 60;
   private static final String REPLIES = "replies/";
 
+  private static final String OLD_REPLY =
+      "A message there was ignored, because its relais-time is more than 5 s before the request."
+          + " If it was the reply, check the clock of the device's broker";
+
   private final Administration broker;
   private final ClusterAudience audience;
+  private final Clock clock;
   private final EventStream.Slots slots =
       new EventStream.Slots(WAITING_MAX, "requests are already waiting for a reply");
 
-  public RequestEndpoint(Administration broker, ClusterAudience audience) {
+  public RequestEndpoint(Administration broker, ClusterAudience audience, Clock clock) {
+    this.clock = clock;
     this.broker = broker;
     this.audience = audience;
   }
@@ -141,12 +147,14 @@ public final class RequestEndpoint {
       Message message, AwaitedReply awaited, String filter, int seconds)
       throws InterruptedException {
     BrokerAnswers.await(broker.messages().afterAllKnow());
-    awaited.onSending(Instant.now());
+    awaited.onSending(clock.instant());
     BrokerAnswers.await(broker.messages().publish(message));
     Message reply = awaited.await(Duration.ofSeconds(seconds));
     if (reply == null) {
       throw ApiException.noReply(
-          "No reply came on '%s' within %d s. %s".formatted(filter, seconds, likelyCause(message)));
+          "No reply came on '%s' within %d s. %s"
+              .formatted(
+                  filter, seconds, awaited.hasIgnoredOld() ? OLD_REPLY : likelyCause(message)));
     }
     Payloads.EncodedPayload payload = Payloads.encode(reply.payload());
     return new io.relais.api.Message(
@@ -155,7 +163,7 @@ public final class RequestEndpoint {
         payload.encoding(),
         reply.qos(),
         false,
-        Instant.now(),
+        clock.instant(),
         reply.publisher(),
         null,
         null,

@@ -53,8 +53,8 @@ public final class ClusterPaths implements PublishPaths {
   private final AppliedMessages applied;
   private final int[] inLog = new int[3]; // messages pending in the log, indexed by QoS
   private final int[] followers = new int[3];
-  // the deliveries of the messages in the log that were raised from QoS 0, oldest first
-  private final ArrayDeque<Consumer<Distributor>> upgradedInLog = new ArrayDeque<>(0);
+  // the messages in the log that were raised from QoS 0, oldest first
+  private final ArrayDeque<Upgraded> upgradedInLog = new ArrayDeque<>(0);
   private long forwardsUntilMillis;
   // a log position that includes this publisher's last message that went through the log
   private long stored;
@@ -248,15 +248,30 @@ public final class ClusterPaths implements PublishPaths {
       Lane.Series series,
       Consumer<Distributor> send,
       Consumer<Outcome> onOutcome) {
-    var isSent = new AtomicBoolean();
-    Consumer<Distributor> once =
-        to -> {
-          if (!isSent.getAndSet(true)) {
-            send.accept(to);
-          }
-        };
-    upgradedInLog.add(once);
-    log(append, series, once, onOutcome.andThen(unused -> upgradedInLog.remove(once)));
+    var upgraded = new Upgraded(append, send, new AtomicBoolean());
+    upgradedInLog.add(upgraded);
+    log(
+        append,
+        series,
+        upgraded::sendOnce,
+        onOutcome.andThen(unused -> upgradedInLog.remove(upgraded)));
+  }
+
+  private record Upgraded(Command.Append append, Consumer<Distributor> send, AtomicBoolean isSent) {
+    void sendOnce(Distributor to) {
+      if (!isSent.getAndSet(true)) {
+        send.accept(to);
+      }
+    }
+  }
+
+  @Override
+  public boolean wasDeliveredEarly(Command.Append append) {
+    return upgradedInLog.stream()
+        .filter(upgraded -> upgraded.append.equals(append))
+        .findFirst()
+        .map(upgraded -> upgraded.isSent.get())
+        .orElse(false);
   }
 
   /// Sends a message through the cluster's log.
@@ -314,8 +329,8 @@ public final class ClusterPaths implements PublishPaths {
   @Override
   public void onSilentStore() {
     // The publisher's next messages keep QoS 0 and bypass the log, so they would overtake these.
-    for (Consumer<Distributor> send; (send = upgradedInLog.poll()) != null; ) {
-      send.accept(distributor);
+    if (!upgradedInLog.isEmpty() && !upgradedInLog.getLast().isSent.get()) {
+      List.copyOf(upgradedInLog).forEach(upgraded -> upgraded.sendOnce(distributor));
     }
     stopWaiting();
   }

@@ -82,6 +82,12 @@ public interface PublishPaths {
   /// Called when the cluster has had no majority for several seconds.
   void onSilentStore();
 
+  /// Whether [#onSilentStore] has delivered a message that was raised from QoS 0. Valid until the
+  /// message's outcome has been handled.
+  default boolean wasDeliveredEarly(Command.Append append) {
+    return false;
+  }
+
   /// Returns how safely a message is stored once the store has kept it: in memory, on this node's
   /// disk, or on a majority of the cluster.
   AckLevel storedLevel();

@@ -112,6 +112,7 @@ final class StoreSubmitter {
       return;
     }
     var unused = makeRoomInVisited(message, route);
+    Command.Append append = appendOf(message, route, members, 0, false);
     Consumer<Outcome> stored =
         outcome -> {
           if (charged != null) {
@@ -120,12 +121,11 @@ final class StoreSubmitter {
           observer.onStored(outcome, trace);
           if (outcome instanceof Outcome.Appended appended) {
             distributor.chooseWhereQueueEnded(message, members, appended);
-          } else {
+          } else if (!paths.wasDeliveredEarly(append)) {
             fallback.run();
           }
           upgraded.onOutcome(outcome instanceof Outcome.Refused);
         };
-    Command.Append append = appendOf(message, route, members, 0, false);
     paths.append(append, upgraded.begin(), true, route, members, trace, stored);
     observer.onSubmitted(route, trace);
   }

@@ -1,8 +1,8 @@
 package io.relais.broker.settings;
 
-/// The limits on the unacknowledged messages that a bridge holds in memory, in each direction.
+/// The limits on the unacknowledged messages that a bridge has sent to the remote broker.
 public final class BridgeWindow {
-  /// The largest window that a bridge uses to send or receive.
+  /// The largest window that a bridge uses.
   public static final int MESSAGES_MAX = 1_024;
 
   /// This many messages fit, whatever their size. It is also what an MQTT 3 broker can be expected

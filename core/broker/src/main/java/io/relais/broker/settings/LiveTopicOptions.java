@@ -4,6 +4,7 @@ import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.Topics;
 import io.relais.storage.Message;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,10 +20,12 @@ public final class LiveTopicOptions {
   private static final long AHEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(1);
 
   private final AtomicLong lastMicros = new AtomicLong();
+  private final InstantSource clock;
   private volatile List<TopicOptions> entries;
 
-  public LiveTopicOptions(List<TopicOptions> entries) {
+  public LiveTopicOptions(List<TopicOptions> entries, InstantSource clock) {
     this.entries = entries;
+    this.clock = clock;
   }
 
   public void set(List<TopicOptions> next) {
@@ -51,7 +54,7 @@ public final class LiveTopicOptions {
 
   /// No two stamps are equal, because a database would take their readings for one.
   private Instant nextStamp() {
-    long now = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    long now = ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
     long micros =
         lastMicros.updateAndGet(
             last -> last < now || last - now > AHEAD_MICROS_MAX ? now : last + 1);

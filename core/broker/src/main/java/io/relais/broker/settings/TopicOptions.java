@@ -95,6 +95,6 @@ public record TopicOptions(
     }
     return !timestamp || (isTrusted && ArrivalStamp.of(message) != null)
         ? result
-        : ArrivalStamp.replaced(result, arrival);
+        : ArrivalStamp.replaced(result, arrival.toString());
   }
 }

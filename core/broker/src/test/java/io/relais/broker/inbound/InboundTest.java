@@ -33,6 +33,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InboundTest {
   private static final Outcome STORED = new Outcome.Appended(0, false, List.of());
@@ -506,18 +508,19 @@ class InboundTest {
     assertThat(paths.hasWrites()).isFalse();
   }
 
-  @Test
-  void without_a_majority_upgraded_messages_are_delivered_before_later_ones_and_only_once()
-      throws MalformedPacket {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void without_a_majority_upgraded_messages_are_delivered_before_later_ones_and_only_once(
+      boolean isAccepted) throws MalformedPacket {
     upgradeAndStamp();
     Inbound inCluster = publisher.inboundInCluster();
     publish(inCluster, retained(0, 0, "a"));
 
     inCluster.onSilentStore();
     assertThat(subscriber.payloads()).containsExactly("a");
-    node.lane.answer(STORED);
+    node.lane.answer(isAccepted ? STORED : FULL);
     node.flushApplied();
 
-    assertThat(subscriber.payloads()).doesNotHaveDuplicates();
+    assertThat(subscriber.payloads()).isEmpty();
   }
 }

@@ -20,7 +20,7 @@ class TopicOptionsTest {
 
   private final TopicOptions options =
       new TopicOptions("a/#", true, Duration.ofSeconds(5), true, List.of("ann"), List.of("sites"));
-  private final LiveTopicOptions live = new LiveTopicOptions(List.of(options));
+  private final LiveTopicOptions live = new LiveTopicOptions(List.of(options), () -> NOW);
 
   private long expiryOf(Message message) {
     return options.applyTo(message, 1_000, NOW, false).expiresAtMillis();
@@ -35,7 +35,7 @@ class TopicOptionsTest {
 
   @Test
   void only_a_trusted_stamp_is_kept() {
-    Message stamped = ArrivalStamp.replaced(PLAIN, EARLIER);
+    Message stamped = ArrivalStamp.replaced(PLAIN, EARLIER.toString());
 
     assertThat(ArrivalStamp.of(options.applyTo(stamped, 0, NOW, true))).isEqualTo("" + EARLIER);
     assertThat(ArrivalStamp.of(options.applyTo(stamped, 0, NOW, false))).isEqualTo("" + NOW);
@@ -59,12 +59,12 @@ class TopicOptionsTest {
   @Test
   void a_delayed_message_gets_the_options_of_its_final_topic_and_its_due_time() {
     Message delayed = Message.of("$delayed/3600/a/b", new byte[0], 0, false);
-    Instant due = Instant.now().plusSeconds(3_599);
+    Instant due = NOW.plusSeconds(3_600);
 
     assertThat(live.of(delayed.topic())).isEqualTo(options);
     assertThat(
             Instant.parse(requireNonNull(ArrivalStamp.of(live.apply(options, delayed, 0, false)))))
-        .isAfter(due);
+        .isEqualTo(due);
   }
 
   @Test

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record Arrival(
     Message message, long nanos, UnaryOperator<String> births, @Nullable String stamp) {
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final PayloadTime STAMPS = new PayloadTime(null, null, null);
 
   public Arrival(Message message, long nanos, UnaryOperator<String> births) {
     this(message, nanos, births, null);
@@ -71,6 +72,20 @@ public record Arrival(
   /// Takes the message's [ArrivalStamp], for which the caller vouches.
   public Arrival withStamp() {
     return new Arrival(message, nanos, births, ArrivalStamp.of(message));
+  }
+
+  /// Returns the time of the stamp, or `nanos` if there is none.
+  ///
+  /// @throws Unreadable if the stamp is no time, or comes from a wrong clock
+  public long stampedNanos() throws Unreadable {
+    try {
+      return stamp == null ? nanos : STAMPS.nanos(stamp, nanos);
+    } catch (Unreadable e) {
+      throw new Unreadable(
+          Unreadable.Reason.WRONG_CLOCK,
+          "The message's relais-time is \"%s\". Check the clock of the broker that first received it."
+              .formatted(Texts.cut(String.valueOf(stamp), 40)));
+    }
   }
 
   public String topic() {

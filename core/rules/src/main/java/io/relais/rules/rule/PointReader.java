@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// Owner: one thread at a time. Limits: the limits of [Points] apply.
 public final class PointReader {
   private static final Map<String, ?> NO_INPUT = Map.of();
-  private static final PayloadTime STAMPS = new PayloadTime(null, null, null);
 
   /// What the points of a message are for.
   public enum Purpose {
@@ -179,17 +178,12 @@ public final class PointReader {
 
     /// A wrong stamp costs only the readings that have no time of their own.
     private Arrival atStampedTime(Arrival local) {
-      String stamp = local.stamp();
       try {
-        return stamp == null
+        return local.stamp() == null
             ? local
-            : new Arrival(local.message(), STAMPS.nanos(stamp, local.nanos()), local.births());
+            : new Arrival(local.message(), local.stampedNanos(), local.births());
       } catch (Unreadable e) {
-        stampProblem =
-            new Unreadable(
-                Reason.WRONG_CLOCK,
-                "The message's relais-time is \"%s\". Check the clock of the broker that first received it."
-                    .formatted(Texts.cut(String.valueOf(stamp), 40)));
+        stampProblem = e;
         return local;
       }
     }

@@ -25,7 +25,8 @@ public final class Unreadable extends Exception {
     BAD_QUALITY,
     NEW_SERIES,
     NEEDS_DECIMAL,
-    NEEDS_TIME_ZONE
+    NEEDS_TIME_ZONE,
+    EXPIRED
   }
 
   private final Reason reason;

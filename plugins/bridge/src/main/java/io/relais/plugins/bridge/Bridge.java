@@ -149,7 +149,7 @@ public record Bridge(
     }
   }
 
-  /// Returns the most unacknowledged messages in each direction, unless a broker accepts fewer.
+  /// Returns the most unacknowledged outgoing messages, unless the remote broker accepts fewer.
   int window(ProtocolVersion used) {
     // Behind a rate limit, more messages would only wait in memory, where they do not expire.
     boolean isLarge = used.isV5() && rate == 0;

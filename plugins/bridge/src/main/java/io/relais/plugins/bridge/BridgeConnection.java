@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.relais.broker.Broker;
 import io.relais.broker.administration.Administration;
 import io.relais.broker.administration.BacklogNames;
+import io.relais.broker.settings.BridgeWindow;
 import io.relais.broker.settings.BrokerSettings;
 import io.relais.connectors.BridgeRecord;
 import io.relais.connectors.ConnectorThread;
@@ -154,9 +155,11 @@ final class BridgeConnection {
   }
 
   void run() throws IOException, InterruptedException {
+    // MQTT cannot limit a sender by bytes, so this window is small unless it is configured.
     int windowIn =
         Math.min(
-            bridge.window(bridge.version()), thread.broker().settings().limits().receiveMaximum());
+            Objects.requireNonNullElse(bridge.maxInflight(), BridgeWindow.MESSAGES_MIN),
+            thread.broker().settings().limits().receiveMaximum());
     Dialer.Line line;
     try {
       // The link truncates oversized packets to this size. Add a margin, so that a truncated packet

@@ -55,8 +55,8 @@ public record BridgeSettings(
     @Key(value = "Keep-alive interval, 5 to 65535 seconds.", defaultValue = "60s")
         Duration keepAlive,
     @Key(
-            "Maximum number of unacknowledged messages in each direction, 1 to 1024. Default: as many"
-                + " as an MQTT 5 broker accepts, and 20 in MQTT 3 or with a `rate`. In MQTT 3,"
+            "Maximum number of unacknowledged messages in each direction, 1 to 1024. Default: 20, but"
+                + " without a `rate`, an MQTT 5 broker is sent as many as it accepts. In MQTT 3,"
                 + " Mosquitto silently drops QoS 2 messages beyond its `max_inflight_messages`.")
         @Nullable Integer maxInflight,
     @Key(

@@ -65,6 +65,11 @@ class RequestApiTest {
         .connected(MQTT_5)
         .send(new Packet.Publish(false, 1, true, "stat/plug", 1, old, "resent".getBytes(UTF_8)))
         .expect(Packet.Puback.class);
+    relais
+        .clients()
+        .connected(MQTT_5)
+        .send(new Packet.Publish(false, 1, false, "stat/plug", 1, old, "waited".getBytes(UTF_8)))
+        .expect(Packet.Puback.class);
     plug.publish("stat/plug", "ON", 0);
 
     assertThat(response.join().is(200).text("payload")).isEqualTo("ON");

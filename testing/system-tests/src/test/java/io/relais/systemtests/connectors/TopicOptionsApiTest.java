@@ -190,6 +190,7 @@ class TopicOptionsApiTest {
 
       assertThat(Stream.generate(reader::receive).limit(2).map(MqttSocket::text))
           .doesNotContain("1");
+      soon(() -> assertThat(api.get("/api/v1/rules").body()).contains("\"expired\":1"));
       soon(
           () ->
               assertThat(

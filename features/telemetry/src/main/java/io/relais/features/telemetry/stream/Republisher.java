@@ -14,7 +14,6 @@ import io.relais.rules.sink.StreamBatch;
 import io.relais.runtime.Clock;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
-import io.relais.storage.ArrivalStamp;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
@@ -26,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 
 /// The sink for data rules that republish messages. A single command stores both a message's output
 /// and the new read offset, so neither a killed process nor a second leader can lose or duplicate
@@ -159,12 +159,6 @@ public final class Republisher implements Sink {
     Rule.Republish rule = requireNonNull(run.active.rule().republish());
     long now = store.logTimeMillis();
     Arrival arrival = run.active.withTrustedStamp(Arrival.of(entry, run.stream, store.births()));
-    long originMillis = now - ageMillis(arrival);
-    long expiresAt = entry.message().expiresAtMillis();
-    if (rule.expiry() != null) {
-      long ruleExpiresAt = Math.max(1, originMillis + rule.expiry().toMillis());
-      expiresAt = expiresAt == 0 ? ruleExpiresAt : Math.min(ruleExpiresAt, expiresAt);
-    }
     List<TopicOptions> options = run.active.topicOptions();
     List<Message> messages = new ArrayList<>(1);
     for (Reshaper.Output output :
@@ -172,24 +166,44 @@ public final class Republisher implements Sink {
             arrival, failure -> run.active.errors().onUnreadable(entry, failure))) {
       run.reshaper.requireNoLoop(
           output, name -> runs.containsKey(name) ? runs.get(name).reshaper : null);
+      TopicOptions ofTopic = TopicOptions.find(options, output.message().topic());
+      boolean expires =
+          rule.expiry() != null || (ofTopic != null && ofTopic.messageExpiry() != null);
+      // How long the message has waited at another site.
+      long earlierMillis =
+          expires ? Math.max(0, arrival.nanos() - arrival.stampedNanos()) / 1_000_000 : 0;
+      long originMillis = now - Math.max(0, clock.millis() - arrival.millis()) - earlierMillis;
       Message message =
-          withOptions(output.message().withExpiry(expiresAt), arrival, originMillis, options);
-      if (!message.isExpired(now) && throttle.passes(run.number, rule, output, entry)) {
-        messages.add(message);
+          withOptions(
+              output.message().withExpiry(expiresAt(entry, rule, originMillis)),
+              arrival,
+              originMillis,
+              ofTopic);
+      if (!message.isExpired(now)) {
+        if (throttle.passes(run.number, rule, output, entry, earlierMillis)) {
+          messages.add(message);
+        }
+      } else if (earlierMillis > 0 && !message.isExpired(now - earlierMillis)) {
+        run.active
+            .errors()
+            .onUnreadable(
+                entry,
+                new Unreadable(
+                    Unreadable.Reason.EXPIRED,
+                    "By its relais-time, the message was %d s old when it arrived, which is beyond the expiry. Unless there was an outage, check the clock of the broker that first received it."
+                        .formatted(earlierMillis / 1_000)));
       }
     }
     return messages;
   }
 
-  /// The time since a message reached its first broker, which may be at another site.
-  private long ageMillis(Arrival arrival) {
-    Instant stamped = arrival.stamp() == null ? null : ArrivalStamp.timeOf(arrival.message());
-    Instant local = Instant.ofEpochMilli(arrival.millis());
-    Instant origin =
-        stamped != null && stamped.isBefore(local) && stamped.isAfter(Instant.EPOCH)
-            ? stamped
-            : local;
-    return Math.max(0, clock.millis() - origin.toEpochMilli());
+  private static long expiresAt(StreamBlock.Entry entry, Rule.Republish rule, long originMillis) {
+    long own = entry.message().expiresAtMillis();
+    if (rule.expiry() == null) {
+      return own;
+    }
+    long ofRule = Math.max(1, originMillis + rule.expiry().toMillis());
+    return own == 0 ? ofRule : Math.min(ofRule, own);
   }
 
   /// Applies the options of its new topic to a message. The stamp of the original is kept only if
@@ -197,8 +211,7 @@ public final class Republisher implements Sink {
   ///
   /// @param originMillis the original's arrival on the store's clock, from which the expiry counts
   private static Message withOptions(
-      Message message, Arrival original, long originMillis, List<TopicOptions> entries) {
-    TopicOptions options = TopicOptions.find(entries, message.topic());
+      Message message, Arrival original, long originMillis, @Nullable TopicOptions options) {
     if (options == null) {
       return message;
     }

@@ -44,7 +44,8 @@ class ReshaperTest {
             new NoLibraries(),
             new MessageLimits(100, MessageLimits.PAYLOAD_SETTING, 200, false))
         .reshape(new Arrival(message, 0, _ -> ""), Assertions::fail).stream()
-            .filter(output -> throttle.passes(1, requireNonNull(rule.republish()), output, entry))
+            .filter(
+                output -> throttle.passes(1, requireNonNull(rule.republish()), output, entry, 0))
             .map(output -> output.message().topic() + " " + new String(output.content(), UTF_8))
             .toList();
   }

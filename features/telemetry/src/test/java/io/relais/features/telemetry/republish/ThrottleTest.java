@@ -9,6 +9,7 @@ import io.relais.storage.Message;
 import io.relais.storage.StreamBlock;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ThrottleTest {
@@ -24,9 +25,26 @@ class ThrottleTest {
             1,
             rule,
             new Reshaper.Output(message, message.payload()),
-            new StreamBlock.Entry(0, millis, message));
+            new StreamBlock.Entry(0, millis, message),
+            0);
     throttle.settle(1);
     return passes;
+  }
+
+  @Test
+  void an_unchanged_value_is_renewed_before_an_old_reading_of_a_site_expires() {
+    Rule.Republish onChange =
+        requireNonNull(
+            SampleRules.air("'republish': {'topic': 'out', 'on-change': true, 'expiry': '30s'}")
+                .republish());
+    Message message = Message.of("t", new byte[1], 0, false);
+    var output = new Reshaper.Output(message, message.payload());
+    var entry = new StreamBlock.Entry(0, 100_000, message);
+
+    assertThat(
+            Stream.of(29_000, 20_000, 10_000, 0)
+                .filter(earlier -> throttle.passes(1, onChange, output, entry, earlier)))
+        .containsExactly(29_000, 10_000);
   }
 
   @Test
