@@ -215,7 +215,8 @@ export function SearchField({
         autocomplete="off"
         onInput={(event) => setText((event.target as HTMLInputElement).value)}
         onKeyDown={(event) => event.key === "Enter" && search()}
-        onBlur={() => text !== searched.current && search()}
+        // A button acts on what was typed. A click on a result must not move that result away.
+        onBlur={(event) => event.relatedTarget instanceof HTMLButtonElement && text !== searched.current && search()}
       />
     </div>
   );
