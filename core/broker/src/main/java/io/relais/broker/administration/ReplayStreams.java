@@ -117,7 +117,7 @@ public final class ReplayStreams {
                           stream.name(), stream.id(), stream.filter(), List.of(Streams.REPLAY))));
     }
     return new Command.WantReplayStreams(
-        store.requester(), storedFilters.defer(store.replayStreams(), streams));
+        store.requester(), storedFilters.defer(store.replayStreams()::get, streams));
   }
 
   /// The streams that this node still requests, although they are no longer configured.

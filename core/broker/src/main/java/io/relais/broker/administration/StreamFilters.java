@@ -4,14 +4,16 @@ import io.relais.cluster.Store;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.StreamState;
-import io.relais.storage.Streams;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whose filter a stream has if the nodes' configurations differ: that of the
@@ -24,23 +26,42 @@ public final class StreamFilters {
   /// A change reaches the nodes at different times, and must not be undone meanwhile.
   private static final long DELAY_MILLIS = 2_000;
 
-  private final Store store;
+  private final String self;
+  private final BooleanSupplier canDefer;
+  private final Predicate<Set<String>> isInCharge;
+  private final LongSupplier clockMillis;
   private Map<String, String> lastFilters = Map.of(); // of this node, by the name of the stream
-  private long agreedMillis;
+  private Map<String, String> foreignFilters = Map.of(); // which this node may have to replace
+  private long foreignSinceMillis;
 
   public StreamFilters(Store store) {
-    this.store = store;
-    agreedMillis = store.logTimeMillis();
+    this(
+        store.requester(),
+        () -> store.format() >= ClusterFormats.NINTH && store.hasQuorum(),
+        store::isInCharge,
+        store::logTimeMillis);
+  }
+
+  StreamFilters(
+      String self,
+      BooleanSupplier canDefer,
+      Predicate<Set<String>> isInCharge,
+      LongSupplier clockMillis) {
+    this.self = self;
+    this.canDefer = canDefer;
+    this.isInCharge = isInCharge;
+    this.clockMillis = clockMillis;
   }
 
   /// Returns the requests to submit, without the filters that this node must leave alone.
-  public List<Command.WantedStream> defer(Streams streams, List<Command.WantedStream> requests) {
+  public List<Command.WantedStream> defer(
+      Function<String, @Nullable StreamState> streams, List<Command.WantedStream> requests) {
     List<Command.WantedStream> result = new ArrayList<>();
     Map<String, String> filters = new HashMap<>();
     for (Command.WantedStream request : requests) {
       filters.put(request.name(), request.filter());
       result.add(
-          maySetFilter(streams.get(request.name()), request.filter())
+          maySetFilter(streams.apply(request.name()), request.filter())
               ? request
               : new Command.WantedStream(
                   request.name(),
@@ -53,15 +74,22 @@ public final class StreamFilters {
   }
 
   private boolean maySetFilter(@Nullable StreamState stream, String filter) {
-    if (stream == null || store.format() < ClusterFormats.NINTH || !store.hasQuorum()) {
+    if (stream == null || !canDefer.getAsBoolean()) {
       return true;
     }
     Set<String> configuring = new HashSet<>(stream.wanted().keySet());
-    configuring.add(store.requester());
-    // The node that gets an API request applies the change before the other nodes learn of it.
-    boolean isEdit =
-        stream.filter().equals(lastFilters.get(stream.name())) && !stream.filter().equals(filter);
-    return isEdit || store.isInCharge(configuring);
+    configuring.add(self);
+    if (stream.filter().equals(filter)) {
+      return configuring.size() == 1; // another node's edit could overtake the request
+    }
+    String last = lastFilters.get(stream.name());
+    if (stream.filter().equals(last)) {
+      return true; // the node that gets an API request applies the edit before the others
+    }
+    // Otherwise, this node may only be learning of an edit that a later one has replaced.
+    boolean isStarting = last == null && stream.wanted().containsKey(self);
+    boolean isOverdue = stream.filter().equals(foreignFilters.get(stream.name())) && isDelayOver();
+    return (configuring.size() == 1 || isStarting || isOverdue) && isInCharge.test(configuring);
   }
 
   /// Whether this node must request its streams again. Call this at least once per second.
@@ -69,15 +97,23 @@ public final class StreamFilters {
   /// @param configured returns this node's filter for a stream's name, or null if it has none
   public boolean areReplaced(
       Iterable<StreamState> streams, Function<String, @Nullable String> configured) {
+    Map<String, String> foreign = new HashMap<>();
     for (StreamState stream : streams) {
       String filter = stream.hasEnded() ? null : configured.apply(stream.name());
       if (filter != null
           && !filter.equals(stream.filter())
-          && store.isInCharge(stream.wanted().keySet())) {
-        return store.logTimeMillis() - agreedMillis >= DELAY_MILLIS;
+          && isInCharge.test(stream.wanted().keySet())) {
+        foreign.put(stream.name(), stream.filter());
       }
     }
-    agreedMillis = store.logTimeMillis();
-    return false;
+    if (!foreign.equals(foreignFilters)) {
+      foreignFilters = foreign;
+      foreignSinceMillis = clockMillis.getAsLong();
+    }
+    return !foreign.isEmpty() && isDelayOver();
+  }
+
+  private boolean isDelayOver() {
+    return clockMillis.getAsLong() - foreignSinceMillis >= DELAY_MILLIS;
   }
 }

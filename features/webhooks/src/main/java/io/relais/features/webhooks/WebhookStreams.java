@@ -215,7 +215,7 @@ final class WebhookStreams implements AutoCloseable {
     lastResponse = response;
     lane.submit(
         new Command.WantFeatureStreams(
-            PREFIX, store.requester(), storedFilters.defer(store.streams(), streams)),
+            PREFIX, store.requester(), storedFilters.defer(store.streams()::get, streams)),
         outcome -> {
           isLastRequestApplied = !(outcome instanceof Outcome.Refused);
           response.countDown();

@@ -127,7 +127,7 @@ public final class StreamKeeper {
   }
 
   private void request(List<Command.WantedStream> desired) {
-    submit(new Command.WantStreams(self, storedFilters.defer(store.streams(), desired)));
+    submit(new Command.WantStreams(self, storedFilters.defer(store.streams()::get, desired)));
   }
 
   private String filterOf(Rule rule) {
