@@ -28,7 +28,8 @@ record AlarmEndpoints(
     AlarmLog alarmLog,
     Incidents incidents,
     AuditLog audit,
-    NodeRpc questions) {
+    NodeRpc questions,
+    Predicate<String> isUp) {
   void addTo(Operations operations) {
     operations
         .get("/api/v1/alarms", Role.VIEWER, "List active alarms, oldest first")
@@ -72,7 +73,7 @@ record AlarmEndpoints(
   private Items<Alarm> active(Call call) {
     String after = call.cursor();
     List<Alarm> found =
-        ofAllNodes()
+        RemoteAlarms.withoutSuperseded(ofAllNodes().toList(), isUp).stream()
             .filter(ofNode(call))
             .sorted(Comparator.comparing(Alarm::id))
             .filter(alarm -> after == null || alarm.id().compareTo(after) > 0)

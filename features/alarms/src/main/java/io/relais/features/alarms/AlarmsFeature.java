@@ -113,7 +113,9 @@ public final class AlarmsFeature implements Feature {
             queue::isBlocked);
 
     context.routes(
-        new AlarmEndpoints(alarms, remote, log, incidents, api.audit(), api.questions())::addTo);
+        new AlarmEndpoints(
+                alarms, remote, log, incidents, api.audit(), api.questions(), store::isUp)
+            ::addTo);
     context.routes(
         new ChannelEndpoints(store, trials, channels, notifier, this::channelProblems, api.audit())
             ::addTo);

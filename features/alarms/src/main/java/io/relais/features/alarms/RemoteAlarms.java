@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -78,6 +79,16 @@ final class RemoteAlarms {
                 .filter(
                     alarm -> alarm.node() == null || !latest.byNode().containsKey(alarm.node())),
             latest.answers().stream().flatMap(response -> response.alarms.stream()))
+        .toList();
+  }
+
+  /// Leaves out the stored alarms of nodes that are down, if a running node reports the same
+  /// problem. A new leader does so before the former one counts as gone.
+  static List<Alarm> withoutSuperseded(List<Alarm> alarms, Predicate<String> isUp) {
+    Predicate<Alarm> isCurrent = alarm -> alarm.node() == null || isUp.test(alarm.node());
+    Set<String> current = alarms.stream().filter(isCurrent).map(Incidents::key).collect(toSet());
+    return alarms.stream()
+        .filter(isCurrent.or(alarm -> !current.contains(Incidents.key(alarm))))
         .toList();
   }
 

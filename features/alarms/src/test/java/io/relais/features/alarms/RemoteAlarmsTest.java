@@ -69,6 +69,32 @@ class RemoteAlarmsTest {
     assertThat(queried).isEmpty();
   }
 
+  @Test
+  void a_problem_that_a_new_leader_has_found_again_is_listed_once() {
+    Alarm ofLeader = ofSink("n1", "a");
+    Alarm ofFollower = ofSink("n2", "a");
+    Alarm notFoundAgain = ofSink("n3", "b");
+    List<Alarm> all = List.of(ofLeader, ofFollower, ofSink("n3", "a"), notFoundAgain);
+
+    assertThat(RemoteAlarms.withoutSuperseded(all, node -> !node.equals("n3")))
+        .containsExactly(ofLeader, ofFollower, notFoundAgain);
+  }
+
+  private static Alarm ofSink(String node, String sink) {
+    return new Alarm(
+        node + sink,
+        "sink-down",
+        sink,
+        null,
+        AlarmSeverity.WARNING,
+        "",
+        0,
+        1,
+        Instant.EPOCH,
+        null,
+        node);
+  }
+
   private void refresh(String... aside) {
     remote.refresh(
         Stream.of(aside)
