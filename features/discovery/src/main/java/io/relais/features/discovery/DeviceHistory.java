@@ -1,6 +1,5 @@
 package io.relais.features.discovery;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.broker.control.DocumentStore;
@@ -9,24 +8,20 @@ import io.relais.features.telemetry.imports.EarlierMessages;
 import io.relais.node.feature.LimitCount;
 import io.relais.protocol.Topics;
 import io.relais.rest.Call;
+import io.relais.rules.history.Deletion;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Worker;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Message;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Starts recording a device's values on request. On the cluster leader, it also starts recording
@@ -36,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread; guarded by this object's lock. Limits: [#DEVICES_PER_STEP] devices per call
 /// of [#step].
 final class DeviceHistory implements Worker.Task {
-  private static final long CURRENT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final int DEVICES_PER_STEP = 50;
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
@@ -54,6 +48,12 @@ final class DeviceHistory implements Worker.Task {
     /// Adds an entry from [EarlierMessages] to the rule's stream.
     void add(String rule, Message entry);
 
+    /// Whether the history can delete a time range.
+    boolean canDelete();
+
+    /// Deletes values from the history, after it has written the rule's earlier messages.
+    void delete(String rule, Deletion deletion);
+
     void drop(List<String> rules);
   }
 
@@ -62,6 +62,7 @@ final class DeviceHistory implements Worker.Task {
   private final DeviceChoices choices;
   private final DeviceDestinations destinations;
   private final Recorder recorder;
+  private final NewFields newFields;
   private final AtomicLong failures = new AtomicLong();
   private volatile @Nullable String problem;
 
@@ -71,6 +72,7 @@ final class DeviceHistory implements Worker.Task {
     choices = destinations.choices();
     this.destinations = destinations;
     this.recorder = recorder;
+    newFields = new NewFields(store, discovery, choices, recorder);
   }
 
   /// @param sinks the sinks to add to the destinations of the device's data rules
@@ -177,60 +179,14 @@ final class DeviceHistory implements Worker.Task {
       List<String> sinks,
       boolean isAutomatic) {
     for (RulePlan.Wanted rule : rules) {
+      Runnable move = newFields.prepareMove(device, rule);
       recorder.put(call, rule, sinks, destinations.tags(device));
       if (rule.before() == null) {
         choices.setOwner(rule.name(), device, isAutomatic);
       }
-      fillNewFields(device, rule);
+      newFields.fill(device, rule);
+      move.run();
     }
-  }
-
-  /// A device that has announced new topics gets all its fields filled, because the rule has missed
-  /// its messages since.
-  private void fillNewFields(DeviceAnnouncement device, RulePlan.Wanted wanted) {
-    Set<String> fields = new HashSet<>();
-    wanted.fields().forEach(field -> fields.add(requireNonNull(field.name())));
-    fields.removeAll(wanted.moved().values()); // the earlier messages have the old unit
-    Rule before = wanted.before();
-    if (before != null && (device.isCustom() || !DeviceRules.isDetached(before, device))) {
-      before.fields().forEach(field -> fields.remove(field.name()));
-    }
-    choices.rules().all.stream()
-        .filter(rule -> rule.name().equals(wanted.name()))
-        .flatMap(rule -> EarlierMessages.entry(rule, fields, current(wanted.added())).stream())
-        .forEach(entry -> recorder.add(wanted.name(), entry));
-  }
-
-  /// Returns the recent messages that contain the current values of the entities. A new field
-  /// starts with its value in these messages, because many sensors report only rarely.
-  private List<EarlierMessages.Received> current(List<Entity> entities) {
-    var values = discovery.currentValues();
-    long since = store.logTimeMillis() - CURRENT_MILLIS;
-    Set<String> topics = new HashSet<>();
-    for (Entity entity : entities) {
-      String topic = values.of(entity).topic();
-      if (entity.sources().stream()
-              .noneMatch(source -> source.isDiscoveryMessage() && source.topic().equals(topic))
-          && (store.hasFormat(ClusterFormats.FOURTH) || topic.equals(entity.topic()))) {
-        topics.add(topic);
-      }
-    }
-    List<Map.Entry<String, LastMessage>> found = new ArrayList<>();
-    for (String topic : topics) {
-      Stream.ofNullable(discovery.messages.get(topic))
-          .flatMap(last -> last.all().reversed().stream())
-          .dropWhile(message -> message.millis() < since || !values.hasNeeded(message))
-          .forEach(message -> found.add(Map.entry(topic, message)));
-    }
-    return found.stream()
-        .sorted(Comparator.comparingLong(entry -> entry.getValue().millis()))
-        .map(
-            entry ->
-                new EarlierMessages.Received(
-                    entry.getKey().replace('+', '_'),
-                    entry.getValue().payload(),
-                    store.toInstant(entry.getValue().millis())))
-        .toList();
   }
 
   /// Deletes the data rules of these devices. A device keeps its rules if it is in use, for example

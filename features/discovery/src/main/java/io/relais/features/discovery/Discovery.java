@@ -61,6 +61,7 @@ final class Discovery implements Worker.Task {
   final LastMessages messages;
   final SavedMessages saved;
   final CustomDevices custom;
+  final ConfigChanges changes = new ConfigChanges();
   private final DocumentStore store;
   private final Taps taps;
   private final Function<List<String>, List<EarlyValues.Value>> earlyValues;
@@ -127,7 +128,14 @@ final class Discovery implements Worker.Task {
   }
 
   private void onMessage(Message message) {
-    remember(message.topic(), LastMessage.of(message, store.logTimeMillis()));
+    long now = store.logTimeMillis();
+    LastMessage before = messages.get(message.topic());
+    if (before != null
+        && isConfig(message.topic())
+        && !Arrays.equals(before.payload(), message.payload())) {
+      changes.onChanged(message.topic(), now);
+    }
+    remember(message.topic(), LastMessage.of(message, now));
   }
 
   private final class ValueTap implements Tap {
@@ -139,7 +147,7 @@ final class Discovery implements Worker.Task {
 
     @Override
     public void offer(Message message) {
-      remember(topic, LastMessage.of(message, store.logTimeMillis()));
+      remember(topic, LastMessage.of(message, changes.timeOfReading(store.logTimeMillis())));
     }
 
     @Override
@@ -263,6 +271,7 @@ final class Discovery implements Worker.Task {
         onRead.run();
       }
       prune(now);
+      changes.forgetOld(now);
       saved.save(this::isWanted, false);
       return true;
     } catch (ApiException | RejectedExecutionException e) {

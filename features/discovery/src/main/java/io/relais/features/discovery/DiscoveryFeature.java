@@ -4,14 +4,16 @@ import io.relais.broker.administration.Administration;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.TelemetryFeature;
-import io.relais.features.telemetry.rule.RuleChangeEndpoints;
+import io.relais.features.telemetry.stream.DeletionEntry;
 import io.relais.node.FeatureFactory;
 import io.relais.node.config.AdminConfiguration;
 import io.relais.node.config.Configuration;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.Feature;
 import io.relais.rest.Call;
+import io.relais.rules.history.Deletion;
 import io.relais.runtime.Worker;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.StreamState;
@@ -68,8 +70,7 @@ public final class DiscoveryFeature implements Feature {
             context.require(new AlarmsFeature.Factory())::watches);
     var destinations =
         new DeviceDestinations(context.documents(), discovery, choices, telemetry.ruleChanges());
-    var history =
-        new DeviceHistory(destinations, new NodeRecorder(broker, telemetry.ruleChanges()));
+    var history = new DeviceHistory(destinations, new NodeRecorder(broker, telemetry));
     var ownership = new DeviceOwnership(destinations, alarms);
     context.routes(
         new DiscoveryEndpoints(
@@ -132,7 +133,7 @@ public final class DiscoveryFeature implements Feature {
     discovery.saveLastValues();
   }
 
-  private record NodeRecorder(Administration broker, RuleChangeEndpoints rules)
+  private record NodeRecorder(Administration broker, TelemetryFeature telemetry)
       implements DeviceHistory.Recorder {
     @Override
     public void put(
@@ -140,15 +141,17 @@ public final class DiscoveryFeature implements Feature {
         RulePlan.Wanted rule,
         List<String> sinks,
         Map<String, String> sinkTags) {
-      rules.putForDevice(
-          call,
-          rule.name(),
-          rule.filter(),
-          rule.fields(),
-          rule.before(),
-          rule.moved(),
-          sinks,
-          sinkTags);
+      telemetry
+          .ruleChanges()
+          .putForDevice(
+              call,
+              rule.name(),
+              rule.filter(),
+              rule.fields(),
+              rule.before(),
+              rule.moved(),
+              sinks,
+              sinkTags);
     }
 
     @Override
@@ -161,8 +164,19 @@ public final class DiscoveryFeature implements Feature {
     }
 
     @Override
+    public boolean canDelete() {
+      return telemetry.history().corrections() != null
+          && broker.store().format() >= ClusterFormats.FIFTH;
+    }
+
+    @Override
+    public void delete(String rule, Deletion deletion) {
+      add(rule, DeletionEntry.of(deletion));
+    }
+
+    @Override
     public void drop(List<String> names) {
-      rules.dropOfDevices(names);
+      telemetry.ruleChanges().dropOfDevices(names);
     }
   }
 }

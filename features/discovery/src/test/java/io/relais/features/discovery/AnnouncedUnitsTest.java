@@ -7,6 +7,7 @@ import io.relais.api.DiscoveredDevice;
 import io.relais.api.RuleDefinition.Field;
 import io.relais.features.telemetry.rule.RuleChangeEndpoints;
 import io.relais.rules.rule.Rule;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,10 +25,17 @@ class AnnouncedUnitsTest {
   }
 
   private void announce(String topic, String unit) {
-    home.retain(
+    announceWithoutPause(topic, unit);
+    home.advance(Duration.ofSeconds(1));
+  }
+
+  private void announceWithoutPause(String topic, String unit) {
+    home.publish(
+        "homeassistant/sensor/plug/p/config",
         """
-        homeassistant/sensor/plug/p/config {"name": "p", "stat_t": "%s", "unit_of_meas": "%s", "dev": {"ids": "plug"}}"""
-            .formatted(topic, unit));
+        {"name": "p", "stat_t": "%s", "unit_of_meas": "%s", "dev": {"ids": "plug"}}"""
+            .formatted(topic, unit),
+        true);
   }
 
   private void scaleToKilowatts() {
@@ -97,5 +105,31 @@ class AnnouncedUnitsTest {
     var _ = home.history.step();
 
     assertThat(home.choices.units().of(home.device().id())).isEmpty();
+  }
+
+  @Test
+  void a_reading_in_the_millisecond_after_a_new_unit_goes_to_the_new_field() {
+    announceWithoutPause("plug/p", "kW");
+    home.publish("plug/p", "2", false);
+    home.advance(Duration.ofSeconds(1));
+
+    assertThat(home.stored).isEqualTo(Map.of("plug.p_2", 2.0));
+  }
+
+  @Test
+  void a_reading_in_the_millisecond_before_a_new_unit_stays_in_the_old_field() {
+    home.publish("plug/p", "2000", false);
+    announce("plug/p", "kW");
+
+    assertThat(home.stored).isEqualTo(Map.of("plug.p", 2000.0));
+  }
+
+  @Test
+  void a_unit_that_changed_long_ago_deletes_nothing() {
+    announceWithoutPause("plug/p", "kW");
+    home.publish("plug/p", "2", false);
+    home.advance(Duration.ofHours(1));
+
+    assertThat(home.stored).isEqualTo(Map.of("plug.p", 2.0));
   }
 }

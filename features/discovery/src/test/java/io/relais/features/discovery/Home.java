@@ -15,6 +15,7 @@ import io.relais.node.loader.ConfigurationLoader;
 import io.relais.protocol.Topics;
 import io.relais.rest.Call;
 import io.relais.rest.Caller;
+import io.relais.rules.history.Deletion;
 import io.relais.rules.rule.NamedFilter;
 import io.relais.rules.rule.PointReader;
 import io.relais.rules.rule.Rule;
@@ -47,6 +48,8 @@ final class Home implements DeviceHistory.Recorder {
 
   /// The latest values that the data rules have recorded, with keys like `rule.field`.
   final Map<String, Object> stored = new TreeMap<>();
+
+  private final Map<String, Long> storedMillis = new TreeMap<>();
 
   final List<EarlyValues.Value> onOtherNodes = new ArrayList<>();
 
@@ -196,10 +199,26 @@ final class Home implements DeviceHistory.Recorder {
     for (Point point : points) {
       assertThat(point.tags()).as("a device is one series").isEmpty();
       for (Point.Field field : point.fields()) {
+        storedMillis.put(
+            rule + "." + field.name(), store.toInstant(store.logTimeMillis()).toEpochMilli());
         stored.put(
             rule + "." + field.name(),
             field.text() == null ? (Object) field.number() : field.text());
       }
+    }
+  }
+
+  @Override
+  public boolean canDelete() {
+    return true;
+  }
+
+  @Override
+  public void delete(String rule, Deletion deletion) {
+    String key = rule + "." + deletion.field();
+    long millis = storedMillis.getOrDefault(key, -1L);
+    if (millis >= deletion.fromMillis() && millis < deletion.belowMillis()) {
+      stored.remove(key);
     }
   }
 

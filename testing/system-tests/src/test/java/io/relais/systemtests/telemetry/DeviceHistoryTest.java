@@ -9,6 +9,7 @@ import static io.relais.systemtests.telemetry.Asking.soon;
 import static io.relais.systemtests.telemetry.Asking.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.protocol.Properties;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -130,6 +133,33 @@ class DeviceHistoryTest {
               assertThat(api.get("/api/v1/rules/d1").content().at("/alarms/0/field").asString())
                   .isEqualTo("air_2"));
       device.publish("z", json("{'air': 50}"), 1);
+
+      soon(
+          () ->
+              assertThat(sql(api, "SELECT sum(air), sum(air_2) FROM d1"))
+                  .isEqualTo("[[10.0,50.0]]"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_reading_that_follows_a_new_unit_at_once_goes_to_the_new_field(
+      boolean isRetained, @TempDir Path data) {
+    try (var relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais)) {
+      MqttSocket device = relais.clients().connected(MQTT_5);
+      String topic = "homeassistant/sensor/d1/config";
+      String config =
+          json(
+              "{'dev': {'ids': 'd1', 'name': 'd1'}, 'name': 'air', 'stat_t': 'z', 'unit_of_meas': '°C'}");
+      device.publish(topic, config, 1, isRetained, Properties.NONE);
+      soon(() -> api.get("/api/v1/discovery/devices/ha:d1").is(200));
+      enableHistory(api, 1);
+      device.publish("z", "10", 1);
+      soon(() -> assertThat(sql(api, "SELECT sum(air) FROM d1")).isEqualTo("[[10.0]]"));
+
+      device.publish(topic, config.replace("°C", "°F"), 0, isRetained, Properties.NONE);
+      device.publish("z", "50", 0);
 
       soon(
           () ->
