@@ -6,7 +6,7 @@ import { close, load } from "./load.mjs";
 after(close);
 const { matched } = await load("/src/pages/telemetry/filter.ts");
 const { addressOf, viewOf, scaled } = await load("/src/pages/telemetry/view.ts");
-const { draftOf, definitionOf, numberOf, numberText, rescaledFields } = await load("/src/pages/telemetry/draft.ts");
+const { convertedFields, draftOf, definitionOf, numberOf, numberText, rescaledFields } = await load("/src/pages/telemetry/draft.ts");
 
 test("a filter gives the tags and the field of a topic", () => {
   assert.deepEqual(matched("home/{room}/{field}", "home/hall/noise"), { tags: ["room:hall"], field: "noise" });
@@ -117,6 +117,15 @@ test("a number that may have a thousands separator is refused", () => {
   for (const lang of ["en", "es", "fr"]) {
     assert.equal(numberOf(numberText(1.125, lang), lang), 1.125);
   }
+});
+
+test("a conversion to another unit needs a new name, unlike a calibration or a corrected unit", () => {
+  const converted = (field) => convertedFields({ fields: [{ from: "p", unit: "W" }] }, { fields: [{ from: "p", ...field }] });
+
+  assert.deepEqual(converted({ scale: 0.001, unit: "kW" }), ["p"]);
+  assert.deepEqual(converted({ scale: 0.001, unit: "kW", name: "kilowatts" }), ["kilowatts"]);
+  assert.deepEqual(converted({ offset: -2, unit: "W" }), []);
+  assert.deepEqual(converted({ unit: "VA" }), []);
 });
 
 test("a field that keeps its name with another scale or unit is found", () => {

@@ -133,15 +133,27 @@ export function numberText(number: number | null | undefined, lang = language())
   return String(number ?? "").replace(".", lang === "en" ? "." : ",");
 }
 
-/** The stored fields whose numbers get another meaning if a rule is saved as `next`. */
-export function rescaledFields(saved: RuleDefinition, next: RuleDefinition): string[] {
+type FieldChange = { name: string; isScaled: boolean; from: string; to: string };
+
+function fieldChanges(saved: RuleDefinition, next: RuleDefinition): FieldChange[] {
   const nameOf = (field: RuleDefinitionField): string => field.name ?? field.from;
-  const isRescaled = (before: RuleDefinitionField | undefined, after: RuleDefinitionField): boolean =>
-    (before?.scale ?? 1) !== (after.scale ?? 1) ||
-    (before?.offset ?? 0) !== (after.offset ?? 0) ||
-    (!!before?.unit && !!after.unit && before.unit !== after.unit);
-  const changed = (next.fields ?? []).filter((after) => isRescaled(saved.fields?.find((one) => nameOf(one) === nameOf(after)), after));
-  return [...new Set(changed.map(nameOf))];
+  return (next.fields ?? []).map((after) => {
+    const before = saved.fields?.find((one) => nameOf(one) === nameOf(after));
+    const isScaled = (before?.scale ?? 1) !== (after.scale ?? 1) || (before?.offset ?? 0) !== (after.offset ?? 0);
+    return { name: nameOf(after), isScaled, from: before?.unit ?? "", to: after.unit ?? "" };
+  });
+}
+
+const namesOf = (changes: FieldChange[]): string[] => [...new Set(changes.map((one) => one.name))];
+
+/** The fields that `next` converts to another unit. Their stored values would be shown in the wrong one. */
+export function convertedFields(saved: RuleDefinition, next: RuleDefinition): string[] {
+  return namesOf(fieldChanges(saved, next).filter(({ isScaled, from, to }) => isScaled && to !== "" && from !== to));
+}
+
+/** The fields that get another scale or unit. Either alone can be a correction, such as a calibration. */
+export function rescaledFields(saved: RuleDefinition, next: RuleDefinition): string[] {
+  return namesOf(fieldChanges(saved, next).filter(({ isScaled, from, to }) => isScaled || (from !== "" && to !== "" && from !== to)));
 }
 
 /** Null if the text is empty, NaN if it is not a duration. */

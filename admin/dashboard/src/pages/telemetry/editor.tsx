@@ -8,7 +8,7 @@ import { num } from "../../text/format";
 import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField, TextField, toast } from "../../ui";
 import { DeclaredWarning } from "../declared";
 import { usePausedBacklogs } from "../paused-backlogs";
-import { type AlarmDraft, definitionOf, type Draft, draftOf, rescaledFields, secondsOf } from "./draft";
+import { type AlarmDraft, convertedFields, definitionOf, type Draft, draftOf, rescaledFields, secondsOf } from "./draft";
 import { DurationField, Entries, ListField, More, NumberField, type Part } from "./form-parts";
 import { ComputedFields, Conditions, PayloadLayout } from "./payload-form";
 import { namesIn, Preview, type Sample, usePreview } from "./preview";
@@ -94,6 +94,7 @@ export function RuleEditor({
   }, [preview.messages]);
   const part = { draft, change, fields: sources };
   const rescaled = isNew || !rule ? [] : rescaledFields(opened, rule).filter((field) => earlier.includes(field));
+  const converted = isNew || !rule ? [] : convertedFields(opened, rule).filter((field) => earlier.includes(field));
   const filterError = preview.failure?.at("rule.filter");
   return (
     <Dialog title={title} wide onClose={onClose}>
@@ -178,13 +179,17 @@ export function RuleEditor({
           <Alarms {...part} fields={[...new Set([...stored, ...earlier])]} />
         </div>
         {!isNew && <PausedDestinations rule={name} saved={destinations(definition)} chosen={draft.to} />}
-        {rescaled.length > 0 && <Notice tone="warn">{words.rescaled(rescaled.join(", "))}</Notice>}
+        {converted.length > 0 ? (
+          <Notice tone="bad">{words.converted(converted.join(", "))}</Notice>
+        ) : (
+          rescaled.length > 0 && <Notice tone="warn">{words.rescaled(rescaled.join(", "))}</Notice>
+        )}
         {saving.failure && <Problem of={saving.failure} />}
         <FormActions
           onCancel={onClose}
           verb={isNew && draft.to.length > 0 ? words.startRecording : t().common.save}
           busy={saving.busy}
-          disabled={!rule || (draft.to.length === 0 && !draft.republish.topic)}
+          disabled={!rule || converted.length > 0 || (draft.to.length === 0 && !draft.republish.topic)}
         />
       </form>
     </Dialog>

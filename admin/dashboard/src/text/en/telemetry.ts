@@ -162,6 +162,8 @@ export const telemetry = {
   editRule: "Edit rule",
   startRecording: "Start recording",
   ruleSaved: (name: string) => `The rule ${name} has been saved.`,
+  converted: (fields: string) =>
+    `The history has values of ${fields} in the former unit. Enter a new name under “Store as”, and choose it in the alarms and tiles.`,
   rescaled: (fields: string) =>
     `The values that are already stored in ${fields} are not converted, so charts and alarms will read them in the new unit. To keep them apart, enter a new name under “Store as”.`,
   removeRuleAlarms: (count: string, names: string) => `Its alarms (${count}) are deleted: ${names}.`,

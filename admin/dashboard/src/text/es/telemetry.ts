@@ -164,6 +164,8 @@ export const telemetry: Text["telemetry"] = {
   editRule: "Editar la regla",
   startRecording: "Empezar a registrar",
   ruleSaved: (name) => `Se ha guardado la regla ${name}.`,
+  converted: (fields) =>
+    `El historial tiene valores de ${fields} en la unidad anterior. Guarde el campo con otro nombre y elíjalo en las alarmas y los mosaicos.`,
   rescaled: (fields) =>
     `Los valores ya guardados en ${fields} no se convierten, así que los gráficos y las alarmas los leerán en la nueva unidad. Para separarlos, guarde el campo con otro nombre.`,
   removeRuleAlarms: (count, names) => `Se eliminan sus alarmas (${count}): ${names}.`,

@@ -165,6 +165,8 @@ export const telemetry: Text["telemetry"] = {
   editRule: "Modifier la règle",
   startRecording: "Lancer l’enregistrement",
   ruleSaved: (name) => `La règle ${name} a été enregistrée.`,
+  converted: (fields) =>
+    `L’historique contient des valeurs de ${fields} dans l’ancienne unité. Enregistrez le champ sous un autre nom, et choisissez-le dans les alarmes et les tuiles.`,
   rescaled: (fields) =>
     `Les valeurs déjà enregistrées dans ${fields} ne sont pas converties\u00a0: les graphiques et les alarmes les liront dans la nouvelle unité. Pour les séparer, enregistrez le champ sous un autre nom.`,
   removeRuleAlarms: (count, names) => `Ses alarmes (${count}) sont supprimées\u00a0: ${names}.`,
