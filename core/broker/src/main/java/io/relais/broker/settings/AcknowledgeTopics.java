@@ -1,6 +1,5 @@
 package io.relais.broker.settings;
 
-import io.relais.protocol.Topics;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 
@@ -14,13 +13,7 @@ public record AcknowledgeTopics(
         AckLevel level) {
   public AcknowledgeTopics {
     Violations violations = new Violations();
-    String problem = Topics.problemWithFilter(filter);
-    violations.require(problem == null, "filter", "is '%s': %s".formatted(filter, problem));
-    violations.require(
-        !filter.matches("(?s)\\$(share|exclusive|delayed)/.*"),
-        "filter",
-        "is '%s'; leave out the prefix, because Relais compares the filter with final topics"
-            .formatted(filter));
+    FinalTopicFilter.check(filter, violations, "share|exclusive|delayed");
     violations.throwIfAny();
   }
 }

@@ -7,6 +7,7 @@ import io.relais.storage.ArrivalStamp;
 import io.relais.storage.Message;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -39,13 +40,7 @@ public record TopicOptions(
     trustedUsers = List.copyOf(trustedUsers);
     trustedGroups = List.copyOf(trustedGroups);
     Violations violations = new Violations();
-    String problem = Topics.problemWithFilter(filter);
-    violations.require(problem == null, "filter", "is '%s': %s".formatted(filter, problem));
-    violations.require(
-        !filter.matches("(?s)\\$(share|queue|replay|exclusive|delayed)/.*"),
-        "filter",
-        "is '%s'; leave out the prefix, because Relais compares the filter with final topics"
-            .formatted(filter));
+    FinalTopicFilter.check(filter, violations, "share|queue|replay|exclusive|delayed");
     if (messageExpiry != null) {
       violations.range(
           "message-expiry", messageExpiry, Duration.ofSeconds(1), Duration.ofDays(3_650));
@@ -67,6 +62,23 @@ public record TopicOptions(
       }
     }
     return null;
+  }
+
+  /// Describes the entries that never apply, because an earlier one matches all their topics.
+  public static List<String> warnings(List<TopicOptions> entries) {
+    List<String> warnings = new ArrayList<>();
+    for (int i = 0; i < entries.size(); i++) {
+      String filter = entries.get(i).filter;
+      entries.subList(0, i).stream()
+          .filter(earlier -> Topics.covers(earlier.filter, filter))
+          .findFirst()
+          .map(
+              earlier ->
+                  "mqtt.topic-options: '%s' never applies, because '%s' comes first. Put the narrower filter first, with all options that it needs"
+                      .formatted(filter, earlier.filter))
+          .ifPresent(warnings::add);
+    }
+    return warnings;
   }
 
   /// Whether Relais vouches for the [ArrivalStamp] of the messages on a topic.

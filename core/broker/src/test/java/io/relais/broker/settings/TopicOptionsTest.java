@@ -72,4 +72,15 @@ class TopicOptionsTest {
     assertThatThrownBy(() -> new TopicOptions("#", true, null, false, List.of("ann"), List.of()))
         .hasMessageContaining("has no effect without timestamp: true");
   }
+
+  @Test
+  void an_entry_that_an_earlier_one_covers_is_reported() {
+    var narrow = new TopicOptions("a/+/b", false, null, true, List.of(), List.of());
+
+    assertThat(TopicOptions.warnings(List.of(narrow, options))).isEmpty();
+    assertThat(TopicOptions.warnings(List.of(options, narrow)))
+        .singleElement()
+        .asString()
+        .contains("'a/+/b' never applies, because 'a/#' comes first");
+  }
 }

@@ -1,5 +1,6 @@
 package io.relais.node.loader;
 
+import io.relais.broker.settings.TopicOptions;
 import io.relais.formats.SavedText;
 import io.relais.node.config.Configuration;
 import io.relais.node.config.JwtConfiguration;
@@ -251,6 +252,7 @@ public final class ConfigurationLoader {
     Configuration whole = (Configuration) configuration;
     whole.authorization().warning().ifPresent(warnings::add);
     whole.warning().ifPresent(warnings::add);
+    warnings.addAll(TopicOptions.warnings(whole.mqtt().topicOptions()));
     for (var bridge : whole.bridges().entrySet()) {
       for (String warning : bridge.getValue().warnings(whole.mqtt().topicOptions())) {
         warnings.add("bridges." + bridge.getKey() + " " + warning);

@@ -160,25 +160,28 @@ public final class Republisher implements Sink {
     long now = store.logTimeMillis();
     Arrival arrival = run.active.withTrustedStamp(Arrival.of(entry, run.stream, store.births()));
     List<TopicOptions> options = run.active.topicOptions();
-    List<Message> messages = new ArrayList<>(1);
-    for (Reshaper.Output output :
-        run.reshaper.reshape(
-            arrival, failure -> run.active.errors().onUnreadable(entry, failure))) {
+    List<Reshaper.Output> outputs =
+        run.reshaper.reshape(arrival, failure -> run.active.errors().onUnreadable(entry, failure));
+    // The throttle remembers what passes it, so all that can fail the message comes first.
+    boolean expires = rule.expiry() != null;
+    for (Reshaper.Output output : outputs) {
       run.reshaper.requireNoLoop(
           output, name -> runs.containsKey(name) ? runs.get(name).reshaper : null);
       TopicOptions ofTopic = TopicOptions.find(options, output.message().topic());
-      boolean expires =
-          rule.expiry() != null || (ofTopic != null && ofTopic.messageExpiry() != null);
-      // How long the message has waited at another site.
-      long earlierMillis =
-          expires ? Math.max(0, arrival.nanos() - arrival.stampedNanos()) / 1_000_000 : 0;
-      long originMillis = now - Math.max(0, clock.millis() - arrival.millis()) - earlierMillis;
+      expires |= ofTopic != null && ofTopic.messageExpiry() != null;
+    }
+    // How long the message has waited at another site.
+    long earlierMillis =
+        expires ? Math.max(0, arrival.nanos() - arrival.stampedNanos()) / 1_000_000 : 0;
+    long originMillis = now - Math.max(0, clock.millis() - arrival.millis()) - earlierMillis;
+    List<Message> messages = new ArrayList<>(1);
+    for (Reshaper.Output output : outputs) {
       Message message =
           withOptions(
               output.message().withExpiry(expiresAt(entry, rule, originMillis)),
               arrival,
               originMillis,
-              ofTopic);
+              TopicOptions.find(options, output.message().topic()));
       if (!message.isExpired(now)) {
         if (throttle.passes(run.number, rule, output, entry, earlierMillis)) {
           messages.add(message);
