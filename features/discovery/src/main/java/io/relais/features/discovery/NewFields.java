@@ -75,7 +75,7 @@ record NewFields(
     var millis = new AtomicLong(change.millis() - 1);
     discovery.firstRetained(
         change.topic(),
-        (_, message) -> {
+        (unused, message) -> {
           if (Math.abs(message.millis() - change.millis()) < 1_000) {
             millis.set(message.millis());
           }
