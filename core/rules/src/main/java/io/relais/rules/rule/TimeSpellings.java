@@ -23,6 +23,7 @@ public final class TimeSpellings {
       "(?<hour>\\d\\d?):(?<minute>\\d\\d?)(?::(?<second>\\d\\d?)(?:[.,](?<fraction>\\d+))?)?(?: ?(?<half>[AP]M\\b))?";
   private static final String DIGITS =
       "(?<hour>\\d\\d)(?<minute>\\d\\d)(?<second>\\d\\d)?(?:[.,](?<fraction>\\d+))?(?<half>)";
+  private static final String ISO = "0000-00-00T00:00:00";
   private static final String WEEKDAY = "(?:[A-Z]{3,9},? )?";
   private static final List<Pattern> SPELLINGS =
       Stream.of(
@@ -57,6 +58,10 @@ public final class TimeSpellings {
 
   /// @throws DateTimeException if the string is not a time in a known format
   public static Written read(String text) {
+    Written iso = readIso(text);
+    if (iso != null) {
+      return iso;
+    }
     for (Pattern spelling : SPELLINGS) {
       Matcher parts = spelling.matcher(text);
       if (parts.matches()) {
@@ -70,6 +75,52 @@ public final class TimeSpellings {
       }
     }
     throw new DateTimeException("No usual spelling");
+  }
+
+  /// Reads the most common spelling, which takes ten times as long with its pattern.
+  ///
+  /// @return null unless the text is like `2026-03-01T12:00:00.5Z`, or has an offset or no zone
+  private static @Nullable Written readIso(String text) {
+    if (text.length() < ISO.length()) {
+      return null;
+    }
+    for (int i = 0; i < ISO.length(); i++) {
+      char expected = ISO.charAt(i);
+      char found = text.charAt(i);
+      if (expected == '0' ? !isDigit(found) : found != expected && !(i == 10 && found == ' ')) {
+        return null;
+      }
+    }
+    int end = ISO.length();
+    int nanos = 0;
+    if (text.startsWith(".", end) && end + 1 < text.length() && isDigit(text.charAt(end + 1))) {
+      end++;
+      for (int unit = 100_000_000; end < text.length() && isDigit(text.charAt(end)); unit /= 10) {
+        nanos += unit * (text.charAt(end++) - '0');
+      }
+    }
+    boolean isUtc = end == text.length() - 1 && text.charAt(end) == 'Z';
+    if (end < text.length() && !isUtc && text.charAt(end) != '+' && text.charAt(end) != '-') {
+      return null;
+    }
+    return new Written(
+        LocalDateTime.of(
+            100 * twoDigits(text, 0) + twoDigits(text, 2),
+            twoDigits(text, 5),
+            twoDigits(text, 8),
+            twoDigits(text, 11),
+            twoDigits(text, 14),
+            twoDigits(text, 17),
+            nanos),
+        isUtc ? ZoneOffset.UTC : zone(text.substring(end)));
+  }
+
+  private static boolean isDigit(char character) {
+    return character >= '0' && character <= '9';
+  }
+
+  private static int twoDigits(String text, int at) {
+    return 10 * (text.charAt(at) - '0') + text.charAt(at + 1) - '0';
   }
 
   private static LocalTime clock(Matcher parts) {

@@ -39,6 +39,7 @@ final class ColumnNames {
   private final Map<String, String> requestedTags = new HashMap<>();
   private final List<String> textColumns;
   private final Set<String> seen = new HashSet<>();
+  private boolean hasUnitColumn;
 
   /// @param stored the measurement in which the data rule has already stored points, or null if
   ///   there is none
@@ -113,6 +114,11 @@ final class ColumnNames {
 
   boolean isKnown(String column) {
     return knownTags.contains(column) || tags.containsKey(column) || fields.containsKey(column);
+  }
+
+  /// Whether any row so far has had a column with a name like `unit`.
+  boolean hasUnitColumn() {
+    return hasUnitColumn;
   }
 
   /// Whether an import option declares this column to be a tag.
@@ -196,7 +202,9 @@ final class ColumnNames {
           }
         });
     found.putAll(fixedTags);
-    found.values().removeIf(String::isEmpty);
+    if (found.containsValue("")) {
+      found.values().removeIf(String::isEmpty);
+    }
     return found;
   }
 
@@ -215,6 +223,7 @@ final class ColumnNames {
     List<String> columns =
         Stream.concat(row.tags().keySet().stream(), row.cells().keySet().stream()).toList();
     seen.addAll(columns);
+    hasUnitColumn |= columns.stream().anyMatch(HiddenTags.UNIT.asMatchPredicate());
     if (seen.size() > 10 * Rule.FIELDS_MAX
         || !columns.stream().map(Texts::name).allMatch(Rule::isName)) {
       throw FileText.invalid(

@@ -79,10 +79,13 @@ final class CsvRows {
 
   private void take(Csv.Row row, FileRow.Taker taker)
       throws IOException, InterruptedException, Unreadable {
-    List<String> cells = row.cells().stream().map(String::strip).toList();
-    if (influx.takesAnnotation(row.cells())
-        || cells.stream().allMatch(String::isEmpty)
-        || cells.equals(columns)) {
+    List<String> cells = new ArrayList<>(row.cells().size());
+    boolean isBlank = true;
+    for (String cell : row.cells()) {
+      cells.add(cell.strip());
+      isBlank &= cells.getLast().isEmpty();
+    }
+    if (influx.takesAnnotation(row.cells()) || isBlank || cells.equals(columns)) {
       return;
     }
     if (influx.isNextHeader(cells)) {
@@ -184,7 +187,8 @@ final class CsvRows {
 
   private List<@Nullable Object> values(Csv.Row row) throws Unreadable {
     List<String> cells = row.cells();
-    if (cells.stream().skip(columns.size()).anyMatch(extraCell -> !extraCell.isBlank())) {
+    if (cells.size() > columns.size()
+        && cells.stream().skip(columns.size()).anyMatch(extraCell -> !extraCell.isBlank())) {
       throw FileText.invalid(
           "It has %d values, but the header has %d columns."
               .formatted(cells.size(), columns.size()));

@@ -41,6 +41,7 @@ final class DatabaseFile implements PointSource {
       " To import the other lines, add --skipped FILE, or skipRefused in the API.";
 
   private final Path file;
+  private final SeriesKeyCache seriesKeys = new SeriesKeyCache(Runtime.getRuntime().maxMemory());
   private final WriteCheck limits;
   private final boolean skipsRefused;
   private final List<HistoryImport.RefusedLine> refused = new ArrayList<>();
@@ -64,7 +65,7 @@ final class DatabaseFile implements PointSource {
     findings.format = "line protocol";
     Map<String, Set<String>> types = new TreeMap<>(); // the types found for each field name
     try {
-      read(
+      parse(
           point -> {
             String problem = limits.check(point);
             if (problem != null) {
@@ -129,7 +130,11 @@ final class DatabaseFile implements PointSource {
   }
 
   @Override
-  public void read(Taker taker) throws IOException, InterruptedException {
+  public void read(Sender sender) throws IOException, InterruptedException {
+    parse(sender::take);
+  }
+
+  private void parse(Taker taker) throws IOException, InterruptedException {
     SavedText.Encoded encoded = FileText.open(file, charset);
     charset = encoded.charset();
     // UTF-8 is checked line by line, so that an invalid line can be skipped.
@@ -154,8 +159,7 @@ final class DatabaseFile implements PointSource {
 
   private void readLines(LineScanner scanner, Taker taker)
       throws IOException, InterruptedException, InvalidLineException, Unreadable {
-    // An export is sorted by series, so a series key cache with one entry is enough.
-    var parser = new LineParser(new SeriesKeyCache(0), 1, LineParser.NO_TIME);
+    var parser = new LineParser(seriesKeys, 1, LineParser.NO_TIME);
     var context = new ExportContext();
     var points = new SeriesLines(taker);
     refused.clear();

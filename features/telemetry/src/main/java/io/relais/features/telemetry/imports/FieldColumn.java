@@ -75,7 +75,9 @@ final class FieldColumn {
     if (!(cell instanceof PlainValue(String text))
         || field.type() == Rule.Type.TEXT
         || field.map().containsKey(text)
-        || (field.type() == Rule.Type.AUTO && PHONE_NUMBER.matcher(text).matches())) {
+        || (field.type() == Rule.Type.AUTO
+            && text.startsWith("+")
+            && PHONE_NUMBER.matcher(text).matches())) {
       return null;
     }
     if (Texts.isQuantity(text) && text.indexOf('e') < 0 && text.indexOf('E') < 0) {
@@ -116,8 +118,7 @@ final class FieldColumn {
     hasWhole |= last < 0 && !digits.equals("0");
     if (last >= 0 && !Decimal.isAmbiguous(digits)) {
       char mark = digits.charAt(last);
-      hasGroups |=
-          digits.chars().filter(character -> character == '.' || character == ',').count() > 1;
+      hasGroups |= digits.lastIndexOf('.', last - 1) >= 0 || digits.lastIndexOf(',', last - 1) >= 0;
       marks.add(digits.indexOf(mark) == last ? mark : mark == '.' ? ',' : '.');
     }
     String unit = number.unit();

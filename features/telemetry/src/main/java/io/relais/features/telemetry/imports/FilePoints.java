@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.imports;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.HistoryImport;
 import io.relais.formats.SavedText;
 import io.relais.rules.history.Measurement;
@@ -41,6 +43,7 @@ final class FilePoints implements PointSource {
   private final Rule rule;
   private final @Nullable Measurement stored;
   private final Findings findings = new Findings();
+  private final PointSpool converted;
   private final ColumnNames names;
   private final TimeColumns time;
   private final Map<String, FieldColumn> fields = new LinkedHashMap<>(); // by column
@@ -62,7 +65,8 @@ final class FilePoints implements PointSource {
       Rule rule,
       @Nullable Measurement stored,
       Import.Options options,
-      long nowMillis) {
+      long nowMillis)
+      throws IOException {
     this.file = file;
     charset = encoding;
     this.wasParquet = wasParquet;
@@ -74,6 +78,7 @@ final class FilePoints implements PointSource {
     time =
         new TimeColumns(
             options, ofRule == null ? options.defaultZone() : ofRule, findings, nowMillis);
+    converted = new PointSpool(requireNonNull(file.toAbsolutePath().getParent()));
   }
 
   @Override
@@ -97,10 +102,11 @@ final class FilePoints implements PointSource {
     } catch (Unreadable e) {
       throw PointSource.refusal(e.getMessage());
     }
-    read(
+    convert(
         point -> {
           check.take(point);
           findings.see(point);
+          converted.add(point);
         });
     Map<String, String> described = new LinkedHashMap<>();
     for (FieldColumn column : fields.values()) {
@@ -170,7 +176,7 @@ final class FilePoints implements PointSource {
   /// like `1.2 kW`.
   private SortedMap<String, String> takeTags(FileRow row) throws Unreadable {
     SortedMap<String, String> tags = names.takeTags(row);
-    if (row.cells().size() == 2) {
+    if (row.cells().size() == 2 && names.hasUnitColumn()) {
       List<String> pair =
           row.cells().keySet().stream()
               .sorted(Comparator.comparing(name -> HiddenTags.UNIT.matcher(name).matches()))
@@ -239,8 +245,16 @@ final class FilePoints implements PointSource {
   }
 
   @Override
-  public void read(Taker taker) throws IOException, InterruptedException {
-    time.rewind();
+  public void read(Sender sender) throws IOException, InterruptedException {
+    converted.read(sender);
+  }
+
+  @Override
+  public void close() throws IOException {
+    converted.close();
+  }
+
+  private void convert(Taker taker) throws IOException, InterruptedException {
     eachPoint(
         (row, when) -> {
           SortedMap<String, String> tags = takeTags(row);

@@ -104,12 +104,12 @@ public final class Import {
     }
     Queries queries = history.queries();
     try (Queries.Upload file =
-        rule.isDatabase() ? queries.receiveLarge(upload) : queries.receive(upload)) {
+            rule.isDatabase() ? queries.receiveLarge(upload) : queries.receive(upload);
+        PointSource points = open(file, encoding, options, skipsRefused)) {
       long oldestMillis = clock.millis() - history.keptMillis(rule.name());
       Predicate<Point> isExpired =
           point -> TimeUnit.NANOSECONDS.toMillis(point.timeNanos()) < oldestMillis;
       var expired = new LongAdder();
-      PointSource points = open(file, encoding, options, skipsRefused);
       var losses = new SummaryLosses(history, rule.name(), replaces, clock.millis());
       HistoryImport checked =
           points.check(

@@ -53,8 +53,12 @@ public final class ImportedPoints {
   }
 
   public static List<Point> read(Message message) {
+    return read(message.payload());
+  }
+
+  static List<Point> read(byte[] encoded) {
     List<Point> points = new ArrayList<>();
-    for (var from = new ByteReader(message.payload()); !from.isAtEnd(); ) {
+    for (var from = new ByteReader(encoded); !from.isAtEnd(); ) {
       var point = new Point(from.u8(), new TreeMap<>(), new ArrayList<>());
       for (int left = from.variableInt(); left > 0; left--) {
         point.tags().put(from.string(), from.string());

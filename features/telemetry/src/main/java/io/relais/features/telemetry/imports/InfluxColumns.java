@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,8 +67,11 @@ final class InfluxColumns {
       return ofFlux(columns, values);
     }
     Map<String, @Nullable Object> cells = new LinkedHashMap<>();
-    IntStream.range(0, columns.size()).forEach(i -> cells.put(columns.get(i), values.get(i)));
-    cells.remove("");
+    for (int i = 0; i < columns.size(); i++) {
+      if (!columns.get(i).isEmpty()) {
+        cells.put(columns.get(i), values.get(i));
+      }
+    }
     if (!isOfVersion1(columns) || !TIME.matcher(String.valueOf(cells.get("time"))).matches()) {
       return FileRow.of(cells);
     }

@@ -5,12 +5,18 @@ import io.relais.formats.SavedText;
 import io.relais.rules.history.QueryException;
 import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
+import java.io.Closeable;
 import java.io.IOException;
 
 /// The points of an uploaded file. Any problem with the file's content causes a [QueryException].
-interface PointSource {
+interface PointSource extends Closeable {
   interface Taker {
     void take(Point point) throws IOException, InterruptedException, Unreadable;
+  }
+
+  /// Takes the points of a valid file.
+  interface Sender {
+    void take(Point point) throws IOException, InterruptedException;
   }
 
   /// Reads and validates the whole file, and reports how it was interpreted. Call this once, before
@@ -19,7 +25,10 @@ interface PointSource {
   /// @param check receives each point, and may reject it
   HistoryImport check(Taker check) throws IOException, InterruptedException;
 
-  void read(Taker taker) throws IOException, InterruptedException;
+  void read(Sender sender) throws IOException, InterruptedException;
+
+  @Override
+  default void close() throws IOException {}
 
   static QueryException refusal(String sentence) {
     return new QueryException(sentence + " Nothing was imported");

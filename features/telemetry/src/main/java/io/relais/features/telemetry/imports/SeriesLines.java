@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.imports;
 
+import io.relais.rules.history.Series;
 import io.relais.rules.rule.Unreadable;
 import io.relais.spi.Point;
 import java.io.IOException;
@@ -23,8 +24,9 @@ final class SeriesLines {
   private record Pending(long lineNumber, List<Point.Field> fields) {}
 
   private final PointSource.Taker taker;
-  private final Map<Long, Pending> byTime = new LinkedHashMap<>();
+  private Map<Long, Pending> byTime = new LinkedHashMap<>();
   private SortedMap<String, String> tags = new TreeMap<>();
+  private String seriesKey = "";
   private long bytes;
   // newest time of the current series that was flushed early
   private long newestFlushedNanos = Long.MIN_VALUE;
@@ -35,9 +37,10 @@ final class SeriesLines {
   }
 
   void add(Point point, long lineNumber) throws IOException, InterruptedException {
-    if (!point.tags().equals(tags)) {
+    if (!Series.key(point.tags()).equals(seriesKey)) {
       flush();
       tags = point.tags();
+      seriesKey = Series.key(tags);
       newestFlushedNanos = Long.MIN_VALUE;
     } else if (bytes > BYTES_MAX) {
       newestFlushedNanos = Math.max(newestFlushedNanos, Collections.max(byTime.keySet()));
@@ -67,15 +70,19 @@ final class SeriesLines {
   /// Passes on the buffered points. Call this after the last line.
   void flush() throws IOException, InterruptedException {
     for (Map.Entry<Long, Pending> entry : byTime.entrySet()) {
-      Map<String, Point.Field> byName = new LinkedHashMap<>();
-      entry.getValue().fields.forEach(field -> byName.put(field.name(), field));
       try {
-        taker.take(new Point(entry.getKey(), tags, List.copyOf(byName.values())));
+        taker.take(new Point(entry.getKey(), tags, lastOfEachName(entry.getValue().fields)));
       } catch (Unreadable e) {
         throw PointSource.refusal("Line " + entry.getValue().lineNumber + ": " + e.getMessage());
       }
     }
-    byTime.clear();
+    byTime = new LinkedHashMap<>(); // clear() takes as long as the map once was large
     bytes = 0;
+  }
+
+  private static List<Point.Field> lastOfEachName(List<Point.Field> fields) {
+    Map<String, Point.Field> byName = new LinkedHashMap<>();
+    fields.forEach(field -> byName.put(field.name(), field));
+    return byName.size() == fields.size() ? fields : List.copyOf(byName.values());
   }
 }

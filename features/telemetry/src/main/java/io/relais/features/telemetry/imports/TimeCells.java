@@ -136,6 +136,16 @@ final class TimeCells {
     return time;
   }
 
+  /// Whether a time begins with a year or is a Unix timestamp, so that it needs no rewriting.
+  static boolean beginsWithFourDigits(String time) {
+    for (int i = 0; i < 4; i++) {
+      if (i == time.length() || time.charAt(i) < '0' || time.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Normalizes a time of day to the format with colons. For an interval, returns its start.
   static String normalizeClock(String cell) {
     Matcher interval = INTERVAL.matcher(cell);

@@ -228,18 +228,13 @@ final class TimeColumns {
 
   /// Learns whether the day or the month comes first.
   void survey(Written time) throws Unreadable {
-    order.survey(time.first);
+    if (!TimeCells.beginsWithFourDigits(time.first)) {
+      order.survey(time.first);
+    }
     if (time.first.length() <= 11 && time.first.contains("E+")) {
       throw FileText.invalid(
           "A spreadsheet has rounded the time to " + time.first + ". Import the original file.");
     }
-  }
-
-  /// Forgets the last time and the sort direction of each series. Call this before each pass over
-  /// the file.
-  void rewind() {
-    positions.clear();
-    latest = new Position(0, 0);
   }
 
   /// Converts a time to epoch nanoseconds. In the hour that repeats when daylight saving time ends,
@@ -295,7 +290,7 @@ final class TimeColumns {
         throw noTime(time);
       }
     }
-    return options.timeFormat() != null
+    return options.timeFormat() != null || TimeCells.beginsWithFourDigits(time.first)
         ? time.text()
         : order.normalize(TimeCells.withMonthNumber(time.text()));
   }

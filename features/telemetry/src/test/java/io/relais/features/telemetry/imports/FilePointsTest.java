@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// compressed with gzip.
 class FilePointsTest {
   @TempDir Path folder;
+  private final List<FilePoints> opened = new ArrayList<>();
 
   static Stream<Named<String>> files() throws IOException {
     return Stream.of(Files.readString(Path.of("src/test/resources/imports.txt")).split("=== ", -1))
@@ -94,6 +97,22 @@ class FilePointsTest {
   }
 
   @Test
+  void the_points_of_a_large_file_are_read_as_they_were_checked() throws Exception {
+    String rows =
+        IntStream.range(0, 20_000)
+            .mapToObj(row -> (1_772_000_000 + row) + ",hall," + row + "\n")
+            .collect(Collectors.joining());
+    FilePoints file = open(("time,room,t\n" + rows).getBytes(UTF_8), "");
+    List<String> checked = new ArrayList<>();
+    List<String> read = new ArrayList<>();
+
+    file.check(point -> checked.add(shown(point)));
+    file.read(point -> read.add(shown(point)));
+
+    assertThat(read).hasSize(20_000).isEqualTo(checked);
+  }
+
+  @Test
   void a_truncated_archive_is_refused() throws IOException {
     FilePoints cut = open(Arrays.copyOf(savedVariants("time,t\n2026-03-01,1").getLast(), 20), "");
     assertThatThrownBy(() -> cut.check(_ -> {})).hasMessageContaining("truncated");
@@ -141,10 +160,18 @@ class FilePointsTest {
   }
 
   private FilePoints open(byte[] saved, String title) throws IOException {
-    return open(Files.write(folder.resolve("file"), saved), title);
+    opened.add(open(Files.write(folder.resolve("file"), saved), title));
+    return opened.getLast();
   }
 
-  static FilePoints open(Path file, String title) {
+  @AfterEach
+  void close() throws IOException {
+    for (FilePoints file : opened) {
+      file.close();
+    }
+  }
+
+  static FilePoints open(Path file, String title) throws IOException {
     String[] option = title.replaceFirst(".*\\| ", "").split("=", 2);
     Map<String, String> options = option.length == 2 ? Map.of(option[0], option[1]) : Map.of();
     String rule =

@@ -35,8 +35,8 @@ class ImportFuzzTest implements FuzzTarget {
   @Override
   public void parse(byte[] input) throws IOException, InterruptedException {
     Path file = Files.write(Files.createTempFile("relais-fuzz", ""), input);
-    try {
-      check(FilePointsTest.open(file, ""));
+    try (FilePoints points = FilePointsTest.open(file, "")) {
+      check(points);
       check(
           new DatabaseFile(
               file, StandardCharsets.UTF_8, new DatabaseFileTest.Limits(), input.length % 2 == 0));

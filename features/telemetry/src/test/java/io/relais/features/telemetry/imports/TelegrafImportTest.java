@@ -234,7 +234,7 @@ class TelegrafImportTest {
   }
 
   private List<Point> imported(String rule, String text, String... tags) throws Exception {
-    var file =
+    try (var file =
         new FilePoints(
             Files.writeString(folder.resolve("file"), text),
             StandardCharsets.UTF_8,
@@ -242,10 +242,11 @@ class TelegrafImportTest {
             rule(rule),
             history.isEmpty() ? null : new Stored(history),
             new Import.Options(List.of(tags), List.of(), null, null, null, null, false, null),
-            NANOS / 1_000_000);
-    notes.addAll(file.check(_ -> {}).reading().notes());
-    List<Point> points = new ArrayList<>();
-    file.read(points::add);
-    return points;
+            NANOS / 1_000_000)) {
+      notes.addAll(file.check(_ -> {}).reading().notes());
+      List<Point> points = new ArrayList<>();
+      file.read(points::add);
+      return points;
+    }
   }
 }

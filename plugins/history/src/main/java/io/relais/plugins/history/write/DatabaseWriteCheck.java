@@ -11,6 +11,7 @@ import io.relais.rules.history.Series;
 import io.relais.rules.history.WriteCheck;
 import io.relais.rules.rule.Rule;
 import io.relais.spi.Point;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -103,10 +104,12 @@ public final class DatabaseWriteCheck implements WriteCheck {
 
     @Nullable String add(String key, @Nullable StoredSeries series, Point point) {
       Set<Name> added = addedToSeries.getOrDefault(key, Set.of());
-      List<Point.Field> fresh =
-          point.fields().stream()
-              .filter(field -> !has(series, field) && !added.contains(nameOf(field)))
-              .toList();
+      List<Point.Field> fresh = new ArrayList<>();
+      for (Point.Field field : point.fields()) {
+        if (!added.contains(nameOf(field)) && !has(series, field)) {
+          fresh.add(field);
+        }
+      }
       if (fresh.isEmpty()) {
         return null;
       }
