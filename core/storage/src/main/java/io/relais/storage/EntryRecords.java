@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// Writes and deletes the records of the table [Keys#ENTRY].
 ///
 /// Most of the cost of a small entry is per record. So the consecutive entries that one batch adds
-/// to a session's queue share a record, called a run. Removing the head of a queue does not change
-/// its run, which is deleted with its last entry. Any other access to one entry of a run first
-/// splits the run into a record for each entry, so a run has no gaps.
+/// to a queue share a record, called a run. Removing the head of a queue does not change its run,
+/// which is deleted with its last entry. Any other access to one entry of a run first splits the
+/// run into a record for each entry, so a run has no gaps.
 ///
 /// Runs depend on where batches end, so replicas have different runs. No result may depend on them.
 ///

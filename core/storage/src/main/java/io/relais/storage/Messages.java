@@ -234,7 +234,12 @@ final class Messages {
               message.retain(),
               QueueEntry.NO_IDS,
               false);
-      queues.add(group.queue, entry, pooledId);
+      // Only persistent sessions take the entries in order. Version 1 cannot put one before a run.
+      if (isNinth() && !group.members.isEmpty()) {
+        queues.append(group.queue, entry, pooledId);
+      } else {
+        queues.add(group.queue, entry, pooledId);
+      }
       effects.offered(group.filter, entry);
     }
     record(message, arrivalMillis);

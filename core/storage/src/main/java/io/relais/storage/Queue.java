@@ -59,6 +59,9 @@ public final class Queue {
   /// client's in-flight limit changes.
   long dropsFrom = UNKNOWN;
 
+  /// Whether it is certain that the head is not inside a run.
+  boolean beginsWithRecord;
+
   boolean gone;
 
   @Nullable QueueOwner owner;

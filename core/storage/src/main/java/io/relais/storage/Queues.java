@@ -89,25 +89,38 @@ public final class Queues {
     }
   }
 
-  /// Adds an entry at the end or at the front of a shared queue.
+  /// Adds an entry with a record of its own, at the end or at the front of a shared queue.
   ///
   /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the entry
   void add(Queue queue, QueueEntry entry, long pooledId) {
-    records.put(queue, entry, pooledId);
+    writeAlone(queue, entry, pooledId);
     onAdded(queue, entry, pooledId);
   }
 
-  /// Adds an entry at the end of a session's queue, whose entries are usually removed in order.
+  /// Adds an entry at the end of a queue whose entries are usually removed in order.
   ///
   /// @param pooledId see [#add]
   void append(Queue queue, QueueEntry entry, long pooledId) {
+    writeAtEnd(queue, entry, pooledId);
+    onAdded(queue, entry, pooledId);
+  }
+
+  private void writeAlone(Queue queue, QueueEntry entry, long pooledId) {
+    if (entry.sequence() < queue.head() && queue.count() > 0 && !queue.beginsWithRecord) {
+      // The removed entries of a run would return if the head moved in front of them.
+      var unused = records.single(queue, queue.head());
+      queue.beginsWithRecord = true;
+    }
+    records.put(queue, entry, pooledId);
+  }
+
+  private void writeAtEnd(Queue queue, QueueEntry entry, long pooledId) {
     // A full queue drops its entries one by one, which would split every run.
     if (queue.dropsFrom == Queue.UNKNOWN && progress.format() >= ClusterFormats.EIGHTH) {
       records.append(queue, entry, pooledId);
     } else {
       records.put(queue, entry, pooledId);
     }
-    onAdded(queue, entry, pooledId);
   }
 
   private void onAdded(Queue queue, QueueEntry entry, long pooledId) {
@@ -203,6 +216,7 @@ public final class Queues {
 
   /// @param recordLength see [Queue#nearRecordLength]
   private void delete(Queue queue, long sequence, int messageBytes, int recordLength) {
+    queue.beginsWithRecord &= recordLength > 0;
     if (recordLength > 0) {
       records.delete(queue.id, sequence, recordLength);
     }
@@ -274,11 +288,30 @@ public final class Queues {
     return new Taken(entry, head.pooledId());
   }
 
+  /// Like [#take], but does not split the run of the first entry.
+  ///
+  /// @param read the entry, as [#read] has returned it during this command
+  @Nullable Taken take(Queue queue, QueueEntry read) {
+    long sequence = read.sequence();
+    if (sequence != queue.head() || queue.nearBytes(sequence) == 0) {
+      return take(queue, sequence);
+    }
+    var taken = new Taken(read, queue.nearPooled(sequence));
+    int messageBytes = queue.nearBytes(sequence) - QueueEntry.OVERHEAD_BYTES;
+    delete(queue, sequence, messageBytes, queue.nearRecordLength(sequence));
+    queue.dropsFrom = Queue.UNKNOWN;
+    return taken;
+  }
+
   /// Adds an entry that was taken out of another queue.
   ///
   /// @param entry the new entry, which contains the same message as `taken`
   void put(Queue queue, QueueEntry entry, Taken taken) {
-    records.put(queue, entry, taken.pooledId);
+    if (entry.sequence() == queue.next()) {
+      writeAtEnd(queue, entry, taken.pooledId);
+    } else {
+      writeAlone(queue, entry, taken.pooledId);
+    }
     onInserted(queue, entry, taken.pooledId);
   }
 

@@ -4,8 +4,10 @@ import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.StoreException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,6 +27,7 @@ final class SharedQueues {
   private static final long REMOVED_BYTES_MAX = 64 << 20;
 
   private static final long PAGE_BYTES = 1 << 20;
+  private static final long READ_AHEAD_BYTES = 64 << 10;
 
   private final Batch batch;
   private final Progress progress;
@@ -294,8 +297,10 @@ final class SharedQueues {
   Outcome assign(Command.AssignShared c) {
     SharedQueue group = group(c.filter(), c.queue());
     List<Long> sequences = new ArrayList<>(c.entries().size());
+    Deque<QueueEntry> page = new ArrayDeque<>();
     for (Command.Assignment assignment : c.entries()) {
-      sequences.add(group == null ? Outcome.NO_ENTRY : assign(group, assignment));
+      int left = c.entries().size() - sequences.size();
+      sequences.add(group == null ? Outcome.NO_ENTRY : assign(group, assignment, page, left));
     }
     if (group != null) {
       endIfDone(group);
@@ -303,7 +308,29 @@ final class SharedQueues {
     return new Outcome.SharedAssigned(sequences);
   }
 
-  private long assign(SharedQueue group, Command.Assignment assignment) {
+  /// Takes an entry, and reads the next ones with it if it is the first of the queue.
+  ///
+  /// @param page the entries that have been read ahead
+  /// @param left how many entries the command still takes
+  private Queues.@Nullable Taken take(
+      Queue queue, long sequence, Deque<QueueEntry> page, int left) {
+    while (!page.isEmpty() && page.getFirst().sequence() < sequence) {
+      page.removeFirst();
+    }
+    if (page.isEmpty()
+        && sequence == queue.head()
+        && sequence >= queue.writtenHead
+        && sequence < queue.writtenNext) {
+      int written = (int) Math.min(left, queue.writtenNext - sequence);
+      page.addAll(queues.read(queue, sequence, written, READ_AHEAD_BYTES));
+    }
+    return !page.isEmpty() && page.getFirst().sequence() == sequence
+        ? queues.take(queue, page.removeFirst())
+        : queues.take(queue, sequence);
+  }
+
+  private long assign(
+      SharedQueue group, Command.Assignment assignment, Deque<QueueEntry> page, int left) {
     StoredSession session = sessions.get(assignment.clientId());
     boolean isTransient = assignment.epoch() != 0;
     StoredSubscription member =
@@ -314,7 +341,7 @@ final class SharedQueues {
         || isTransient && session.epoch != assignment.epoch()) {
       return Outcome.NO_MEMBER;
     }
-    Queues.Taken taken = queues.take(group.queue, assignment.sequence());
+    Queues.Taken taken = take(group.queue, assignment.sequence(), page, left);
     if (taken == null) {
       return Outcome.NO_ENTRY;
     }

@@ -1,5 +1,6 @@
 package io.relais.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,6 +86,21 @@ class EntryRecordsTest {
       }
     }
 
+    void putInFront(long sequence) {
+      var message = Message.of("t/" + sequence, new byte[1], 1, false);
+      queues.add(queue, new QueueEntry(sequence, message, 1, false, QueueEntry.NO_IDS, false), 0);
+      model.put(sequence, 1);
+    }
+
+    void takePage(int count) {
+      queues.makeVisible(queue);
+      for (QueueEntry read : queues.read(queue, 0, count, Long.MAX_VALUE)) {
+        Queues.Taken taken = requireNonNull(queues.take(queue, read));
+        assertRemoved(taken.entry(), model.firstKey());
+        pool.release(taken.pooledId(), taken.entry().message().bytes());
+      }
+    }
+
     void remove(long sequence) {
       assertThat(queues.remove(queue, sequence)).isEqualTo(model.remove(sequence) != null);
     }
@@ -159,7 +175,7 @@ class EntryRecordsTest {
     Queue queue = store.queue;
     long any = random.nextLong(Math.max(0, queue.head() - 2), queue.next() + 2);
     int count = 1 + random.nextInt(random.nextBoolean() ? 5 : 100);
-    switch (random.nextInt(14)) {
+    switch (random.nextInt(16)) {
       case 0, 1, 2 -> store.append(count, random.nextInt(600), random.nextBoolean());
       case 3 -> store.append(1, 5_000, false);
       case 4, 5, 6 -> store.acknowledge(count);
@@ -187,6 +203,13 @@ class EntryRecordsTest {
       case 11 ->
           assertThat(store.queues.first(queue))
               .isEqualTo(store.model.isEmpty() ? queue.next() : store.model.firstKey());
+      case 12 -> store.takePage(count);
+      case 13 -> {
+        if (queue.head() > 3) {
+          store.commit(); // a shared queue never reuses a sequence
+          store.putInFront(queue.head() - 1 - random.nextInt(3));
+        }
+      }
       default -> {
         store.commit();
         if (random.nextInt(4) == 0) {
