@@ -6,11 +6,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers when discovery messages have changed, so that a device's readings can be divided into
-/// those before and those after the change. Times are on the store's clock.
+/// Remembers when discovery messages have changed. Times are on the store's clock.
 ///
 /// Owner: any thread. Limits: one entry for each known discovery topic, for [#KEPT_MILLIS].
 final class ConfigChanges {
@@ -19,20 +17,12 @@ final class ConfigChanges {
   /// A device sends the discovery messages of one announcement within this time.
   private static final long ANNOUNCEMENT_MILLIS = 1_000;
 
-  /// @param millis later than the [#timeOfReading] of all earlier readings, and not later than that
-  ///   of the following ones
   record Change(String topic, long millis) {}
 
   private final Map<String, Change> changes = new ConcurrentHashMap<>();
-  private final AtomicLong lastMillis = new AtomicLong();
 
   void onChanged(String topic, long nowMillis) {
-    changes.put(topic, new Change(topic, lastMillis.accumulateAndGet(nowMillis + 1, Math::max)));
-  }
-
-  /// Returns the time to note for a reading that arrives now.
-  long timeOfReading(long nowMillis) {
-    return Math.max(nowMillis, lastMillis.get());
+    changes.put(topic, new Change(topic, nowMillis));
   }
 
   /// Returns the first change of a device's latest announcement, or null if it is not recent.

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNullElse;
 import io.relais.broker.control.DocumentStore;
 import io.relais.cluster.Store;
 import io.relais.features.telemetry.imports.EarlierMessages;
+import io.relais.features.telemetry.imports.FieldMove;
 import io.relais.node.feature.LimitCount;
 import io.relais.protocol.Topics;
 import io.relais.rest.Call;
-import io.relais.rules.history.Deletion;
 import io.relais.rules.rule.Rule;
 import io.relais.runtime.Worker;
 import io.relais.runtime.problem.ApiException;
@@ -48,11 +48,7 @@ final class DeviceHistory implements Worker.Task {
     /// Adds an entry from [EarlierMessages] to the rule's stream.
     void add(String rule, Message entry);
 
-    /// Whether the history can delete a time range.
-    boolean canDelete();
-
-    /// Deletes values from the history, after it has written the rule's earlier messages.
-    void delete(String rule, Deletion deletion);
+    void move(FieldMove move);
 
     void drop(List<String> rules);
   }
@@ -63,6 +59,7 @@ final class DeviceHistory implements Worker.Task {
   private final DeviceDestinations destinations;
   private final Recorder recorder;
   private final NewFields newFields;
+  private final UnitChanges unitChanges;
   private final AtomicLong failures = new AtomicLong();
   private volatile @Nullable String problem;
 
@@ -73,6 +70,7 @@ final class DeviceHistory implements Worker.Task {
     this.destinations = destinations;
     this.recorder = recorder;
     newFields = new NewFields(store, discovery, choices, recorder);
+    unitChanges = new UnitChanges(store, discovery, recorder);
   }
 
   /// @param sinks the sinks to add to the destinations of the device's data rules
@@ -108,6 +106,13 @@ final class DeviceHistory implements Worker.Task {
 
   @Override
   public synchronized Duration step() {
+    Duration pause = record();
+    unitChanges.step();
+    Duration due = unitChanges.nextDue();
+    return due == null || due.compareTo(pause) > 0 ? pause : due;
+  }
+
+  private Duration record() {
     List<String> filters = choices.recorded();
     if (!store.leads() || !store.hasQuorum()) {
       problem = null;
@@ -179,13 +184,12 @@ final class DeviceHistory implements Worker.Task {
       List<String> sinks,
       boolean isAutomatic) {
     for (RulePlan.Wanted rule : rules) {
-      Runnable move = newFields.prepareMove(device, rule);
       recorder.put(call, rule, sinks, destinations.tags(device));
       if (rule.before() == null) {
         choices.setOwner(rule.name(), device, isAutomatic);
       }
       newFields.fill(device, rule);
-      move.run();
+      unitChanges.onRuleChanged(device, rule, choices.rules().all);
     }
   }
 

@@ -147,7 +147,7 @@ final class Discovery implements Worker.Task {
 
     @Override
     public void offer(Message message) {
-      remember(topic, LastMessage.of(message, changes.timeOfReading(store.logTimeMillis())));
+      remember(topic, LastMessage.of(message, store.logTimeMillis()));
     }
 
     @Override

@@ -1,26 +1,16 @@
 package io.relais.features.discovery;
 
 import io.relais.broker.administration.Administration;
-import io.relais.broker.control.BrokerAnswers;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.TelemetryFeature;
-import io.relais.features.telemetry.stream.DeletionEntry;
 import io.relais.node.FeatureFactory;
 import io.relais.node.config.AdminConfiguration;
 import io.relais.node.config.Configuration;
 import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.Feature;
-import io.relais.rest.Call;
-import io.relais.rules.history.Deletion;
 import io.relais.runtime.Worker;
-import io.relais.storage.ClusterFormats;
-import io.relais.storage.Command;
-import io.relais.storage.Message;
-import io.relais.storage.StreamState;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Tracks the devices that announce themselves with discovery messages. It runs only on a node that
 /// has a REST API to show them.
@@ -70,7 +60,8 @@ public final class DiscoveryFeature implements Feature {
             context.require(new AlarmsFeature.Factory())::watches);
     var destinations =
         new DeviceDestinations(context.documents(), discovery, choices, telemetry.ruleChanges());
-    var history = new DeviceHistory(destinations, new NodeRecorder(broker, telemetry));
+    var history =
+        new DeviceHistory(destinations, new NodeRecorder(broker, telemetry, context.clock()));
     var ownership = new DeviceOwnership(destinations, alarms);
     context.routes(
         new DiscoveryEndpoints(
@@ -131,52 +122,5 @@ public final class DiscoveryFeature implements Feature {
     recording.close();
     worker.close();
     discovery.saveLastValues();
-  }
-
-  private record NodeRecorder(Administration broker, TelemetryFeature telemetry)
-      implements DeviceHistory.Recorder {
-    @Override
-    public void put(
-        @Nullable Call call,
-        RulePlan.Wanted rule,
-        List<String> sinks,
-        Map<String, String> sinkTags) {
-      telemetry
-          .ruleChanges()
-          .putForDevice(
-              call,
-              rule.name(),
-              rule.filter(),
-              rule.fields(),
-              rule.before(),
-              rule.moved(),
-              sinks,
-              sinkTags);
-    }
-
-    @Override
-    public void add(String rule, Message entry) {
-      StreamState stream = broker.store().streams().get(rule);
-      if (stream != null) {
-        var unused =
-            BrokerAnswers.await(broker.submit(new Command.AddToStream(stream.id(), entry)));
-      }
-    }
-
-    @Override
-    public boolean canDelete() {
-      return telemetry.history().corrections() != null
-          && broker.store().format() >= ClusterFormats.FIFTH;
-    }
-
-    @Override
-    public void delete(String rule, Deletion deletion) {
-      add(rule, DeletionEntry.of(deletion));
-    }
-
-    @Override
-    public void drop(List<String> names) {
-      telemetry.ruleChanges().dropOfDevices(names);
-    }
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.api.DiscoveredDevice;
 import io.relais.api.RuleDefinition.Field;
 import io.relais.features.telemetry.rule.RuleChangeEndpoints;
+import io.relais.rules.history.Deletion;
+import io.relais.rules.history.TagFilter;
 import io.relais.rules.rule.Rule;
 import java.time.Duration;
 import java.util.List;
@@ -108,28 +110,33 @@ class AnnouncedUnitsTest {
   }
 
   @Test
-  void a_reading_in_the_millisecond_after_a_new_unit_goes_to_the_new_field() {
-    announceWithoutPause("plug/p", "kW");
-    home.publish("plug/p", "2", false);
-    home.advance(Duration.ofSeconds(1));
-
-    assertThat(home.stored).isEqualTo(Map.of("plug.p_2", 2.0));
-  }
-
-  @Test
-  void a_reading_in_the_millisecond_before_a_new_unit_stays_in_the_old_field() {
-    home.publish("plug/p", "2000", false);
+  void the_readings_since_a_new_unit_are_moved_when_all_nodes_have_the_new_rule() {
+    long announcedMillis = home.store.toInstant(home.store.logTimeMillis()).toEpochMilli();
     announce("plug/p", "kW");
+    assertThat(home.moves).isEmpty();
+    assertThat(home.history.step()).isEqualTo(Duration.ofSeconds(3));
 
-    assertThat(home.stored).isEqualTo(Map.of("plug.p", 2000.0));
+    home.advance(Duration.ofSeconds(3));
+
+    assertThat(home.moves).hasSize(1);
+    assertThat(home.moves.getFirst().deletions(Long.MAX_VALUE))
+        .containsExactly(new Deletion(TagFilter.ALL, "p", announcedMillis, Long.MAX_VALUE));
   }
 
   @Test
-  void a_unit_that_changed_long_ago_deletes_nothing() {
-    announceWithoutPause("plug/p", "kW");
-    home.publish("plug/p", "2", false);
-    home.advance(Duration.ofHours(1));
+  void nothing_is_moved_from_a_field_that_read_another_topic() {
+    announce("renamed/p", "kW");
+    home.advance(Duration.ofSeconds(3));
 
-    assertThat(home.stored).isEqualTo(Map.of("plug.p", 2.0));
+    assertThat(home.moves).allMatch(move -> move.fields().isEmpty());
+  }
+
+  @Test
+  void nothing_is_moved_if_the_unit_changed_long_ago() {
+    announceWithoutPause("plug/p", "kW");
+    home.advance(Duration.ofHours(1));
+    home.advance(Duration.ofSeconds(3));
+
+    assertThat(home.moves).isEmpty();
   }
 }

@@ -8,6 +8,7 @@ import io.relais.api.DiscoveredDevice;
 import io.relais.api.Json;
 import io.relais.api.Role;
 import io.relais.broker.tenant.Tenancy;
+import io.relais.features.telemetry.imports.FieldMove;
 import io.relais.features.telemetry.imports.ImportedPoints;
 import io.relais.node.feature.MemoryDocuments;
 import io.relais.node.feature.MemoryTaps;
@@ -15,7 +16,6 @@ import io.relais.node.loader.ConfigurationLoader;
 import io.relais.protocol.Topics;
 import io.relais.rest.Call;
 import io.relais.rest.Caller;
-import io.relais.rules.history.Deletion;
 import io.relais.rules.rule.NamedFilter;
 import io.relais.rules.rule.PointReader;
 import io.relais.rules.rule.Rule;
@@ -49,8 +49,7 @@ final class Home implements DeviceHistory.Recorder {
   /// The latest values that the data rules have recorded, with keys like `rule.field`.
   final Map<String, Object> stored = new TreeMap<>();
 
-  private final Map<String, Long> storedMillis = new TreeMap<>();
-
+  final List<FieldMove> moves = new ArrayList<>();
   final List<EarlyValues.Value> onOtherNodes = new ArrayList<>();
 
   Discovery discovery;
@@ -199,8 +198,6 @@ final class Home implements DeviceHistory.Recorder {
     for (Point point : points) {
       assertThat(point.tags()).as("a device is one series").isEmpty();
       for (Point.Field field : point.fields()) {
-        storedMillis.put(
-            rule + "." + field.name(), store.toInstant(store.logTimeMillis()).toEpochMilli());
         stored.put(
             rule + "." + field.name(),
             field.text() == null ? (Object) field.number() : field.text());
@@ -209,17 +206,8 @@ final class Home implements DeviceHistory.Recorder {
   }
 
   @Override
-  public boolean canDelete() {
-    return true;
-  }
-
-  @Override
-  public void delete(String rule, Deletion deletion) {
-    String key = rule + "." + deletion.field();
-    long millis = storedMillis.getOrDefault(key, -1L);
-    if (millis >= deletion.fromMillis() && millis < deletion.belowMillis()) {
-      stored.remove(key);
-    }
+  public void move(FieldMove move) {
+    moves.add(move);
   }
 
   @Override

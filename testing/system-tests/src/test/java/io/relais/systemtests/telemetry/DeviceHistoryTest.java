@@ -8,6 +8,7 @@ import static io.relais.systemtests.telemetry.Asking.settled;
 import static io.relais.systemtests.telemetry.Asking.soon;
 import static io.relais.systemtests.telemetry.Asking.sql;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.protocol.Properties;
 import io.relais.systemtests.EmbeddedRelais;
@@ -15,7 +16,9 @@ import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.MqttSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -143,7 +146,7 @@ class DeviceHistoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_reading_that_follows_a_new_unit_at_once_goes_to_the_new_field(
+  void the_readings_that_follow_a_new_unit_at_once_go_to_the_new_field(
       boolean isRetained, @TempDir Path data) {
     try (var relais = EmbeddedRelais.start("store=disk", "data=" + data);
         Api api = Api.ready(relais)) {
@@ -158,13 +161,23 @@ class DeviceHistoryTest {
       device.publish("z", "10", 1);
       soon(() -> assertThat(sql(api, "SELECT sum(air) FROM d1")).isEqualTo("[[10.0]]"));
 
-      device.publish(topic, config.replace("°C", "°F"), 0, isRetained, Properties.NONE);
-      device.publish("z", "50", 0);
+      device.publish(topic, config.replace("°C", "°F"), 1, isRetained, Properties.NONE);
+      var count = new AtomicInteger();
+      await()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(5))
+          .atMost(ProcessCluster.TIMEOUT)
+          .until(
+              () -> {
+                device.publish("z", "50", 1);
+                count.incrementAndGet();
+                return api.get("/api/v1/rules/d1").body().contains("air_2");
+              });
 
       soon(
           () ->
-              assertThat(sql(api, "SELECT sum(air), sum(air_2) FROM d1"))
-                  .isEqualTo("[[10.0,50.0]]"));
+              assertThat(sql(api, "SELECT sum(air), count(air_2), min(air_2) FROM d1"))
+                  .isEqualTo("[[10.0," + count + ",50.0]]"));
     }
   }
 }
