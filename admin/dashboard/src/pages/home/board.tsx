@@ -187,11 +187,14 @@ function Sharing({ name, isShared, onChange }: { name: string; isShared: boolean
   const words = t().boards;
   const [token, setToken] = useState<string | null>(null);
   const link = token && `${location.origin}${ROOT}/wall#${token}`;
+  useEffect(() => setToken((shown) => (isShared ? shown : null)), [isShared]);
   const toggle = useAction(async () => {
     if (isShared) {
-      await call("DELETE /boards/{name}/link", { path: { name } });
+      const act = () => call("DELETE /boards/{name}/link", { path: { name } });
+      await confirm({ title: words.endLink, text: words.endLinkText, verb: words.endLink, act });
+    } else {
+      setToken((await call("POST /boards/{name}/link", { path: { name } })).token);
     }
-    setToken(isShared ? null : (await call("POST /boards/{name}/link", { path: { name } })).token);
     onChange();
   });
   return (

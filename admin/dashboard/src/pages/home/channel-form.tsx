@@ -66,6 +66,7 @@ export function ChannelDialog({ of, isForAlarm, taken, onSaved, onClose }: Props
   const labels: Partial<Record<(typeof FIELDS)[number], string>> = words.services[body.type];
   const isHeartbeat = body.type === "heartbeat";
   const services = Object.entries(words.services).filter(([type]) => !isForAlarm || type !== "heartbeat");
+  const isRedirected = !!of && ((body.url ?? "").trim() !== (of.url ?? "") || !body.insecure !== !of.insecure || (body.ca ?? "") !== (of.ca ?? ""));
   const isTaken = !of && taken.some((one) => one.name === name.trim());
   return (
     <Dialog title={of ? cut(name) : words.addChannel} onClose={onClose}>
@@ -83,7 +84,7 @@ export function ChannelDialog({ of, isForAlarm, taken, onSaved, onClose }: Props
           <TextField
             key={field}
             label={labels[field] ?? ""}
-            hint={of?.type === body.type && (field === "secret" || (field === "url" && !of.url)) && words.keepsSecret}
+            hint={of?.type === body.type && (field === "secret" || (field === "url" && !of.url)) && (field === "secret" && isRedirected ? words.losesSecret : words.keepsSecret)}
             type={field === "secret" ? "password" : "text"}
             autocomplete={field === "secret" ? "new-password" : "off"}
             value={body[field] ?? ""}

@@ -1,26 +1,47 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { EyeOff, Trash2, X } from "lucide";
-import { call } from "../../api/call";
-import { useAction, useAsked } from "../../api/use";
+import { call, Failure } from "../../api/call";
+import type { DiscoveredDevice } from "../../api/types";
+import { all, useAction, useAsked } from "../../api/use";
+import { unchanged } from "../../api/versions";
 import { t } from "../../text";
 import { num } from "../../text/format";
-import { Button, Card, confirm, cut, Name, Problem, SearchField, toast } from "../../ui";
+import { Button, Card, confirm, cut, Name, Problem, said, SearchField, toast } from "../../ui";
 import "./home.css";
 
 const SHOWN_MAX = 20;
 
-/** Asks first. */
-export function removeMany(query: { strangers: string; ghosts?: boolean }): Promise<boolean> {
+const namesOf = (devices: readonly DiscoveredDevice[]): string =>
+  devices.slice(0, SHOWN_MAX).map((one) => cut(one.name, 40)).join(", ") + (devices.length > SHOWN_MAX ? ", …" : "");
+
+/** Asks first, and removes nothing if other devices match by then. */
+export async function removeMany(query: { strangers: string; ghosts?: boolean }): Promise<boolean> {
   const words = t().home;
-  const act = async (): Promise<void> => toast(words.removed(num((await call("DELETE /discovery/devices", { query })).devices)));
-  return confirm({ title: query.ghosts ? words.removeAll : `${words.removeAll}: ${cut(query.strangers)}`, text: words.removeAllText, verb: t().common.remove, act });
+  const matching = () => all((page, signal) => call("GET /discovery/devices", { query: { ...query, ...page }, signal }), Infinity, new AbortController().signal);
+  const idsOf = ({ items }: { items: readonly DiscoveredDevice[] }): string[] => items.map((one) => one.id);
+  const shown = await matching().catch((error: unknown) => {
+    if (!(error instanceof Failure)) {
+      throw error;
+    }
+    toast(said(error));
+  });
+  if (!shown) {
+    return false;
+  }
+  const act = async (): Promise<void> => {
+    await unchanged(matching(), idsOf(shown), idsOf);
+    toast(words.removed(num((await call("DELETE /discovery/devices", { query })).devices)));
+  };
+  const text = `${words.removeAllDevices(num(shown.items.length), namesOf(shown.items))} ${words.removeAllText}`;
+  return confirm({ title: query.ghosts ? words.removeAll : `${words.removeAll}: ${cut(query.strangers)}`, text, verb: t().common.remove, act });
 }
 
 /** Ignores or removes the devices of neighbours and passing cars. */
 export function Strangers(): JSX.Element {
   const words = t().home;
-  const [pattern, setPattern] = useState("");
+  const [typed, setPattern] = useState("");
+  const pattern = typed.trim();
   const settings = useAsked((signal) => call("GET /discovery/settings", { signal }), []);
   const found = useAsked(
     async (signal) => (pattern ? call("GET /discovery/devices", { query: { strangers: pattern, limit: SHOWN_MAX }, signal }) : null),
@@ -40,7 +61,7 @@ export function Strangers(): JSX.Element {
       <div class="stack">
         <p class="quiet">{words.strangersAbout}</p>
         <div class="row">
-          <SearchField label={words.pattern} value={pattern} onSearch={setPattern} />
+          <SearchField label={words.pattern} value={typed} onSearch={setPattern} />
           <Button icon={EyeOff} disabled={!pattern || !settings.data} busy={ignoring.busy} onClick={() => void ignoring.run((patterns) => [...patterns, pattern])}>
             {words.ignore}
           </Button>

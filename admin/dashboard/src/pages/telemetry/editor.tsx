@@ -1,11 +1,11 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { call } from "../../api/call";
+import { call, type Failure } from "../../api/call";
 import type { RuleDefinition } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { num } from "../../text/format";
-import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField, TextField, toast } from "../../ui";
+import { CheckField, cut, Dialog, FormActions, Loading, Notice, Problem, SelectField, TextField, toast } from "../../ui";
 import { DeclaredWarning } from "../declared";
 import { usePausedBacklogs } from "../paused-backlogs";
 import { type AlarmDraft, convertedFields, definitionOf, type Draft, draftOf, rescaledFields, secondsOf } from "./draft";
@@ -46,7 +46,8 @@ export function RuleEditor({
   const [draft, setDraft] = useState(() => draftOf(definition));
   const [example, setExample] = useState<Sample>({ topic: "", payload: "", encoding: "text" });
   const filter = draft.filter === opened.filter ? draft.filter : draft.filter.trim();
-  const rule = definitionOf({ ...draft, filter });
+  const fields = draft.fields.map((one) => (opened.fields?.some((saved) => saved.name === one.name) ? one : { ...one, name: one.name.trim() }));
+  const rule = definitionOf({ ...draft, filter, fields });
   // Alarms and fields without a name change no row, and are incomplete while somebody types them.
   const preview = usePreview(
     definitionOf({
@@ -55,7 +56,7 @@ export function RuleEditor({
       retention: "",
       summaryRetention: "",
       alarms: [],
-      fields: draft.fields.filter((one) => one.from),
+      fields: fields.filter((one) => one.from),
       computed: draft.computed.filter((one) => one.name && one.expression),
     }),
     seen,
@@ -184,7 +185,7 @@ export function RuleEditor({
         ) : (
           rescaled.length > 0 && <Notice tone="warn">{words.rescaled(rescaled.join(", "))}</Notice>
         )}
-        {saving.failure && <Problem of={saving.failure} />}
+        {saving.failure && <SaveProblem of={saving.failure} draft={draft} />}
         <FormActions
           onCancel={onClose}
           verb={isNew && draft.to.length > 0 ? words.startRecording : t().common.save}
@@ -194,6 +195,17 @@ export function RuleEditor({
       </form>
     </Dialog>
   );
+}
+
+/** Names the alarm or field that an error is about, where the node gives its position. */
+function SaveProblem({ of, draft }: { of: Failure; draft: Draft }) {
+  const errors = of.problem?.errors ?? [];
+  const named = errors.flatMap(({ field, message }) => {
+    const [, list, index, key] = /^(alarms|fields|computed)\[(\d+)\]\.(.+)$/.exec(field) ?? [];
+    const name = list && draft[list as "alarms" | "fields" | "computed"][Number(index)]?.name;
+    return name ? `${cut(name)}: ${key} ${message}` : [];
+  });
+  return named.length > 0 && named.length === errors.length ? <Notice tone="bad">{named.map((one) => <div>{one}</div>)}</Notice> : <Problem of={of} />;
 }
 
 function Destinations({ draft: { to, retention, summaryRetention, republish }, change }: Part) {

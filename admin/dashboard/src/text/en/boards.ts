@@ -35,6 +35,7 @@ export const boards = {
     "A read-only link shows this board without an account, for example on a wall tablet. The link is displayed only once.",
   makeLink: "Create read-only link",
   endLink: "Revoke link",
+  endLinkText: "Screens that use this link stop showing the board. A new link has another address.",
   linkEnded: "This link is unknown or has been revoked.",
   makeBoard: "Create board",
   makeBoardText:

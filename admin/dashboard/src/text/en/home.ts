@@ -60,6 +60,7 @@ export const home = {
   ignore: "Ignore",
   stopIgnoring: "Stop ignoring",
   removeAll: "Remove all",
+  removeAllDevices: (count: string, names: string): string => `Devices to remove (${count}): ${names}.`,
   removeAllText: "This deletes the retained discovery messages of these devices, so Home Assistant forgets them too. Their alarms end, and their automatic data rules are deleted. Devices that are in use in Relais are kept.",
   removed: (count: string): string => `Removed devices: ${count}`,
   removeInvalid: "This deletes the retained discovery message. It returns if the device publishes it again.",

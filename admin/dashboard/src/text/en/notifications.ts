@@ -70,6 +70,7 @@ export const notifications = {
       url: "Push or ping URL",
     },
   },
+  losesSecret: "The server or its encryption has changed, so saving deletes the stored value. Enter it again.",
   keepsSecret: "Leave empty to keep the stored value.",
   channelKeys: {
     dashboardUrl: "Dashboard URL",

@@ -35,6 +35,7 @@ export const boards: Text["boards"] = {
   linkAbout: "Con un enlace, una tableta muestra este tablero sin cuenta. El enlace solo se ve una vez.",
   makeLink: "Crear un enlace de solo lectura",
   endLink: "Revocar el enlace",
+  endLinkText: "Las pantallas que usan este enlace dejan de mostrar el tablero. Un enlace nuevo tiene otra dirección.",
   linkEnded: "Este enlace es desconocido o fue revocado.",
   makeBoard: "Crear un tablero",
   makeBoardText:

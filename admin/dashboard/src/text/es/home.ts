@@ -61,6 +61,7 @@ export const home: Text["home"] = {
   ignore: "Ignorar",
   stopIgnoring: "Dejar de ignorar",
   removeAll: "Quitar todos",
+  removeAllDevices: (count, names) => `Dispositivos que se eliminan (${count}): ${names}.`,
   removeAllText: "Esto borra los mensajes de descubrimiento retenidos de estos dispositivos, así que Home Assistant también los olvida. Sus alarmas terminan y sus reglas automáticas se eliminan. Los dispositivos en uso en Relais se conservan.",
   removed: (count: string): string => `Dispositivos quitados: ${count}`,
   removeInvalid: "Esto borra el mensaje de descubrimiento retenido. Vuelve si el dispositivo lo publica de nuevo.",

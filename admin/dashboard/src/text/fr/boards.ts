@@ -36,6 +36,7 @@ export const boards: Text["boards"] = {
   linkAbout: "Avec un lien, une tablette affiche ce tableau sans compte. Vous ne voyez le lien qu’une fois.",
   makeLink: "Créer un lien en lecture seule",
   endLink: "Révoquer le lien",
+  endLinkText: "Les écrans qui utilisent ce lien n’affichent plus le tableau. Un nouveau lien a une autre adresse.",
   linkEnded: "Ce lien est inconnu ou révoqué.",
   makeBoard: "Créer un tableau",
   makeBoardText:

@@ -169,6 +169,7 @@ class HomeBoardTest {
       assertThat(visitor.button("Stop ignoring")).isVisible();
       pattern.fill("Toyota-*");
       visitor.button("Remove all").click();
+      assertThat(visitor.dialog()).containsText("Devices to remove (2): Toyota-");
       visitor.button("Remove").click();
 
       assertThat(page.getByText("Removed devices: 2")).isVisible();

@@ -118,6 +118,7 @@ class HomePagesTest {
       assertThat(visitor.go("/").heading("Home")).isVisible();
       visitor.button("Edit").click();
       visitor.button("Revoke link").click();
+      visitor.dialog().getByText("Revoke link").last().click();
       assertThat(wall).containsText("has been revoked");
       assertThat(wall).not().containsText("Open");
 
