@@ -77,7 +77,8 @@ final class StoreSubmitter {
         loop.lane().isNearLimit() || visited != null && visited.settings().storedBytes() > 0;
     Owed owed = mayBeRefused ? acks.awaitingStore(asked) : asked;
 
-    Command.Append append = appendOf(message, route, members, trackedId(owed), owed.isAhead());
+    Command.Append append =
+        appendOf(message, route, members, session.epoch(), trackedId(owed), owed.isAhead());
     Consumer<Outcome> stored =
         outcome -> {
           if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
@@ -112,7 +113,10 @@ final class StoreSubmitter {
       return;
     }
     var unused = makeRoomInVisited(message, route);
-    Command.Append append = appendOf(message, route, members, 0, false);
+    // The publisher sends nothing again, so the message must outlive its session's move to another
+    // node. A retained one must not, because it could replace a value that was published there.
+    long epoch = message.retain() ? session.epoch() : 0;
+    Command.Append append = appendOf(message, route, members, epoch, 0, false);
     Consumer<Outcome> stored =
         outcome -> {
           if (charged != null) {
@@ -121,7 +125,9 @@ final class StoreSubmitter {
           observer.onStored(outcome, trace);
           if (outcome instanceof Outcome.Appended appended) {
             distributor.chooseWhereQueueEnded(message, members, appended);
-          } else if (!paths.wasDeliveredEarly(append)) {
+          } else if (paths.wasDeliveredEarly(append)) {
+            loop.counters().increment(Counter.PUBLISH_NOT_UPGRADED);
+          } else {
             fallback.run();
           }
           upgraded.onOutcome(outcome instanceof Outcome.Refused);
@@ -131,11 +137,16 @@ final class StoreSubmitter {
   }
 
   private Command.Append appendOf(
-      Message message, Route route, ChosenMembers members, int trackedId, boolean isAcknowledged) {
+      Message message,
+      Route route,
+      ChosenMembers members,
+      long epoch,
+      int trackedId,
+      boolean isAcknowledged) {
     return new Command.Append(
         message,
         clientId,
-        session.epoch(),
+        epoch,
         trackedId,
         members.served(loop.node()),
         route.arrivalMillis(),

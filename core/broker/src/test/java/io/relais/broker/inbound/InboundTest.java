@@ -486,6 +486,21 @@ class InboundTest {
   }
 
   @Test
+  void an_upgraded_message_outlives_the_move_of_its_session_unless_it_is_retained()
+      throws MalformedPacket {
+    upgradeAndStamp();
+    publisher.session.onClaimed(7);
+    Inbound inCluster = publisher.inboundInCluster();
+
+    publish(inCluster, retained(0, 0, "a"));
+    publish(inCluster, plain(0, 0, "b"));
+
+    assertThat(node.lane.commands())
+        .extracting(append -> ((Command.Append) append).epoch())
+        .containsExactly(7L, 0L);
+  }
+
+  @Test
   void a_session_ends_only_after_its_upgraded_messages_are_settled() throws MalformedPacket {
     upgradeAndStamp();
     publish(inbound, retained(0, 0, "a"));
@@ -522,5 +537,6 @@ class InboundTest {
     node.flushApplied();
 
     assertThat(subscriber.payloads()).isEmpty();
+    assertThat(node.count(Counter.PUBLISH_NOT_UPGRADED)).isEqualTo(isAccepted ? 0 : 1);
   }
 }

@@ -163,7 +163,7 @@ public final class PointReader {
     private boolean computes = !computed.isEmpty();
 
     Pass(Arrival arrival, Decoded payload, Purpose purpose) {
-      this.arrival = atStampedTime(arrival);
+      this.arrival = purpose == Purpose.AS_SENT ? arrival : atStampedTime(arrival);
       this.payload = payload;
       this.purpose = purpose;
       asSent = purpose == Purpose.AS_SENT;

@@ -201,4 +201,32 @@ class TopicOptionsApiTest {
                   .isEqualTo(100));
     }
   }
+
+  @Test
+  void a_stamp_changes_neither_a_republished_payload_nor_whether_it_is_sent(@TempDir Path data) {
+    try (var relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais)) {
+      change(
+          api,
+          KEY,
+          "[{'filter': 't', 'timestamp': true, 'trusted-users': ['site']}, {'filter': 'out', 'message-expiry': '1m'}]");
+      String rule =
+          "{'filter': 't', 'fields': [{'from': 'on'}], 'republish': {'topic': 'out', 'retain': true, 'onChange': true}}";
+      api.put("/api/v1/rules/r", json(rule)).is(204);
+      api.post("/api/v1/users", json("{'username': 'site', 'password': 'of the site'}")).is(201);
+      MqttSocket site =
+          relais
+              .clients()
+              .connected(MQTT_5, connect -> connect.username("site").password("of the site"))
+              .subscribe("out", 0);
+      Properties wrongClock =
+          Properties.builder().addUser("relais-time", "1970-01-01T00:05:00Z").build();
+
+      site.publish("t", json("{'on': 1}"), 0).publish("t", json("{'on': 1}"), 0);
+      site.publish("t", json("{'on': 0}"), 0, false, wrongClock);
+
+      assertThat(Stream.generate(site::receive).limit(2).map(MqttSocket::text))
+          .containsExactly(json("{'on':1}"), json("{'on':0}"));
+    }
+  }
 }

@@ -23,7 +23,7 @@ public final class Throttle {
   private static final int TOPIC_BYTES = 100;
 
   /// @param neededMillis how long this entry must be kept
-  private record Sent(long run, long millis, long earlierMillis, long content, long neededMillis) {}
+  private record Sent(long run, long millis, long content, long neededMillis) {}
 
   private record Change(long topic, long offset, @Nullable Sent before) {}
 
@@ -44,7 +44,7 @@ public final class Throttle {
   ///
   /// @param run identifies a rule and an uninterrupted period in which this node has seen all of
   ///   that rule's messages
-  /// @param earlierMillis how long before its arrival the message's expiry began to count
+  /// @param earlierMillis how long the message has waited at another site
   public boolean passes(
       long run,
       Rule.Republish rule,
@@ -56,15 +56,14 @@ public final class Throttle {
     }
     long topic = run + hash(output.message().topicBytes());
     long content = rule.onChange() ? hash(output.content()) : 0;
+    long millis = cause.arrivalMillis() - earlierMillis;
     Sent last = topics.get(topic);
     boolean deletes = output.message().retain() && output.content().length == 0;
     if (last != null && !deletes) {
       // abs(), because the clock may have been set back
-      long age = Math.abs(cause.arrivalMillis() - last.millis);
+      long age = Math.abs(millis - last.millis);
       // An unchanged value must be republished before it expires.
-      boolean isFresh =
-          rule.expiry() == null
-              || age + last.earlierMillis - earlierMillis < rule.expiry().toMillis() / 2;
+      boolean isFresh = rule.expiry() == null || age < rule.expiry().toMillis() / 2;
       if (age < rule.throttle().toMillis()
           || (rule.onChange() && content == last.content && isFresh)) {
         return false;
@@ -77,7 +76,7 @@ public final class Throttle {
     unsettled.add(new Change(topic, cause.offset(), last));
     long needed =
         Math.max(rule.throttle().toMillis(), rule.onChange() ? TimeUnit.DAYS.toMillis(1) : 0);
-    topics.put(topic, new Sent(run, cause.arrivalMillis(), earlierMillis, content, needed));
+    topics.put(topic, new Sent(run, millis, content, needed));
     return true;
   }
 

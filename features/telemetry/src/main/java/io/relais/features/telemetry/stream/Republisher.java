@@ -168,11 +168,9 @@ public final class Republisher implements Sink {
       run.reshaper.requireNoLoop(
           output, name -> runs.containsKey(name) ? runs.get(name).reshaper : null);
       TopicOptions ofTopic = TopicOptions.find(options, output.message().topic());
-      expires |= ofTopic != null && ofTopic.messageExpiry() != null;
+      expires |= ofTopic != null && ofTopic.messageExpiry() != null && !output.message().retain();
     }
-    // How long the message has waited at another site.
-    long earlierMillis =
-        expires ? Math.max(0, arrival.nanos() - arrival.stampedNanos()) / 1_000_000 : 0;
+    long earlierMillis = earlierMillis(arrival, expires);
     long originMillis = now - Math.max(0, clock.millis() - arrival.millis()) - earlierMillis;
     List<Message> messages = new ArrayList<>(1);
     for (Reshaper.Output output : outputs) {
@@ -198,6 +196,20 @@ public final class Republisher implements Sink {
       }
     }
     return messages;
+  }
+
+  /// Returns how long a message has waited at another site.
+  ///
+  /// @param isRequired whether a wrong stamp fails the message. Otherwise, it is ignored
+  private static long earlierMillis(Arrival arrival, boolean isRequired) throws Unreadable {
+    try {
+      return Math.max(0, arrival.nanos() - arrival.stampedNanos()) / 1_000_000;
+    } catch (Unreadable wrongClock) {
+      if (isRequired) {
+        throw wrongClock;
+      }
+      return 0;
+    }
   }
 
   private static long expiresAt(StreamBlock.Entry entry, Rule.Republish rule, long originMillis) {

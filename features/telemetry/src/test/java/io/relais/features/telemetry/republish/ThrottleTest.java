@@ -58,4 +58,16 @@ class ThrottleTest {
 
     assertThat(List.of(passes(-1, 60_000), passes(-1, 60_001))).containsExactly(true, false);
   }
+
+  @Test
+  void the_backlog_of_a_site_is_throttled_by_the_times_of_its_readings() {
+    Message message = Message.of("t", new byte[1], 0, false);
+    var output = new Reshaper.Output(message, message.payload());
+    var entry = new StreamBlock.Entry(0, 1_000_000, message);
+
+    assertThat(
+            Stream.of(150_000, 120_000, 90_000, 60_000, 30_000, 0)
+                .filter(earlier -> throttle.passes(1, rule, output, entry, earlier)))
+        .containsExactly(150_000, 90_000, 30_000);
+  }
 }
