@@ -84,7 +84,7 @@ export function ChannelDialog({ of, isForAlarm, taken, onSaved, onClose }: Props
           <TextField
             key={field}
             label={labels[field] ?? ""}
-            hint={of?.type === body.type && (field === "secret" || (field === "url" && !of.url)) && (field === "secret" && isRedirected ? words.losesSecret : words.keepsSecret)}
+            hint={of?.type === body.type && (field === "secret" || (field === "url" && !of.url)) && (field === "secret" && isRedirected && !body.secret ? words.losesSecret : words.keepsSecret)}
             type={field === "secret" ? "password" : "text"}
             autocomplete={field === "secret" ? "new-password" : "off"}
             value={body[field] ?? ""}

@@ -4,7 +4,7 @@ import { EyeOff, Trash2, X } from "lucide";
 import { call, Failure } from "../../api/call";
 import type { DiscoveredDevice } from "../../api/types";
 import { all, useAction, useAsked } from "../../api/use";
-import { unchanged } from "../../api/versions";
+import { conflict } from "../../api/versions";
 import { t } from "../../text";
 import { num } from "../../text/format";
 import { Button, Card, confirm, cut, Name, Problem, said, SearchField, toast } from "../../ui";
@@ -29,8 +29,11 @@ export async function removeMany(query: { strangers: string; ghosts?: boolean })
   if (!shown) {
     return false;
   }
+  const shownIds = new Set(idsOf(shown));
   const act = async (): Promise<void> => {
-    await unchanged(matching(), idsOf(shown), idsOf);
+    if (idsOf(await matching()).some((id) => !shownIds.has(id))) {
+      throw conflict(words.moreDevices);
+    }
     toast(words.removed(num((await call("DELETE /discovery/devices", { query })).devices)));
   };
   const text = `${words.removeAllDevices(num(shown.items.length), namesOf(shown.items))} ${words.removeAllText}`;

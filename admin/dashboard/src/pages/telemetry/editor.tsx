@@ -46,8 +46,13 @@ export function RuleEditor({
   const [draft, setDraft] = useState(() => draftOf(definition));
   const [example, setExample] = useState<Sample>({ topic: "", payload: "", encoding: "text" });
   const filter = draft.filter === opened.filter ? draft.filter : draft.filter.trim();
-  const fields = draft.fields.map((one) => (opened.fields?.some((saved) => saved.name === one.name) ? one : { ...one, name: one.name.trim() }));
-  const rule = definitionOf({ ...draft, filter, fields });
+  const saved = JSON.stringify(opened);
+  // A saved name may really end in a space.
+  const tidy = (text: string): string => (saved.includes(JSON.stringify(text)) ? text : text.trim());
+  const fields = draft.fields.map((one) => ({ ...one, from: tidy(one.from), name: tidy(one.name) }));
+  const computed = draft.computed.map((one) => ({ ...one, name: tidy(one.name) }));
+  const alarms = draft.alarms.map((one) => ({ ...one, name: tidy(one.name), field: tidy(one.field) }));
+  const rule = definitionOf({ ...draft, filter, fields, computed, alarms });
   // Alarms and fields without a name change no row, and are incomplete while somebody types them.
   const preview = usePreview(
     definitionOf({
@@ -57,7 +62,7 @@ export function RuleEditor({
       summaryRetention: "",
       alarms: [],
       fields: fields.filter((one) => one.from),
-      computed: draft.computed.filter((one) => one.name && one.expression),
+      computed: computed.filter((one) => one.name && one.expression),
     }),
     seen,
     example,

@@ -61,6 +61,7 @@ export const home = {
   stopIgnoring: "Stop ignoring",
   removeAll: "Remove all",
   removeAllDevices: (count: string, names: string): string => `Devices to remove (${count}): ${names}.`,
+  moreDevices: "More devices match now, so nothing was removed. Close this dialog and try again.",
   removeAllText: "This deletes the retained discovery messages of these devices, so Home Assistant forgets them too. Their alarms end, and their automatic data rules are deleted. Devices that are in use in Relais are kept.",
   removed: (count: string): string => `Removed devices: ${count}`,
   removeInvalid: "This deletes the retained discovery message. It returns if the device publishes it again.",

@@ -62,6 +62,7 @@ export const home: Text["home"] = {
   stopIgnoring: "Dejar de ignorar",
   removeAll: "Quitar todos",
   removeAllDevices: (count, names) => `Dispositivos que se eliminan (${count}): ${names}.`,
+  moreDevices: "Ahora coinciden más dispositivos, así que no se ha eliminado nada. Cierre este diálogo y vuelva a intentarlo.",
   removeAllText: "Esto borra los mensajes de descubrimiento retenidos de estos dispositivos, así que Home Assistant también los olvida. Sus alarmas terminan y sus reglas automáticas se eliminan. Los dispositivos en uso en Relais se conservan.",
   removed: (count: string): string => `Dispositivos quitados: ${count}`,
   removeInvalid: "Esto borra el mensaje de descubrimiento retenido. Vuelve si el dispositivo lo publica de nuevo.",

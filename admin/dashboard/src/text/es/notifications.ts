@@ -72,7 +72,8 @@ export const notifications: Text["notifications"] = {
       url: "URL de push o de ping",
     },
   },
-  losesSecret: "El servidor o su cifrado ha cambiado, así que al guardar se borra el valor almacenado. Vuelva a introducirlo.",
+  losesSecret:
+    "El servidor o su cifrado ha cambiado, así que al guardar se borra el valor almacenado. Vuelva a introducirlo.",
   keepsSecret: "Déjelo vacío para conservar el valor guardado.",
   channelKeys: {
     dashboardUrl: "URL del panel",

@@ -62,6 +62,7 @@ export const home: Text["home"] = {
   stopIgnoring: "Ne plus ignorer",
   removeAll: "Tout retirer",
   removeAllDevices: (count, names) => `Appareils à supprimer (${count})\u00a0: ${names}.`,
+  moreDevices: "D’autres appareils correspondent maintenant, donc rien n’a été supprimé. Fermez cette fenêtre et réessayez.",
   removeAllText: "Les messages de découverte retenus de ces appareils sont supprimés : Home Assistant les oublie aussi. Leurs alarmes prennent fin et leurs règles automatiques sont supprimées. Les appareils utilisés dans Relais sont conservés.",
   removed: (count: string): string => `Appareils retirés : ${count}`,
   removeInvalid: "Le message de découverte retenu est supprimé. Il revient si l’appareil le publie de nouveau.",

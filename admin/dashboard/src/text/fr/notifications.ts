@@ -72,7 +72,8 @@ export const notifications: Text["notifications"] = {
       url: "URL de push ou de ping",
     },
   },
-  losesSecret: "Le serveur ou son chiffrement a changé\u00a0: l’enregistrement supprime la valeur conservée. Saisissez-la de nouveau.",
+  losesSecret:
+    "Le serveur ou son chiffrement a changé\u00a0: l’enregistrement supprime la valeur conservée. Saisissez-la de nouveau.",
   keepsSecret: "Laissez vide pour garder la valeur enregistrée.",
   channelKeys: {
     dashboardUrl: "URL du tableau de bord",

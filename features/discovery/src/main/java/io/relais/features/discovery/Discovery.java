@@ -61,7 +61,7 @@ final class Discovery implements Worker.Task {
   final LastMessages messages;
   final SavedMessages saved;
   final CustomDevices custom;
-  final ConfigChanges changes = new ConfigChanges();
+  final ConfigChanges changes;
   private final DocumentStore store;
   private final Taps taps;
   private final Function<List<String>, List<EarlyValues.Value>> earlyValues;
@@ -115,6 +115,7 @@ final class Discovery implements Worker.Task {
     this.tenancy = tenancy;
     topics = new DiscoveryTopics(prefix, tenancy.get());
     messages = new LastMessages(Math.min(BYTES_MAX, memoryBytes / 8));
+    changes = new ConfigChanges(messages);
     saved = new SavedMessages(store, messages);
     custom = new CustomDevices(store);
   }
@@ -390,6 +391,7 @@ final class Discovery implements Worker.Task {
               selection,
               custom.announcements());
       messages.removeIf((topic, unused) -> inventory.ignored().contains(topic));
+      changes.onInventory(inventory);
       refreshes.incrementAndGet();
       leftOut.addAndGet(inventory.isCut() ? 1 : 0);
     }

@@ -7,19 +7,16 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A device sends readings in its new unit at once, while its data rule changes a moment later.
-/// This class moves the readings of that moment from the old field to the new one.
+/// A device sends readings in its new unit at once, while each node changes its data rule a moment
+/// later, and then reads its backlog with it. This class puts the readings around that moment into
+/// the fields of their units.
 ///
 /// Owner: the callers that hold the lock of [DeviceHistory].
 final class UnitChanges {
   /// How long the other nodes may take to apply a changed rule.
   private static final Duration DELAY = Duration.ofSeconds(3);
-
-  /// The store takes a discovery message at most this long after its tap has got it.
-  private static final long STORE_LAG_MILLIS = 1_000;
 
   private record Pending(FieldMove move, long dueMillis) {}
 
@@ -37,34 +34,16 @@ final class UnitChanges {
   /// @param rules the rules after the change
   void onRuleChanged(DeviceAnnouncement device, RulePlan.Wanted wanted, List<Rule> rules) {
     long now = store.logTimeMillis();
-    ConfigChanges.Change change = discovery.changes.latest(device.configs(), now);
+    Long boundary = discovery.changes.boundaryMillis(device, now);
     Rule before = wanted.before();
-    if (change == null || before == null || wanted.moved().isEmpty()) {
+    if (boundary == null || before == null || wanted.moved().isEmpty()) {
       return;
     }
-    long fromMillis = store.toInstant(storedMillis(change)).toEpochMilli();
+    long sinceMillis = store.toInstant(boundary).toEpochMilli();
     rules.stream()
         .filter(rule -> rule.name().equals(wanted.name()))
-        .map(after -> FieldMove.of(before, after, wanted.moved(), fromMillis))
+        .map(after -> FieldMove.of(before, after, wanted.moved(), sinceMillis))
         .forEach(move -> pending.add(new Pending(move, now + DELAY.toMillis())));
-  }
-
-  /// A retained message has the more exact time, because the store takes it in order with the
-  /// readings.
-  private long storedMillis(ConfigChanges.Change change) {
-    var millis = new AtomicLong(change.millis());
-    LastMessage last = discovery.messages.get(change.topic());
-    if (last != null && last.retained()) {
-      discovery.firstRetained(
-          change.topic(),
-          (unused, stored) -> {
-            if (stored.text().equals(last.text())
-                && stored.millis() < change.millis() + STORE_LAG_MILLIS) {
-              millis.set(stored.millis());
-            }
-          });
-    }
-    return millis.get();
   }
 
   /// Carries out the moves that are due.

@@ -7,7 +7,6 @@ import io.relais.api.DiscoveredDevice;
 import io.relais.api.RuleDefinition.Field;
 import io.relais.features.telemetry.rule.RuleChangeEndpoints;
 import io.relais.rules.history.Deletion;
-import io.relais.rules.history.TagFilter;
 import io.relais.rules.rule.Rule;
 import java.time.Duration;
 import java.util.List;
@@ -111,7 +110,9 @@ class AnnouncedUnitsTest {
 
   @Test
   void the_readings_since_a_new_unit_are_moved_when_all_nodes_have_the_new_rule() {
-    long announcedMillis = home.store.toInstant(home.store.logTimeMillis()).toEpochMilli();
+    long readingMillis = home.store.toInstant(home.store.logTimeMillis()).toEpochMilli();
+    home.publish("plug/p", "2000", false);
+    home.store.clock.advance(Duration.ofMillis(100));
     announce("plug/p", "kW");
     assertThat(home.moves).isEmpty();
     assertThat(home.history.step()).isEqualTo(Duration.ofSeconds(3));
@@ -119,8 +120,10 @@ class AnnouncedUnitsTest {
     home.advance(Duration.ofSeconds(3));
 
     assertThat(home.moves).hasSize(1);
+    assertThat(home.moves.getFirst().sinceMillis() - readingMillis).isBetween(1L, 50L);
     assertThat(home.moves.getFirst().deletions(Long.MAX_VALUE))
-        .containsExactly(new Deletion(TagFilter.ALL, "p", announcedMillis, Long.MAX_VALUE));
+        .extracting(Deletion::field)
+        .containsExactly("p", "p_2");
   }
 
   @Test

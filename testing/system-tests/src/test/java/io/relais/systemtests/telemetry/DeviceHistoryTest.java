@@ -129,6 +129,7 @@ class DeviceHistoryTest {
       rule.putArray("alarms").addObject().put("name", "warm").put("field", "air").put("above", 30);
       api.put("/api/v1/rules/d1", rule.toString()).is(204);
       device.publish("z", json("{'air': 10}"), 1);
+      soon(() -> assertThat(sql(api, "SELECT sum(air) FROM d1")).isEqualTo("[[10.0]]"));
 
       device.publish("homeassistant/sensor/d1/config", config.replace("°C", "°F"), 1);
       soon(
@@ -161,7 +162,7 @@ class DeviceHistoryTest {
       device.publish("z", "10", 1);
       soon(() -> assertThat(sql(api, "SELECT sum(air) FROM d1")).isEqualTo("[[10.0]]"));
 
-      device.publish(topic, config.replace("°C", "°F"), 1, isRetained, Properties.NONE);
+      device.publish(topic, config.replace("°C", "°F"), 0, isRetained, Properties.NONE);
       var count = new AtomicInteger();
       await()
           .pollDelay(Duration.ZERO)

@@ -18,26 +18,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/// Moves the recent numbers of some fields to the fields that have replaced them in a data rule.
-/// Each node changes its rule at another time, so the new fields are written again in full.
+/// Divides the recent numbers of some fields between these fields and their successors in a data
+/// rule. Each node has changed its rule at another message, so both fields are written again.
 ///
-/// @param fromMillis the time of the first value to move, in milliseconds since 1970
-public record FieldMove(String rule, List<Pair> fields, long fromMillis) {
+/// @param sinceMillis the time of the successors' first values, in milliseconds since 1970
+public record FieldMove(String rule, List<Pair> fields, long sinceMillis) {
+  /// How far a node's history may have been behind when its rule changed.
+  private static final long BACKLOG_MILLIS = 10_000;
+
   private static final int ENTRY_BYTES = 128 << 10;
   private static final int VALUES_MAX = 1_000_000;
 
   /// Two fields that read the same value of a message.
-  public record Pair(Rule.Mapping from, Rule.Mapping to) {
-    double convert(double value) {
-      return (value - from.offset()) / from.scale() * to.scale() + to.offset();
-    }
-  }
+  public record Pair(Rule.Mapping from, Rule.Mapping to) {}
 
   /// Leaves out an old field that reads something else than its successor.
   ///
   /// @param names the new field by the old one
-  public static FieldMove of(Rule before, Rule after, Map<String, String> names, long fromMillis) {
+  public static FieldMove of(Rule before, Rule after, Map<String, String> names, long sinceMillis) {
     List<Pair> pairs = new ArrayList<>();
     names.forEach(
         (oldName, newName) ->
@@ -50,7 +50,7 @@ public record FieldMove(String rule, List<Pair> fields, long fromMillis) {
                             .map(to -> new Pair(from, to)))
                 .findFirst()
                 .ifPresent(pairs::add));
-    return new FieldMove(after.name(), pairs, fromMillis);
+    return new FieldMove(after.name(), pairs, sinceMillis);
   }
 
   private static boolean readAlike(Rule.Mapping one, Rule.Mapping other) {
@@ -59,8 +59,8 @@ public record FieldMove(String rule, List<Pair> fields, long fromMillis) {
         && one.map().equals(other.map());
   }
 
-  /// Returns the entries that write the new fields. They must precede the [#deletions] in the
-  /// rule's stream.
+  /// Returns the entries that write the fields. They must precede the [#deletions] in the rule's
+  /// stream.
   ///
   /// @param belowMillis a time up to which the history has all values
   public List<Message> copies(History history, long belowMillis) throws IOException {
@@ -81,7 +81,12 @@ public record FieldMove(String rule, List<Pair> fields, long fromMillis) {
 
   public List<Deletion> deletions(long belowMillis) {
     return fields.stream()
-        .map(pair -> new Deletion(TagFilter.ALL, pair.from.name(), fromMillis, belowMillis))
+        .flatMap(
+            pair ->
+                Stream.of(
+                    new Deletion(TagFilter.ALL, pair.from.name(), sinceMillis, belowMillis),
+                    new Deletion(
+                        TagFilter.ALL, pair.to.name(), sinceMillis - BACKLOG_MILLIS, sinceMillis)))
         .toList();
   }
 
@@ -93,7 +98,7 @@ public record FieldMove(String rule, List<Pair> fields, long fromMillis) {
             new Scan(
                 measurement,
                 List.of(List.copyOf(measurement.series().values())),
-                TimeUnit.MILLISECONDS.toNanos(fromMillis),
+                TimeUnit.MILLISECONDS.toNanos(sinceMillis - BACKLOG_MILLIS),
                 TimeUnit.MILLISECONDS.toNanos(belowMillis) - 1,
                 null,
                 new ValueBudget(VALUES_MAX));
@@ -107,9 +112,9 @@ public record FieldMove(String rule, List<Pair> fields, long fromMillis) {
     return points;
   }
 
-  private static void read(Snapshot snapshot, Scan scan, Column column, Pair pair, List<Point> to) {
-    boolean isOld = column.name().equals(pair.from.name());
-    if (isOld || column.name().equals(pair.to.name())) {
+  private void read(Snapshot snapshot, Scan scan, Column column, Pair pair, List<Point> to) {
+    Rule.Mapping stored = column.name().equals(pair.from.name()) ? pair.from : pair.to;
+    if (column.name().equals(stored.name())) {
       snapshot.points(
           scan,
           List.of(column),
@@ -118,9 +123,17 @@ public record FieldMove(String rule, List<Pair> fields, long fromMillis) {
           false,
           (group, series, time, values) -> {
             double value = ((Number) Objects.requireNonNull(values[0])).doubleValue();
-            var field = Point.Field.of(pair.to.name(), isOld ? pair.convert(value) : value);
+            Rule.Mapping right =
+                TimeUnit.NANOSECONDS.toMillis(time) < sinceMillis ? pair.from : pair.to;
+            var field = Point.Field.of(right.name(), converted(value, stored, right));
             to.add(new Point(time, series.tags(), List.of(field)));
           });
     }
+  }
+
+  private static double converted(double value, Rule.Mapping from, Rule.Mapping to) {
+    return from.equals(to)
+        ? value
+        : (value - from.offset()) / from.scale() * to.scale() + to.offset();
   }
 }

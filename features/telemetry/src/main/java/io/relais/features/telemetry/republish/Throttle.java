@@ -23,7 +23,7 @@ public final class Throttle {
   private static final int TOPIC_BYTES = 100;
 
   /// @param neededMillis how long this entry must be kept
-  private record Sent(long run, long millis, long content, long neededMillis) {}
+  private record Sent(long run, long millis, long arrivalMillis, long content, long neededMillis) {}
 
   private record Change(long topic, long offset, @Nullable Sent before) {}
 
@@ -60,8 +60,11 @@ public final class Throttle {
     Sent last = topics.get(topic);
     boolean deletes = output.message().retain() && output.content().length == 0;
     if (last != null && !deletes) {
-      // abs(), because the clock may have been set back
-      long age = Math.abs(millis - last.millis);
+      // An earlier reading comes from another site's backlog, or after the clock was set back.
+      long age =
+          millis >= last.millis
+              ? millis - last.millis
+              : Math.abs(cause.arrivalMillis() - last.arrivalMillis);
       // An unchanged value must be republished before it expires.
       boolean isFresh = rule.expiry() == null || age < rule.expiry().toMillis() / 2;
       if (age < rule.throttle().toMillis()
@@ -76,14 +79,14 @@ public final class Throttle {
     unsettled.add(new Change(topic, cause.offset(), last));
     long needed =
         Math.max(rule.throttle().toMillis(), rule.onChange() ? TimeUnit.DAYS.toMillis(1) : 0);
-    topics.put(topic, new Sent(run, millis, content, needed));
+    topics.put(topic, new Sent(run, millis, cause.arrivalMillis(), content, needed));
     return true;
   }
 
   private boolean hasRoom(long nowMillis) {
     if (topics.size() >= topicsMax && Math.abs(nowMillis - sweptMillis) >= 1_000) {
       sweptMillis = nowMillis;
-      topics.values().removeIf(sent -> nowMillis - sent.millis >= sent.neededMillis);
+      topics.values().removeIf(sent -> nowMillis - sent.arrivalMillis >= sent.neededMillis);
     }
     return topics.size() < topicsMax;
   }

@@ -69,5 +69,8 @@ class ThrottleTest {
             Stream.of(150_000, 120_000, 90_000, 60_000, 30_000, 0)
                 .filter(earlier -> throttle.passes(1, rule, output, entry, earlier)))
         .containsExactly(150_000, 90_000, 30_000);
+    assertThat(Stream.of(900_000, 0, 800_000, 0))
+        .as("another site's backlog between current readings")
+        .noneMatch(earlier -> throttle.passes(1, rule, output, entry, earlier));
   }
 }
