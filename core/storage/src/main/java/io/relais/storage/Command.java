@@ -227,10 +227,6 @@ public sealed interface Command {
     /// Means that the shared subscription gets the message through its stored queue. If the queue
     /// no longer exists, the publisher's node chooses one of the subscribers afterwards.
     public static final String BY_QUEUE = "";
-
-    boolean isChosenFor(SubscriptionFilter filter) {
-      return !node.equals(BY_QUEUE) && group.equals(filter);
-    }
   }
 
   /// Moves messages from the queue of a shared subscription into the session queues of its

@@ -396,7 +396,11 @@ final class Messages {
   }
 
   private static List<SubscriptionFilter> filters(List<SharedQueue> groups) {
-    return groups.isEmpty() ? List.of() : groups.stream().map(group -> group.filter).toList();
+    return switch (groups.size()) {
+      case 0 -> List.of();
+      case 1 -> List.of(groups.getFirst().filter);
+      default -> groups.stream().map(group -> group.filter).toList();
+    };
   }
 
   private void deliver(Message message, long pooledId, Match match) {

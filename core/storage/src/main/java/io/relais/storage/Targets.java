@@ -39,10 +39,13 @@ record Targets(List<Match> matches, List<SharedQueue> groups, boolean isQueued) 
   }
 
   private static List<SharedQueue> without(List<Command.Served> served, List<SharedQueue> groups) {
-    return served.isEmpty() || groups.isEmpty()
-        ? groups
-        : groups.stream()
-            .filter(group -> served.stream().noneMatch(choice -> choice.isChosenFor(group.filter)))
-            .toList();
+    List<SharedQueue> left = groups;
+    for (int i = 0; i < served.size() && !left.isEmpty(); i++) {
+      Command.Served choice = served.get(i);
+      if (!choice.node().equals(Command.Served.BY_QUEUE)) {
+        left = left.stream().filter(group -> !group.filter.equals(choice.group())).toList();
+      }
+    }
+    return left;
   }
 }

@@ -2,7 +2,6 @@ package io.relais.cli.client;
 
 import io.relais.cli.client.PropertyArguments.Packet;
 import io.relais.cli.text.Windows;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,19 +117,19 @@ public final class PubCommand implements Callable<Integer> {
   private void publishLines(InputStream input, Message message, Run run)
       throws InterruptedException {
     var line = new ByteArrayOutputStream();
-    try (var in = new BufferedInputStream(input, 1 << 16)) {
-      for (int b = in.read(); b >= 0; b = in.read()) {
-        if (b == '\n') {
-          byte[] bytes = line.toByteArray();
-          boolean endsWithReturn =
-              bytes.length > 0 && bytes[bytes.length - 1] == '\r' && Windows.isRunning();
-          publish(
-              message.withPayload(endsWithReturn ? Arrays.copyOf(bytes, bytes.length - 1) : bytes),
-              run);
-          line.reset();
-        } else {
-          line.write(b);
+    byte[] chunk = new byte[1 << 16];
+    try (input) {
+      for (int length = input.read(chunk); length >= 0; length = input.read(chunk)) {
+        int start = 0;
+        for (int i = 0; i < length; i++) {
+          if (chunk[i] == '\n') {
+            line.write(chunk, start, i - start);
+            publish(message.withPayload(withoutReturn(line.toByteArray())), run);
+            line.reset();
+            start = i + 1;
+          }
         }
+        line.write(chunk, start, length - start);
       }
     } catch (IOException e) {
       throw MqttClientException.general("Cannot read standard input: " + e.getMessage());
@@ -140,9 +139,17 @@ public final class PubCommand implements Callable<Integer> {
     }
   }
 
+  private static byte[] withoutReturn(byte[] line) {
+    boolean endsWithReturn =
+        line.length > 0 && line[line.length - 1] == '\r' && Windows.isRunning();
+    return endsWithReturn ? Arrays.copyOf(line, line.length - 1) : line;
+  }
+
   private void publish(Message message, Run run) throws InterruptedException {
     takeWindow(1, run);
-    run.debug("Publishing " + message.payload().length + " bytes to " + message.topic() + ".");
+    if (connect.debug) {
+      run.debug("Publishing " + message.payload().length + " bytes to " + message.topic() + ".");
+    }
     var _ =
         run.link()
             .publish(message)
