@@ -112,6 +112,7 @@ test("a retained message that a new stream lacks was cleared", () => {
   tree.endRetained(true, clock++);
 
   assert.deepEqual([tree.find("kept").last.payload, tree.find("cleared").last.payload], ["1", ""]);
+  assert.deepEqual([tree.find("kept").last.isRemoval, tree.find("cleared").last.isRemoval], [undefined, true]);
 });
 
 test("a new stream empties a live message only if that was retained", () => {

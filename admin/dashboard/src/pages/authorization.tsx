@@ -357,6 +357,7 @@ function Save({
                 <Counted of={tried.result} after="allow" />
               </div>
             )}
+            {tried?.result?.truncated && !others && <Notice tone="warn">{words.tryTruncated}</Notice>}
             <p class="quiet">{words.saveAbout}</p>
             <div class="form-actions">
               {others && (

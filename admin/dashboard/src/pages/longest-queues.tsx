@@ -85,10 +85,16 @@ function columns(onOpen: (queue: LongQueue) => void): Column<LongQueue>[] {
   ];
 }
 
+/** The node cuts a forecast off at 3,650 days. */
+const FORECAST_MAX_MILLIS = 3_649 * 86_400_000;
+
 function Forecast({ of }: { of: LongQueue }): JSX.Element {
   const words = t().queues;
   if (of.full) {
     return <State tone="bad">{words.isFull}</State>;
+  }
+  if (of.fullAt && Date.parse(of.fullAt) - Date.now() > FORECAST_MAX_MILLIS) {
+    return <span class="quiet">{words.fullInTenYears}</span>;
   }
   return of.fullAt ? <span>{dateTime(of.fullAt)}</span> : <span class="quiet">{words.notGrowing}</span>;
 }

@@ -35,7 +35,8 @@ export function PublishDialog({
     }
     const result = await call("POST /publish", { body: requested(draft) });
     const special: Record<string, string | undefined> = words.publishedOutcomes;
-    toast((result.missing ? undefined : special[result.outcome]) ?? words.published(result.matched, num(result.matched)));
+    const counted = result.missed > 0 ? words.publishedToSome(num(result.missed), num(result.matched)) : words.published(result.matched, num(result.matched));
+    toast((result.missing ? undefined : special[result.outcome]) ?? counted);
   });
   const seen = problemsOf(draft, true);
   const at = (field: string) => publish.failure?.at(field);

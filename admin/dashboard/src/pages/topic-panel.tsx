@@ -89,7 +89,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
   const [publishing, setPublishing] = useState(false);
   const [past, setPast] = useState<(Recorded & { cut: boolean }) | null>(null);
   const last = node?.last ?? null;
-  const shown = past ?? last;
+  const shown = past ?? (last?.isRemoval ? null : last);
   const isPinned = pinned.value.includes(topic);
   const encoded = encodeURIComponent(topic);
   return (
@@ -157,7 +157,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
           </div>
         ) : (
           <Empty title={words.nothingOn}>
-            <p>{node && node.topics > 0 ? words.levelText : words.nothingOnText}</p>
+            <p>{last?.isRemoval ? words.removedUnseenText : node && node.topics > 0 ? words.levelText : words.nothingOnText}</p>
           </Empty>
         )}
         <div class="topic-links">

@@ -236,7 +236,7 @@ export function TopicRows({
                   {num(node.messages)}
                 </span>
                 <span role="gridcell" class="quiet num topic-more">
-                  {node.at > 0 ? ago(node.at, now) : words.retained}
+                  {node.last?.isRemoval ? words.removedUnseen : node.at > 0 ? ago(node.at, now) : words.retained}
                 </span>
               </div>
             );

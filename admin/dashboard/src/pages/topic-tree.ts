@@ -19,6 +19,8 @@ export type Told = {
 export type Last = Recorded & {
   /** What is kept of the payload is its beginning. */
   cut: boolean;
+  /** No message was seen, but the retained one is gone. Only the empty payload is known. */
+  isRemoval?: boolean;
 };
 
 export const TOPICS_MAX = 20_000;
@@ -214,7 +216,7 @@ export class TopicTree {
     for (let node = all.pop(); node; node = all.pop()) {
       if (node.showsRetained && node.retainedIn < this.#stream) {
         node.showsRetained = false;
-        this.#keep(node, { payload: "", encoding: "text", length: 0, qos: 0, retain: false, clientId: null, at, cut: false });
+        this.#keep(node, { payload: "", encoding: "text", length: 0, qos: 0, retain: false, clientId: null, at, cut: false, isRemoval: true });
       }
       node.children.forEach((child) => all.push(child));
     }

@@ -120,7 +120,7 @@ export const access = {
       "There are no subscriptions or recent messages to check the draft against. Save the rules, then test a client on the “Test rules” tab.",
     trySome: (changes: number, shown: string, subscriptions: string, publishes: string) =>
       `${changes === 1 ? "1 change" : `${shown} changes`}, tested with ${subscriptions} and ${publishes}`,
-    tryTruncated: "There are more changes than this page can show.",
+    tryTruncated: "The test stopped early, so there are more changes than these.",
     tryCutOff: (count: number, shown: string) => count === 1 ? "1 would be denied" : `${shown} would be denied`,
     tryLetIn: (count: number, shown: string) => (count === 1 ? "1 would be allowed" : `${shown} would be allowed`),
     tryRefused: "This draft contains an error:",

@@ -30,6 +30,7 @@ export const queues = {
   fullBytes: "Size when full",
   fullAt: "Expected to be full",
   isFull: "full",
+  fullInTenYears: "in more than ten years",
   notGrowing: "not growing",
   showClient: "Show client",
   hasMembers: "To delete this queue, first disconnect the members of the group, or remove their subscriptions.",

@@ -33,6 +33,8 @@ export const topics = {
   topicsBelow: (count: number, shown: string) => (count === 1 ? "1 topic" : `${shown} topics`),
   messagesSeen: (count: number, shown: string) =>
     `${shown} ${count === 1 ? "message" : "messages"} since you opened this page`,
+  removedUnseen: "removed",
+  removedUnseenText: "The retained message was removed while this page was paused or disconnected.",
   retained: "retained",
   binary: (size: string) => `binary, ${size}`,
   emptyTitle: "No messages yet",
@@ -100,7 +102,8 @@ export const topics = {
       ? "Published. This topic has no subscribers."
       : count === 1
         ? "Published to 1 subscriber"
-        : `Published to ${shown} subscribers`,
+        : `Published. This topic has ${shown} subscribers.`,
+  publishedToSome: (missed: string, all: string) => `Published. At least ${missed} of ${all} subscribers do not get it, because they are offline or may not read the topic.`,
   payloadKind: "Payload format",
   kinds: { text: "Text", json: "JSON", hex: "Hex", base64: "Base64" },
   payloadWrong: {

@@ -117,7 +117,7 @@ export const access: typeof English = {
       "No hay suscripciones ni mensajes recientes con los que probar el borrador. Guarde las reglas y pruebe un cliente en «Probar las reglas».",
     trySome: (changes, shown, subscriptions, publishes) =>
       `${changes === 1 ? "1 cambio" : `${shown} cambios`}. Prueba hecha con ${subscriptions} y ${publishes}`,
-    tryTruncated: "Hay más cambios de los que esta página puede mostrar.",
+    tryTruncated: "La prueba se detuvo antes de terminar, así que hay más cambios que estos.",
     tryCutOff: (count, shown) => (count === 1 ? "1 se denegaría" : `${shown} se denegarían`),
     tryLetIn: (count, shown) => (count === 1 ? "1 se permitiría" : `${shown} se permitirían`),
     tryRefused: "Este borrador contiene un error:",

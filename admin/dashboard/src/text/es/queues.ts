@@ -31,6 +31,7 @@ export const queues: typeof English = {
   fullBytes: "Tamaño al llenarse",
   fullAt: "Llenado previsto",
   isFull: "llena",
+  fullInTenYears: "en más de diez años",
   notGrowing: "no crece",
   showClient: "Ver el cliente",
   hasMembers: "Para eliminar esta cola, desconecte primero a los miembros del grupo o quite sus suscripciones.",

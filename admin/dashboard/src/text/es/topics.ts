@@ -33,6 +33,8 @@ export const topics: typeof English = {
   },
   topicsBelow: (count, shown) => (count === 1 ? "1 topic" : `${shown} topics`),
   messagesSeen: (count, shown) => `${shown} ${count === 1 ? "mensaje" : "mensajes"} desde que abrió la página`,
+  removedUnseen: "eliminado",
+  removedUnseenText: "El mensaje retenido se eliminó mientras esta página estaba en pausa o desconectada.",
   retained: "retenido",
   binary: (size) => `binario, ${size}`,
   emptyTitle: "Todavía no hay mensajes",
@@ -100,7 +102,8 @@ export const topics: typeof English = {
       ? "Publicado. Nadie está suscrito a este topic."
       : count === 1
         ? "Enviado a 1 suscriptor"
-        : `Enviado a ${shown} suscriptores`,
+        : `Publicado. Este topic tiene ${shown} suscriptores.`,
+  publishedToSome: (missed, all) => `Publicado. Al menos ${missed} de ${all} suscriptores no lo reciben, porque están desconectados o no pueden leer el topic.`,
   payloadKind: "Formato del contenido",
   kinds: { text: "Texto", json: "JSON", hex: "Hex", base64: "Base64" },
   payloadWrong: {

@@ -118,7 +118,7 @@ export const access: typeof English = {
       "Il n’y a ni abonnement ni message récent pour tester le brouillon. Enregistrez les règles, puis testez un client sous « Tester les règles ».",
     trySome: (changes, shown, subscriptions, publishes) =>
       `${changes === 1 ? "1 changement" : `${shown} changements`}. Essai effectué avec ${subscriptions} et ${publishes}`,
-    tryTruncated: "Il y a plus de changements que cette page ne peut en afficher.",
+    tryTruncated: "Le test s’est arrêté avant la fin\u00a0: il y a d’autres changements.",
     tryCutOff: (count, shown) => (count === 1 ? "1 serait refusé" : `${shown} seraient refusés`),
     tryLetIn: (count, shown) => (count === 1 ? "1 serait autorisé" : `${shown} seraient autorisés`),
     tryRefused: "Ce brouillon contient une erreur :",

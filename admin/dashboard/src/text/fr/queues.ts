@@ -31,6 +31,7 @@ export const queues: typeof English = {
   fullBytes: "Taille une fois pleine",
   fullAt: "Saturation prévue",
   isFull: "pleine",
+  fullInTenYears: "dans plus de dix ans",
   notGrowing: "ne grandit pas",
   showClient: "Voir le client",
   hasMembers: "Pour supprimer cette file, déconnectez d’abord les membres du groupe, ou retirez leurs abonnements.",

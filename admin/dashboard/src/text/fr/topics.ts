@@ -33,6 +33,8 @@ export const topics: typeof English = {
   },
   topicsBelow: (count, shown) => (count === 1 ? "1 topic" : `${shown} topics`),
   messagesSeen: (count, shown) => `${shown} ${count < 2 ? "message" : "messages"} depuis l’ouverture de la page`,
+  removedUnseen: "supprimé",
+  removedUnseenText: "Le message retenu a été supprimé pendant que cette page était en pause ou déconnectée.",
   retained: "retenu",
   binary: (size) => `binaire, ${size}`,
   emptyTitle: "Pas encore de messages",
@@ -101,7 +103,8 @@ export const topics: typeof English = {
       ? "Publié. Personne n’est abonné à ce topic."
       : count === 1
         ? "Envoyé à 1 abonné"
-        : `Envoyé à ${shown} abonnés`,
+        : `Publié. Ce topic a ${shown} abonnés.`,
+  publishedToSome: (missed, all) => `Publié. Au moins ${missed} abonnés sur ${all} ne le reçoivent pas, car ils sont hors ligne ou ne peuvent pas lire le topic.`,
   payloadKind: "Format du contenu",
   kinds: { text: "Texte", json: "JSON", hex: "Hex", base64: "Base64" },
   payloadWrong: {

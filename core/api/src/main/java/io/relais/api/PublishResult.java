@@ -15,8 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// @param outcome What happens to the message: `delivered` (to at least one subscriber), `queued`,
 ///   `dropped` (for example with QoS 0, if all subscribers are offline), `no-subscriber` or
 ///   `delayed`.
+/// @param missed How many of the `matched` sessions and groups get the message neither now nor
+///   later, because they are offline with QoS 0, or may not read the topic. With very many
+///   sessions, only a part of them is checked.
 public record PublishResult(
     int matched,
     String acknowledged,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing,
-    String outcome) {}
+    String outcome,
+    int missed) {}

@@ -122,11 +122,16 @@ public final class MessageEndpoints {
       QuorumCheck.require(broker.store());
     }
     Audience found = audience.of(topic);
-    String outcome =
-        isDelayed ? "delayed" : Deliveries.of(broker, found, topic, qos, null).outcome();
+    Deliveries deliveries = isDelayed ? null : Deliveries.of(broker, found, topic, qos, null);
     AckLevel level = BrokerAnswers.await(broker.messages().publish(message));
-    return new PublishResult(
-        isDelayed ? 0 : found.count(), level.label(), found.missing(), outcome);
+    return deliveries == null
+        ? new PublishResult(0, level.label(), found.missing(), "delayed", 0)
+        : new PublishResult(
+            found.count(),
+            level.label(),
+            found.missing(),
+            deliveries.outcome(),
+            deliveries.missed());
   }
 
   // ---- subscribing

@@ -67,14 +67,21 @@ public record Deliveries(
     if (recipients.count() == 0) {
       return "no-subscriber";
     }
-    List<Fate> fates =
-        Stream.concat(
-                recipients.sessions().stream().map(this::fate),
-                recipients.groups().stream().map(this::fate))
-            .toList();
+    List<Fate> fates = fates().toList();
     return fates.contains(Fate.SENT)
         ? "delivered"
         : fates.contains(Fate.QUEUED) ? "queued" : "dropped";
+  }
+
+  /// Returns how many of the listed recipients get the message neither now nor later.
+  public int missed() {
+    return (int) fates().filter(fate -> fate != Fate.SENT && fate != Fate.QUEUED).count();
+  }
+
+  private Stream<Fate> fates() {
+    return Stream.concat(
+        recipients.sessions().stream().map(this::fate),
+        recipients.groups().stream().map(this::fate));
   }
 
   /// Returns a step of an explanation for each recipient.

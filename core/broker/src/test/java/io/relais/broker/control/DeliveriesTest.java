@@ -32,6 +32,7 @@ class DeliveriesTest {
 
     assertThat(deliveries.outcome()).isEqualTo(expected);
     assertThat(deliveries.steps().getLast().outcome()).isEqualTo(expected);
+    assertThat(deliveries.missed()).isEqualTo(expected.equals("dropped") ? 1 : 0);
   }
 
   @Test
