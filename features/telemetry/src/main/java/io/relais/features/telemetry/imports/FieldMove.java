@@ -123,17 +123,17 @@ public record FieldMove(String rule, List<Pair> fields, long sinceMillis) {
           false,
           (group, series, time, values) -> {
             double value = ((Number) Objects.requireNonNull(values[0])).doubleValue();
-            Rule.Mapping right =
-                TimeUnit.NANOSECONDS.toMillis(time) < sinceMillis ? pair.from : pair.to;
-            var field = Point.Field.of(right.name(), converted(value, stored, right));
-            to.add(new Point(time, series.tags(), List.of(field)));
+            to.add(new Point(time, series.tags(), List.of(placed(pair, stored, time, value))));
           });
     }
   }
 
-  private static double converted(double value, Rule.Mapping from, Rule.Mapping to) {
-    return from.equals(to)
-        ? value
-        : (value - from.offset()) / from.scale() * to.scale() + to.offset();
+  /// Returns a stored value as the field of its time would have recorded it.
+  Point.Field placed(Pair pair, Rule.Mapping stored, long timeNanos, double value) {
+    Rule.Mapping right =
+        TimeUnit.NANOSECONDS.toMillis(timeNanos) < sinceMillis ? pair.from : pair.to;
+    double sent = (value - stored.offset()) / stored.scale();
+    return Point.Field.of(
+        right.name(), stored.equals(right) ? value : sent * right.scale() + right.offset());
   }
 }
