@@ -77,7 +77,7 @@ public final class TimeSpellings {
     throw new DateTimeException("No usual spelling");
   }
 
-  /// Reads the most common spelling, which takes ten times as long with its pattern.
+  /// Reads the most common spelling, whose pattern would dominate the import of a CSV file.
   ///
   /// @return null unless the text is like `2026-03-01T12:00:00.5Z`, or has an offset or no zone
   private static @Nullable Written readIso(String text) {
