@@ -498,7 +498,8 @@ class OutflowTest {
 
     responder = message -> number(message) == -1 ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
     setAside.outdated.add(-2);
-    run(301); // until the denial of -2 has expired
+    clock.advance(Duration.ofSeconds(290));
+    run(20); // the next try of -1 costs a connection, and then the denial of -2 expires
     publish(-2, 1, true);
     run(1);
 
