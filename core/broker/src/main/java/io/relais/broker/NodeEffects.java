@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -56,6 +57,25 @@ final class NodeEffects implements Effects {
       sessions.add(session);
       entries.add(entry);
       return taken;
+    }
+
+    /// Removes the unqueued entries of the last message, if it has the contents of `message`. In a
+    /// cluster, the store applies a copy of the message that was submitted.
+    void withdrawUnqueued(Message message) {
+      Message last = entries.isEmpty() ? null : entries.getLast().message();
+      if (last == null
+          || !last.topic().equals(message.topic())
+          || !Objects.equals(last.publisher(), message.publisher())
+          || !Arrays.equals(last.payload(), message.payload())) {
+        return;
+      }
+      for (int i = entries.size() - 1; i >= 0 && entries.get(i).message() == last; i--) {
+        if (entries.get(i).sequence() == QueueEntry.NOT_QUEUED) {
+          System.arraycopy(epochs, i + 1, epochs, i, entries.size() - i - 1);
+          entries.remove(i);
+          sessions.remove(i);
+        }
+      }
     }
 
     @Override
@@ -106,7 +126,8 @@ final class NodeEffects implements Effects {
     NodeBudgets budgets = loops.getFirst().budgets().ofNode();
     this.backpressure = new LoopBackpressure(budgets);
     this.heldBytesMax = budgets.transitBytesMax();
-    this.published = new AppliedMessages(loops.getFirst().distributor(), backpressure);
+    this.published =
+        new AppliedMessages(loops.getFirst().distributor(), backpressure, this::withdrawUnqueued);
     this.tree = tree;
     this.remote = remote;
     this.wakes = new Wakes[loops.size()];
@@ -131,6 +152,12 @@ final class NodeEffects implements Effects {
     Session session = sessionRegistry.get(clientId);
     if (session != null) {
       heldBytes += wakes[session.loop().index()].add(session, epoch, entry);
+    }
+  }
+
+  private void withdrawUnqueued(Message message) {
+    for (Wakes ofLoop : wakes) {
+      ofLoop.withdrawUnqueued(message);
     }
   }
 

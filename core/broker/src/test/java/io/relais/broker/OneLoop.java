@@ -216,7 +216,8 @@ public final class OneLoop implements AutoCloseable {
             new LocalClients(loop, sessionRegistry, store),
             new Rates(RatesConfiguration.OFF, 1, 100, false));
     applied =
-        new AppliedMessages(parts.distributor(), new LoopBackpressure(loop.budgets().ofNode()));
+        new AppliedMessages(
+            parts.distributor(), new LoopBackpressure(loop.budgets().ofNode()), unused -> {});
     parts.distributor().start(distributors);
     dispatchers.start(remote, state.durable());
   }

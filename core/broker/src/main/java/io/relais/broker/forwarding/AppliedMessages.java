@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class AppliedMessages {
 
   private final Distributor distributor;
   private final LoopBackpressure inflow;
+  private final Consumer<Message> withdrawUnqueued;
   private List<Consumer<Distributor>> sends = new ArrayList<>();
   private Map<Loop, List<Runnable>> pendingCallbacks = new HashMap<>();
   private List<EarlyRetained.Applied> retained = new ArrayList<>();
@@ -38,7 +40,11 @@ public final class AppliedMessages {
   private long bytes;
 
   /// @param distributor the first loop's distributor, which sends the messages to their subscribers
-  public AppliedMessages(Distributor distributor, LoopBackpressure inflow) {
+  /// @param withdrawUnqueued keeps the message that was just applied from the persistent sessions
+  ///   that would get it at QoS 0
+  public AppliedMessages(
+      Distributor distributor, LoopBackpressure inflow, Consumer<Message> withdrawUnqueued) {
+    this.withdrawUnqueued = withdrawUnqueued;
     this.distributor = distributor;
     this.inflow = inflow;
   }
@@ -47,6 +53,8 @@ public final class AppliedMessages {
   /// it.
   ///
   /// @param send delivers the message on this node, unless the store refuses it
+  /// @param isSent null, unless the caller may deliver the message before the store has applied it.
+  ///   Whoever sets it first delivers the message
   /// @param stored receives the store's response, on the loop
   /// @param passed runs on the loop after the store's response and the delivery, if any. From then
   ///   on, a later message that bypasses the store cannot overtake this one
@@ -55,6 +63,7 @@ public final class AppliedMessages {
       Command.Append command,
       Lane.@Nullable Series series,
       Consumer<Distributor> send,
+      @Nullable AtomicBoolean isSent,
       Consumer<Outcome> stored,
       Runnable passed) {
     // Wait for two events, the delivery and the store's response, which reach the loop in either
@@ -72,7 +81,12 @@ public final class AppliedMessages {
             series,
             outcome -> {
               if (isNew(outcome)) {
-                add(command.message(), send);
+                if (isSent != null && isSent.getAndSet(true)) {
+                  withdrawUnqueued.accept(command.message());
+                  add(command.message(), unused -> {});
+                } else {
+                  add(command.message(), send);
+                }
                 pendingCallbacks.computeIfAbsent(loop, unused -> new ArrayList<>()).add(countDown);
               }
             },
@@ -96,6 +110,7 @@ public final class AppliedMessages {
         command,
         series,
         send,
+        null,
         outcome -> response[0] = outcome,
         () -> onOutcome.accept(response[0]));
   }

@@ -228,9 +228,12 @@ public final class ClusterPaths implements PublishPaths {
       }
       Consumer<Distributor> send = to -> to.distributeStored(message, route, members, trace);
       if (series != null && series.isOffered()) {
-        logUpgraded(append, series, send, onOutcome);
+        var upgraded = new Upgraded(append, route, send, new AtomicBoolean());
+        upgradedInLog.add(upgraded);
+        Consumer<Outcome> forget = unused -> upgradedInLog.remove(upgraded);
+        log(append, series, send, upgraded.isSent, onOutcome.andThen(forget));
       } else {
-        log(append, series, send, onOutcome);
+        log(append, series, send, null, onOutcome);
       }
       return;
     }
@@ -242,25 +245,13 @@ public final class ClusterPaths implements PublishPaths {
     distributor.distribute(route, members, true);
   }
 
-  /// Like [#log], but lets [#onSilentStore] deliver the message first.
-  private void logUpgraded(
-      Command.Append append,
-      Lane.Series series,
-      Consumer<Distributor> send,
-      Consumer<Outcome> onOutcome) {
-    var upgraded = new Upgraded(append, send, new AtomicBoolean());
-    upgradedInLog.add(upgraded);
-    log(
-        append,
-        series,
-        upgraded::sendOnce,
-        onOutcome.andThen(unused -> upgradedInLog.remove(upgraded)));
-  }
-
-  private record Upgraded(Command.Append append, Consumer<Distributor> send, AtomicBoolean isSent) {
-    void sendOnce(Distributor to) {
+  /// A message in the log that [#onSilentStore] may deliver before it is applied.
+  private record Upgraded(
+      Command.Append append, Route route, Consumer<Distributor> send, AtomicBoolean isSent) {
+    void sendEarly(Distributor to) {
       if (!isSent.getAndSet(true)) {
         send.accept(to);
+        to.distributeUnqueued(append.message(), route);
       }
     }
   }
@@ -277,16 +268,19 @@ public final class ClusterPaths implements PublishPaths {
   /// Sends a message through the cluster's log.
   ///
   /// @param send delivers the message on this node once it has been applied
+  /// @param isSent see [AppliedMessages#append]
   private void log(
       Command.Append append,
       Lane.@Nullable Series series,
       Consumer<Distributor> send,
+      @Nullable AtomicBoolean isSent,
       Consumer<Outcome> onOutcome) {
     applied.append(
         loop,
         append,
         series,
         send,
+        isSent,
         outcome -> {
           // Other nodes must apply the Raft log up to here before they deliver later messages from
           // this publisher that bypass the log.
@@ -310,7 +304,7 @@ public final class ClusterPaths implements PublishPaths {
       resends = true;
       inLog[1]++;
       // pass no delivery callback, because this node's subscribers already have the message
-      log(append, series, unused -> {}, onOutcome);
+      log(append, series, unused -> {}, null, onOutcome);
     }
     if (--unconfirmedForwards == 0) {
       resends = false;
@@ -330,7 +324,7 @@ public final class ClusterPaths implements PublishPaths {
   public void onSilentStore() {
     // The publisher's next messages keep QoS 0 and bypass the log, so they would overtake these.
     if (!upgradedInLog.isEmpty() && !upgradedInLog.getLast().isSent.get()) {
-      List.copyOf(upgradedInLog).forEach(upgraded -> upgraded.sendOnce(distributor));
+      List.copyOf(upgradedInLog).forEach(upgraded -> upgraded.sendEarly(distributor));
     }
     stopWaiting();
   }

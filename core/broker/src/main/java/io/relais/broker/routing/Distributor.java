@@ -1,5 +1,7 @@
 package io.relais.broker.routing;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.broker.count.TopicMeter;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.MessageTrace;
@@ -262,6 +264,21 @@ public final class Distributor implements Loop.HandOffs {
     delivery.begin(message, loop.nowMillis());
     delivery.follow(trace);
     distribute(route, chosen, true);
+    delivery.end();
+  }
+
+  /// Sends a message that still waits for the store to the persistent sessions on this node that
+  /// cannot count on their queues: those that subscribe with QoS 0, and all if the message is
+  /// retained, because the store may refuse it as outdated.
+  public void distributeUnqueued(Message message, Route route) {
+    delivery.begin(message, loop.nowMillis());
+    for (int i = 0; i < route.byLoop().length && route.hasPersistents(); i++) {
+      if (handOffs.length == 1) {
+        deliverUnqueued(route);
+      } else if (route.byLoop()[i] != null) {
+        unpostedBytes += handOffs[i].add(delivery, route, HandOff.UNQUEUED, null, true);
+      }
+    }
     delivery.end();
   }
 
@@ -667,6 +684,27 @@ public final class Distributor implements Loop.HandOffs {
         }
       }
     }
+  }
+
+  /// This loop's part of [#distributeUnqueued].
+  void deliverUnqueued(Route route) {
+    Map<Subscriber, Integer> highestQos = new LinkedHashMap<>();
+    stamp++;
+    for (SubscriptionList list : requireNonNull(route.byLoop()[loop.index()])) {
+      for (int i = 0; i < list.size(); i++) {
+        Subscription subscription = list.get(i);
+        if (subscription.session().isPersistent() && !isEcho(subscription)) {
+          subscription.subscriber.merge(stamp, subscription);
+          highestQos.merge(subscription.subscriber, subscription.qos, Math::max);
+        }
+      }
+    }
+    highestQos.forEach(
+        (subscriber, qos) -> {
+          if (qos == 0 || delivery.retain()) {
+            subscriber.offerMerged(delivery);
+          }
+        });
   }
 
   /// Delivers to overlapping subscriptions. If several subscriptions of a session match, the

@@ -121,6 +121,8 @@ final class HandOff {
       Subscription member = members[i];
       if (member != null) {
         to.deliverToMember(member, (flags[i] & RETURNED) != 0);
+      } else if ((flags[i] & UNQUEUED) != 0) {
+        to.deliverUnqueued(routes[i]);
       } else {
         to.deliver(routes[i], (flags[i] & STORED) != 0);
       }
@@ -133,6 +135,8 @@ final class HandOff {
   private static final byte V5 = 2;
   // flag: another member of the shared subscription has left the message behind
   static final byte RETURNED = 4;
+  // flag: see `Distributor.distributeUnqueued`
+  static final byte UNQUEUED = 8;
 
   private final Loop from;
   private final Distributor to;
@@ -156,7 +160,7 @@ final class HandOff {
 
   /// Adds a message to the current batch. Called on the source loop.
   ///
-  /// @param flags [#STORED], [#RETURNED] or 0
+  /// @param flags [#STORED], [#RETURNED], [#UNQUEUED] or 0
   /// @param member the chosen member of a shared subscription, or null for all subscribers on the
   ///   target loop
   /// @param isForSeveral whether other loops get the message too

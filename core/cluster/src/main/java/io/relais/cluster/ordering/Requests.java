@@ -1,6 +1,7 @@
 package io.relais.cluster.ordering;
 
 import io.relais.cluster.state.CommandCost;
+import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.KeptState;
@@ -286,7 +287,9 @@ public final class Requests {
 
     void setOutcome(Outcome result) {
       outcome = result;
-      if (series != null && result instanceof Outcome.Refused) {
+      if (series != null
+          && result instanceof Outcome.Refused refusal
+          && refusal.reason() != ReasonCode.SESSION_TAKEN_OVER) {
         series.refusal = result;
       }
     }
