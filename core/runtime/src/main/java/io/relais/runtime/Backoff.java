@@ -1,6 +1,7 @@
 package io.relais.runtime;
 
 import java.time.Duration;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /// Exponential backoff with jitter. The upper limit of the pause doubles with each failure. The
@@ -8,6 +9,12 @@ import java.util.random.RandomGenerator;
 /// the same moment.
 public record Backoff(Duration first, Duration longest) {
   public static final Backoff DEFAULT = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30));
+
+  /// Returns a source of jitter. Its seed is the time, so a test that controls the clock always
+  /// gets the same pauses.
+  public static RandomGenerator jitter(Clock clock) {
+    return new SplittableRandom(clock.nanos());
+  }
 
   /// Returns the longest possible pause after this many consecutive failures.
   public Duration limit(int failures) {

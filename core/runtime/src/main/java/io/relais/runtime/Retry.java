@@ -1,6 +1,5 @@
 package io.relais.runtime;
 
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ public final class Retry {
   private volatile @Nullable String problem;
 
   public Retry(Clock clock, Backoff backoff) {
-    this(clock, backoff, new SplittableRandom());
+    this(clock, backoff, Backoff.jitter(clock));
   }
 
   public Retry(Clock clock, Backoff backoff, RandomGenerator random) {

@@ -47,7 +47,7 @@ public final class AccessEndpoints {
   private static final String REVOKE_DESCRIPTION =
       "Also remove all API keys that it created, directly or through other keys";
 
-  private final Semaphore trialPermit = new Semaphore(1);
+  private final Semaphore trialPermit = new Semaphore(1, true);
   private final Administration broker;
   private final Accounts accounts;
   private final Tokens tokens;
@@ -421,11 +421,11 @@ public final class AccessEndpoints {
   /// @throws ApiException if a rule is invalid. The error names the field
   private RulesTried tryRules(List<Rule> proposedRules, boolean withOffline) {
     var next = new Rules(AccessRules.parse(proposedRules));
-    if (!trialPermit.tryAcquire()) {
-      throw ApiException.unavailable("Other rules are being tested; try again");
-    }
+    // The wait counts toward the trial's timeout, so it is bounded however many trials wait.
+    var trial = new RulesTrial(broker, withOffline, rules.rules(), next);
+    trialPermit.acquireUninterruptibly();
     try {
-      return new RulesTrial(broker, withOffline, rules.rules(), next).run();
+      return trial.run();
     } finally {
       trialPermit.release();
     }

@@ -6,6 +6,7 @@ import io.relais.connectors.Destination;
 import io.relais.connectors.Remote;
 import io.relais.connectors.aside.RetrySchedule.Purpose;
 import io.relais.connectors.aside.RetrySchedule.Step;
+import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.spi.Sink;
 import io.relais.storage.Command;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +65,7 @@ public final class SetAsideRetries {
   /// @param itemsMax the number of points or events in a full batch
   public SetAsideRetries(SetAsideStore store, Clock clock, boolean isAutomatic, int itemsMax) {
     this.store = store;
-    schedule = new RetrySchedule(clock, new SplittableRandom(), isAutomatic, itemsMax);
+    schedule = new RetrySchedule(clock, Backoff.jitter(clock), isAutomatic, itemsMax);
   }
 
   /// Sends at most one batch.

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -85,7 +84,7 @@ final class ChannelDelivery {
   ChannelDelivery(Clock clock, AlarmFormatter formatter) {
     this.formatter = formatter;
     machine =
-        new DeliveryMachine(clock, ChannelDelivery::backoff, PROBE_PAUSE, new SplittableRandom());
+        new DeliveryMachine(clock, ChannelDelivery::backoff, PROBE_PAUSE, Backoff.jitter(clock));
     rate = new TokenBucket(clock, BURST, Duration.ofMinutes(1));
   }
 

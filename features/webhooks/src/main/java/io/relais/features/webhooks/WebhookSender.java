@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,7 +78,7 @@ final class WebhookSender {
     this.service = service;
     this.clock = clock;
     var backoff = new Backoff(settings.retryWait(), Duration.ofMinutes(1));
-    delivery = new DeliveryMachine(clock, backoff, PROBE_PAUSE, new SplittableRandom());
+    delivery = new DeliveryMachine(clock, backoff, PROBE_PAUSE, Backoff.jitter(clock));
     queue.forEachRange(delivery::onQueued);
     // Tell `delivery` the next sequence number that the queue will assign. The newest events may
     // already have been delivered, and it must not treat their numbers as waiting.

@@ -29,7 +29,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -181,8 +180,7 @@ final class Outflow implements Flow {
     usesLargeWindow = quirks.usesLargeWindow;
     crossed = new Crossed(clock);
     delivery =
-        new DeliveryMachine(
-            clock, new Backoff(RETRY, RETRY), Duration.ZERO, new SplittableRandom());
+        new DeliveryMachine(clock, new Backoff(RETRY, RETRY), Duration.ZERO, Backoff.jitter(clock));
     // enough tokens for the messages of one tick (100 ms)
     int burst = 1 + Math.ceilDiv(bridge.rate(), 10);
     rate =

@@ -11,6 +11,8 @@ import io.relais.testkit.MqttSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -217,5 +219,22 @@ class RulesTrialTest {
     String body = "{'%s': '%s', 'qos': 1, 'clientId': 'c1'}".formatted(field, value);
     String outcome = api.post("/api/v1/explain/" + action, json(body)).is(200).text("outcome");
     return outcome.equals("denied") ? "deny" : "allow";
+  }
+
+  @Test
+  void users_who_try_rules_at_the_same_time_all_get_a_result() {
+    MqttSocket client = connected("c");
+    IntStream.range(0, 200).forEach(i -> client.subscribe("t/" + i, 0));
+    String rules = "[{'effect': 'deny', 'action': 'subscribe', 'filter': 't/1'}]";
+
+    List<CompletableFuture<Api.Answer>> trials =
+        IntStream.range(0, 8)
+            .mapToObj(
+                _ ->
+                    CompletableFuture.supplyAsync(
+                        () -> tryRules(rules), Thread::startVirtualThread))
+            .toList();
+
+    assertThat(trials).allSatisfy(trial -> assertThat(changes(trial.join())).isNotEmpty());
   }
 }

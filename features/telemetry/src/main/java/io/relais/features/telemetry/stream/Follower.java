@@ -41,7 +41,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -136,7 +135,7 @@ public final class Follower implements Worker.Task {
     final EntryReader reader;
     final NamedFilter filter;
     final DeliveryMachine delivery =
-        new DeliveryMachine(clock, Backoff.DEFAULT, PROBE_PAUSE, new SplittableRandom());
+        new DeliveryMachine(clock, Backoff.DEFAULT, PROBE_PAUSE, Backoff.jitter(clock));
     // The commit actions of finished batches, keyed by each batch's end offset. They wait here
     // until all earlier batches have finished.
     final TreeMap<Long, Commit> commits = new TreeMap<>();
