@@ -232,6 +232,9 @@ public final class ClusterPaths implements PublishPaths {
         upgradedInLog.add(upgraded);
         Consumer<Outcome> forget = unused -> upgradedInLog.remove(upgraded);
         log(append, series, send, upgraded.isSent, onOutcome.andThen(forget));
+        if (isStoreSilent()) {
+          onSilentStore();
+        }
       } else {
         log(append, series, send, null, onOutcome);
       }
@@ -323,9 +326,11 @@ public final class ClusterPaths implements PublishPaths {
   @Override
   public void onSilentStore() {
     // The publisher's next messages keep QoS 0 and bypass the log, so they would overtake these.
-    if (!upgradedInLog.isEmpty() && !upgradedInLog.getLast().isSent.get()) {
-      List.copyOf(upgradedInLog).forEach(upgraded -> upgraded.sendEarly(distributor));
-    }
+    upgradedInLog.reversed().stream()
+        .takeWhile(upgraded -> !upgraded.isSent.get())
+        .toList()
+        .reversed()
+        .forEach(upgraded -> upgraded.sendEarly(distributor));
     stopWaiting();
   }
 

@@ -63,6 +63,8 @@ class UpgradedQosTest {
     device.expectSilence(); // the next message goes into another log entry
     device.publish("t/reading", "1", 0);
     assertThat(receive(here, 1)).containsExactly("old");
+    device.publishRetained("t/state", "without a majority", 0);
+    assertThat(receive(here, 1)).containsExactly("without a majority");
     persistent(1, "device").publishRetained("t/state", "new", 1);
     cluster.log.heal("n1");
 
