@@ -6,7 +6,7 @@ import { close, load } from "./load.mjs";
 after(close);
 const { matched } = await load("/src/pages/telemetry/filter.ts");
 const { addressOf, viewOf, scaled } = await load("/src/pages/telemetry/view.ts");
-const { convertedFields, draftOf, definitionOf, numberOf, numberText, rescaledFields } = await load("/src/pages/telemetry/draft.ts");
+const { convertedFields, draftOf, definitionOf, isRaisedBy, numberOf, numberText, rescaledFields } = await load("/src/pages/telemetry/draft.ts");
 
 test("a filter gives the tags and the field of a topic", () => {
   assert.deepEqual(matched("home/{room}/{field}", "home/hall/noise"), { tags: ["room:hall"], field: "noise" });
@@ -134,4 +134,20 @@ test("a field that keeps its name with another scale or unit is found", () => {
 
   assert.deepEqual(rescaledFields(saved, rule({ from: "p", unit: "kW" }, { from: "t", scale: 0.1 })), ["p", "t"]);
   assert.deepEqual(rescaledFields(saved, rule({ from: "p", unit: "W", scale: 1 }, { from: "t", unit: "°C" })), []);
+});
+
+test("the name and the tags of an alarm are trimmed", () => {
+  const draft = draftOf({ filter: "t", alarms: [{ name: "a", above: 1 }] });
+  const typed = { ...draft.alarms[0], name: " hot ", tags: "site: lyon , place:hall, left " };
+
+  const [alarm] = definitionOf({ ...draft, alarms: [typed] }).alarms;
+
+  assert.equal(alarm.name, "hot");
+  assert.deepEqual(alarm.tags, ["site:lyon", "place:hall, left"]);
+});
+
+test("an active alarm belongs to one condition, although their names begin alike", () => {
+  assert.ok(!isRaisedBy({ name: "Freezer", tags: "" }, "Freezer (warning)", []));
+  assert.ok(isRaisedBy({ name: "Freezer (warning)", tags: "" }, "Freezer (warning)", []));
+  assert.ok(isRaisedBy({ name: "Hot", tags: "site:lyon" }, "Hot (1, 2)", ["a-b:2", "a:1", "site:lyon"]));
 });

@@ -259,3 +259,17 @@ test("fields of about one size are drawn together first", () => {
 
   assert.deepEqual(history.alike(3), ["temperature", "humidity"]);
 });
+
+test("a retained message counts as removed when it expires, but not when the page saw it cleared", () => {
+  const tree = new TopicTree();
+  tree.take(told("expires", "1", { retain: true, properties: { messageExpirySeconds: 5 } }), 1_000);
+  tree.take(told("cleared", "", { publishedRetained: true }), 1_000);
+
+  tree.tick(5_999);
+  assert.equal(tree.find("expires").last.payload, "1");
+  tree.tick(6_000);
+  assert.equal(tree.find("expires").last.isRemoval, true);
+  tree.beginStream();
+  tree.endRetained(true, 7_000);
+  assert.equal(tree.find("cleared").last.isRemoval, undefined);
+});

@@ -1,5 +1,6 @@
+import { useState } from "preact/hooks";
 import { t } from "../text";
-import { Failure } from "./call";
+import { call, Failure } from "./call";
 import { isSame } from "./same";
 
 /** A failure that the page has found itself. */
@@ -34,4 +35,30 @@ export async function unchanged<T extends object>(
     throw changedMeanwhile();
   }
   return current;
+}
+
+/** Sends a request when a form opens. Its result, or its failure, is for the form's save. */
+export function useReadAtOpening<T>(read: () => Promise<T>): Promise<T> {
+  const [result] = useState(() => {
+    const request = read();
+    void Promise.allSettled([request]); // a form that is cancelled never awaits it
+    return request;
+  });
+  return result;
+}
+
+/** Fails if a secret below a key of the configuration has changed since the form opened. */
+export type SecretsCheck = (key: string) => Promise<void>;
+
+/** A form sees only the masks of secrets, so it must look for their changes in the revisions. */
+export function useSecretsCheck(): SecretsCheck {
+  const opened = useReadAtOpening(() => call("GET /configuration/revisions", { query: { limit: 1 } }));
+  return async (key) => {
+    const known = (await opened).items[0]?.number ?? 0;
+    const { items } = await call("GET /configuration/revisions");
+    const changes = items.filter((revision) => revision.number > known).flatMap((revision) => revision.changes);
+    if (changes.some((change) => change.key.startsWith(`${key}.`) && change.before === change.after)) {
+      throw changedMeanwhile();
+    }
+  };
 }

@@ -54,7 +54,7 @@ export function Edit({ of, onClose }: { of: ConfigurationKey; onClose(): void })
   const options = choices(of.type);
   const error = action.failure?.at(of.key);
   const submit = async (value: unknown) => {
-    if (await action.run(of.key, value)) {
+    if (await action.run(of.key, value, [of])) {
       onClose();
     }
   };
@@ -176,6 +176,7 @@ export function EditList({ list, keys, onClose }: { list: string; keys: readonly
     <EditJson
       title={words.editListTitle}
       name={list}
+      keys={keys}
       text={JSON.stringify(before, null, 2)}
       about={secrets ? words.listSecrets : words.listAbout}
       onClose={onClose}
@@ -187,12 +188,13 @@ export function EditList({ list, keys, onClose }: { list: string; keys: readonly
 export function EditOther({ keys, onClose }: { keys: readonly ConfigurationKey[]; onClose(): void }) {
   const words = t().system;
   const known = keys.filter((key) => key.settable).map((key) => key.key);
-  return <EditJson title={words.setOther} known={known} text="" about={words.setOtherAbout} onClose={onClose} />;
+  return <EditJson title={words.setOther} keys={keys} known={known} text="" about={words.setOtherAbout} onClose={onClose} />;
 }
 
 function EditJson({
   title,
   name,
+  keys,
   known,
   text,
   about,
@@ -201,6 +203,7 @@ function EditJson({
   title: string;
   /** Left out: it is asked for. */
   name?: string;
+  keys: readonly ConfigurationKey[];
   known?: readonly string[];
   text: string;
   about: string;
@@ -209,6 +212,7 @@ function EditJson({
   const words = t().system;
   const [key, setKey] = useState(name ?? "");
   const [value, setValue] = useState(text);
+  const [shown] = useState(keys);
   const [wrong, setWrong] = useState<string | undefined>(undefined);
   const action = useAction(put);
   const atField = action.failure?.at(key);
@@ -228,7 +232,7 @@ function EditJson({
               return;
             }
           }
-          if (await action.run(key.trim(), given)) {
+          if (await action.run(key.trim(), given, shown)) {
             onClose();
           }
         }}

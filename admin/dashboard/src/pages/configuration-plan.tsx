@@ -4,7 +4,7 @@ import { Failure } from "../api/call";
 import type { ConfigurationChange, ConfigurationResult } from "../api/types";
 import { useAction } from "../api/use";
 import { t } from "../text";
-import { Badge, Dialog, FormActions, Loading, Notice, Problem, toast, type Tone } from "../ui";
+import { Badge, Dialog, FormActions, Loading, Notice, Problem, toast, type Tone, visible } from "../ui";
 import { DeclaredWarning } from "./declared";
 import "./configuration.css";
 
@@ -101,6 +101,11 @@ export function Plan({
           ) : (
             <>
               <Changes of={plan.changes} failure={failure} />
+              {plan.warnings.map((text) => (
+                <Notice tone="warn" key={text}>
+                  <span lang="en">{visible(text)}</span>
+                </Notice>
+              ))}
               {plan.restart.length > 0 && <Notice tone="warn">{words.needsRestart(plan.restart.length)}</Notice>}
             </>
           ))}

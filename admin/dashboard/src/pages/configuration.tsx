@@ -7,7 +7,7 @@ import { setQuery } from "../route";
 import { t } from "../text";
 import { Button, Notice, Page, Tabs } from "../ui";
 import { ConfigurationWarnings } from "./configuration-warnings";
-import { draft, written } from "./configuration-draft";
+import { draft, outdatedKeys, written } from "./configuration-draft";
 import { Revisions } from "./configuration-history";
 import { Keys } from "./configuration-keys";
 import { loadSettings } from "./configuration-load";
@@ -23,6 +23,7 @@ export default function Configuration() {
   const keys = useAsked(loadSettings, [], 30_000);
   const [reloading, setReloading] = useState(false);
   const [reviewing, setReviewing] = useState(false);
+  const [outdated, setOutdated] = useState<string[]>([]);
   const changed = Object.keys(draft.value).length;
   const [turn, setTurn] = useState(0);
   const refresh = () => {
@@ -98,11 +99,22 @@ export default function Configuration() {
             const known = keys.data?.find((one) => one.key === key);
             return { key, before: known?.value ?? null, after: written(value), effect: known?.effect ?? "" };
           })}
-          make={(dryRun, basedOn) => call("PATCH /configuration", { query: { dryRun }, body: { changes: draft.value }, basedOn })}
-          onClose={() => setReviewing(false)}
+          about={outdated.length > 0 && <Notice tone="bad">{words.draftOutdated(outdated.join(", "))}</Notice>}
+          make={async (dryRun, basedOn) => {
+            const result = await call("PATCH /configuration", { query: { dryRun }, body: { changes: draft.value }, basedOn });
+            if (dryRun) {
+              setOutdated(outdatedKeys(await loadSettings(new AbortController().signal)));
+            }
+            return result;
+          }}
+          onClose={() => {
+            setReviewing(false);
+            setOutdated([]);
+          }}
           onDone={() => {
             draft.value = {};
             setReviewing(false);
+            setOutdated([]);
             refresh();
           }}
         />

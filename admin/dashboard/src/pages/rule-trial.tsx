@@ -116,6 +116,7 @@ export function Counted({ of, after }: { of: RulesTried; after: "allow" | "deny"
   }
   return (
     <Badge tone={after === "deny" ? "bad" : "good"}>
+      {of.truncated && "≥ "}
       {after === "deny" ? words.tryCutOff(count, num(count)) : words.tryLetIn(count, num(count))}
     </Badge>
   );

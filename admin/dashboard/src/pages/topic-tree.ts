@@ -156,6 +156,8 @@ export class TopicTree {
   #seconds = 0;
   /** Nodes whose rate may change. */
   readonly #lively = new Set<TopicNode>();
+  /** When the values that came from the retained messages expire. */
+  readonly #expiries = new Map<TopicNode, number>();
   /** Somebody has opened or closed a row: none is any more without being asked. */
   #asked = false;
   #openDepth = 0;
@@ -192,7 +194,13 @@ export class TopicTree {
       at: told.retain ? Math.min(at, Date.parse(told.time) || at) : at,
     };
     this.#keep(node, { ...recorded, cut: isCut });
-    node.showsRetained = told.retain || !!told.publishedRetained;
+    node.showsRetained = (told.retain || !!told.publishedRetained) && told.payload !== "";
+    const expiry = told.retain ? told.properties?.messageExpirySeconds : null;
+    if (typeof expiry === "number") {
+      this.#expiries.set(node, at + expiry * 1_000);
+    } else {
+      this.#expiries.delete(node);
+    }
     if (!told.retain) {
       for (let one: TopicNode | null = node; one; one = one.parent) {
         one.messages++;
@@ -215,15 +223,25 @@ export class TopicTree {
     const all = isComplete ? [...this.root.children] : [];
     for (let node = all.pop(); node; node = all.pop()) {
       if (node.showsRetained && node.retainedIn < this.#stream) {
-        node.showsRetained = false;
-        this.#keep(node, { payload: "", encoding: "text", length: 0, qos: 0, retain: false, clientId: null, at, cut: false, isRemoval: true });
+        this.#removeRetained(node, at);
       }
       node.children.forEach((child) => all.push(child));
     }
   }
 
+  #removeRetained(node: TopicNode, at: number): void {
+    node.showsRetained = false;
+    this.#expiries.delete(node);
+    this.#keep(node, { payload: "", encoding: "text", length: 0, qos: 0, retain: false, clientId: null, at, cut: false, isRemoval: true });
+  }
+
   /** To be called each second. */
-  tick(): void {
+  tick(now = Date.now()): void {
+    for (const [node, due] of this.#expiries) {
+      if (due <= now) {
+        this.#removeRetained(node, now);
+      }
+    }
     const second = ++this.#seconds;
     for (const node of this.#lively) {
       if (node.counted > 0) {

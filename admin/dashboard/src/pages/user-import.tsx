@@ -1,7 +1,9 @@
 import { useRef, useState } from "preact/hooks";
 import { send as request } from "../api/call";
+import { isSame } from "../api/same";
 import type { UsersImported } from "../api/types";
 import { useAction } from "../api/use";
+import { conflict } from "../api/versions";
 import { t } from "../text";
 import { bytes, num } from "../text/format";
 import { Button, CheckField, Dialog, Name, Notice, Problem, SelectField, toast, visible } from "../ui";
@@ -56,6 +58,11 @@ export function UserImport({ onImported, onClose }: { onImported(): void; onClos
     }
   });
   const take = useAction(async () => {
+    const current = await send(file!, format, replace, true);
+    if (!isSame(current, seen)) {
+      setSeen(current);
+      throw conflict(words.previewOutdated);
+    }
     const done = await send(file!, format, replace, false);
     onImported();
     toast(words.imported(num(done.added), num(done.replaced)));

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { call } from "../../api/call";
 import type { ConfigurationSection } from "../../api/types";
 import { useAction } from "../../api/use";
+import { useSecretsCheck } from "../../api/versions";
 import { t } from "../../text";
 import { keyHints } from "../../text/key-hints";
 import { Button, CheckField, Notice, TextField, toast, visible } from "../../ui";
@@ -24,6 +25,7 @@ export function EntryForm({ section, of, saved, onSaved, onClose }: Editing): JS
   const [entry, setEntry] = useState((saved?.value ?? layout.blank ?? {}) as Entry);
   const [hasSecret, setHasSecret] = useState(false);
   const [submitted, setSubmitted] = useState<string | null>(null);
+  const checkSecrets = useSecretsCheck();
   const examples = layout.first(entry);
   const keys = of.keys.filter((one) => !hasSecret || !["password", "headers"].includes(one.key)).map((one) => ({
     ...one,
@@ -48,7 +50,7 @@ export function EntryForm({ section, of, saved, onSaved, onClose }: Editing): JS
     if (of.whyNot) {
       await call("POST /configuration/sections/{section}/test", { path: { section }, query: { dryRun: true }, body });
     } else {
-      await change(section, saved, body, isForFile);
+      await change(section, saved, body, isForFile, checkSecrets);
     }
     if (!isForFile) {
       toast(words.saved);

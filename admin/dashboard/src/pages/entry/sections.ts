@@ -2,7 +2,7 @@ import { call } from "../../api/call";
 import type { ConfigurationSection } from "../../api/types";
 import { t } from "../../text";
 import type { Entry } from "./values";
-import { changedMeanwhile, conflict } from "../../api/versions";
+import { changedMeanwhile, conflict, type SecretsCheck } from "../../api/versions";
 
 export type Section = "bridges" | "queues" | "streams" | "webhooks" | "listeners";
 
@@ -52,7 +52,7 @@ export type Saved = ConfigurationSection["entries"][number];
  * @param before null: the entry is new
  * @param after null: it is removed
  */
-export async function change(section: Section, before: Saved | null, after: Saved | null, dryRun = false): Promise<void> {
+export async function change(section: Section, before: Saved | null, after: Saved | null, dryRun = false, checkSecrets?: SecretsCheck): Promise<void> {
   const basedOn = await readSection(section);
   const { entries, list } = basedOn;
   const { name } = (before ?? after)!;
@@ -60,6 +60,7 @@ export async function change(section: Section, before: Saved | null, after: Save
   if (at < 0) {
     throw changedMeanwhile();
   }
+  await checkSecrets?.(`${section}.${list ? at : name}`);
   if (!before && !list && entries.some((one) => one.name === name)) {
     throw conflict(t().telemetry.nameTaken);
   }

@@ -139,7 +139,7 @@ export function AlarmDialog({ owner, entity: given, mayBeNumber, stored, onClose
   const set = (part: Partial<AlarmDraft>): void =>
     setDraft((before) => ({ ...before, ...(part.kind === "silence" && { duration: "2h" }), ...(part.kind === "offline" && { duration: "5m" }), ...part }));
   useAsked(async (signal) => {
-    const { items } = await call("GET /channels", { signal });
+    const items = (await call("GET /channels", { signal })).items.filter((one) => one.type !== "heartbeat");
     set(items.length === 1 ? { channels: items.map((one) => one.name ?? "") } : {});
   }, []);
   const setIsNumber = (isNumber: boolean): void => {

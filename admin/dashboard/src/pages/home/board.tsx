@@ -8,6 +8,7 @@ import { useAction, useAsked } from "../../api/use";
 import { ROOT } from "../../root";
 import { go } from "../../route";
 import { t } from "../../text";
+import { num } from "../../text/format";
 import { Button, Card, CheckField, Command, confirm, cut, Name, Notice, Page, Problem, Unanswered } from "../../ui";
 import { DeclaredWarning } from "../declared";
 import { curveKey, tileTitle, withCurves } from "./cards";
@@ -54,8 +55,8 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
   });
   const warning = <DeclaredWarning kind="boards" name={name} />;
   const remove = async (): Promise<void> => {
-    const act = (): Promise<unknown> => call("DELETE /boards/{name}", { path });
-    if (await confirm({ title: t().telemetry.removeOne(cut(name)), text: words.removeBoardText, warning, verb: t().common.remove, act })) {
+    const act = (): Promise<unknown> => call("DELETE /boards/{name}", { path, basedOn: asked.data });
+    if (await confirm({ title: t().telemetry.removeOne(cut(name)), text: words.removeBoardText(num(tiles.length)), warning, verb: t().common.remove, act })) {
       go("/boards");
     }
   };

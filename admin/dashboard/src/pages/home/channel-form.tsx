@@ -9,7 +9,7 @@ import { language, LANGUAGES, t } from "../../text";
 import { Button, CheckField, cut, Dialog, FormActions, Notice, Problem, SelectField, TextField } from "../../ui";
 import { DeclaredWarning } from "../declared";
 import { submitting } from "./submitting";
-import { unchanged } from "../../api/versions";
+import { unchanged, useReadAtOpening } from "../../api/versions";
 
 type Kind = Channel["type"];
 
@@ -47,7 +47,8 @@ export function ChannelDialog({ of, isForAlarm, taken, onSaved, onClose }: Props
   const words = t().notifications;
   const [name, setName] = useState(of?.name ?? (taken.length === 0 ? words.phone : ""));
   const [body, setBody] = useState(() => of ?? blank("ntfy"));
-  const [opened] = useState(of);
+  // Only its version shows that somebody has changed the secret.
+  const opened = useReadAtOpening(async () => (of ? unchanged(call("GET /channels/{name}", { path: { name } }), settingsOf(of), settingsOf) : null));
   const [tested, setTested] = useState<{ body: Channel; trial: ChannelTrial } | null>(null);
   const trial = tested?.body === body ? tested.trial : null;
   const sending = useAction(async (isTest: boolean) => {
@@ -56,8 +57,7 @@ export function ChannelDialog({ of, isForAlarm, taken, onSaved, onClose }: Props
       setTested({ body, trial: await call("POST /channels/{name}/test", { path: { name: name.trim() || "test" }, body }) });
     } else {
       const path = { name: name.trim() };
-      const basedOn = opened ? await unchanged(call("GET /channels/{name}", { path }), settingsOf(opened), settingsOf) : null;
-      await call("PUT /channels/{name}", { path, body, basedOn });
+      await call("PUT /channels/{name}", { path, body, basedOn: await opened });
       onSaved(name.trim());
       onClose();
     }

@@ -10,7 +10,7 @@ import { t } from "../../text";
 import { duration } from "../../text/format";
 import { A, Button, confirm, cut, Dialog, Empty, FormActions, Problem, TextField, Unanswered } from "../../ui";
 import { DeclaredWarning } from "../declared";
-import { type AlarmDraft, definitionOf, draftOf, hasLimits, secondsOf } from "../telemetry/draft";
+import { type AlarmDraft, definitionOf, draftOf, hasLimits, isRaisedBy, secondsOf } from "../telemetry/draft";
 import { allRules } from "../telemetry/shared";
 import { NewAlarm } from "./add-alarm";
 import { AlarmFields } from "./alarm-form";
@@ -64,7 +64,7 @@ export function SetAlarms(): JSX.Element {
   const [open, setOpen] = useState<SetAlarm | null>(null);
   const [isAdding, setAdding] = useState(false);
   const isActive = ({ rule, draft }: SetAlarm): boolean =>
-    !!active.data?.items.some(({ watch }) => watch?.series.measurement === rule && `${watch.title} (`.startsWith(`${draft.name} (`));
+    !!active.data?.items.some(({ watch }) => watch?.series.measurement === rule && isRaisedBy(draft, watch.title, watch.series.tags ?? []));
   const all = rules.data?.flatMap(alarmsOf).toSorted((one, other) => Number(isActive(other)) - Number(isActive(one)));
   const close = (): void => {
     setOpen(null);

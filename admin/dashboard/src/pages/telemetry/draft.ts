@@ -161,6 +161,20 @@ export function secondsOf(text: string): number | null {
   return text.trim() === "" ? null : text.trim() === "never" ? NEVER : Math.ceil((millisOf(text) ?? NaN) / 1_000);
 }
 
+/** Splits `site: lyon, machine: m1`. A value can contain commas. */
+export function tagsOf(text: string): string[] {
+  return text.trim() ? text.split(/,(?=[^,:]+:)/).map((tag) => tag.trim().replace(/\s*:\s*/, ":")) : [];
+}
+
+/** Whether an active alarm was raised by this condition. Its title adds the tags that the condition leaves open. */
+export function isRaisedBy(alarm: Pick<AlarmDraft, "name" | "tags">, title: string, seriesTags: readonly string[]): boolean {
+  const required = tagsOf(alarm.tags);
+  const keyOf = (tag: string): string => tag.slice(0, tag.indexOf(":"));
+  const open = seriesTags.filter((tag) => !required.includes(tag)).toSorted((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
+  const values = open.map((tag) => tag.slice(keyOf(tag).length + 1)).join(", ");
+  return title === (values ? `${alarm.name} (${values})` : alarm.name);
+}
+
 /** Null if a number or duration cannot be read: JSON would turn it into the default. The node checks the rest. */
 export function definitionOf(draft: Draft): RuleDefinition | null {
   const unlessEmpty = <T>(list: T[]) => (list.length > 0 ? list : null);
@@ -176,8 +190,8 @@ export function definitionOf(draft: Draft): RuleDefinition | null {
   const alarms = draft.alarms.map(({ kind, duration, channels, hysteresis, repeat, ...one }) => ({
     ...one,
     field: (kind !== "offline" && one.field) || null,
-    // A value can contain commas.
-    tags: one.tags.trim() ? one.tags.trim().split(/,\s*(?=[^,:]+:)/) : null,
+    name: one.name.trim(),
+    tags: unlessEmpty(tagsOf(one.tags)),
     above: kind === "above" || kind === "outside" ? numberOf(one.above) : null,
     below: kind === "below" || kind === "outside" ? numberOf(one.below) : null,
     durationSeconds: kind === "silence" ? null : secondsOf(duration),

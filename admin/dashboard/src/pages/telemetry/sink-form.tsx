@@ -21,7 +21,7 @@ import {
 } from "./influx-versions";
 import { allKeys, allSinks } from "./shared";
 import { isSame } from "../../api/same";
-import { changedMeanwhile } from "../../api/versions";
+import { changedMeanwhile, useSecretsCheck } from "../../api/versions";
 
 export type SavedSink = { name: string; keys: Entry };
 
@@ -88,12 +88,14 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
   const inFile = [...new Set([...secrets.filter((one) => one.required), ...(secret ? [secret] : [])])];
   const whole = { ...entries(given), ...Object.fromEntries(inFile.map((one) => placeFor(one, type, name))) };
   const lines = yaml({ telemetry: { sinks: { [name]: whole } } });
+  const checkSecrets = useSecretsCheck();
   const saving = useAction(async () => {
     // Any request for settings returns the version of all of them.
     const basedOn = await call("GET /configuration", { query: { limit: 1 } });
     if (saved && !isSame(await savedSink(name), saved)) {
       throw changedMeanwhile();
     }
+    await checkSecrets(`telemetry.sinks.${name}`);
     if (!saved && (await allSinks()).some((one) => one.name === name)) {
       setTaken(name);
       return;

@@ -182,6 +182,7 @@ export const access = {
     added: (username: string) => `${username} has been added.`,
     changed: (username: string) => `${username} has been updated.`,
     import: "Import…",
+    previewOutdated: "Someone else changed the users after the preview. Nothing was imported. Check the new preview.",
     importTitle: "Import users",
     usernameColumn: "Column of the user names",
     passwordColumn: "Column of the passwords",

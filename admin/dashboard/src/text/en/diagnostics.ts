@@ -76,6 +76,7 @@ export const diagnostics = {
     deliver: "Delivery",
     queue: "Queue",
     size: "Size",
+    "client-id": "Client ID",
     "shared-group": "Shared subscription",
     acknowledge: "Acknowledgement",
     filter: "Topic filter",

@@ -95,6 +95,7 @@ export const system = {
   pendingRestart:
     (count: number) =>
     count === 1 ? "1 setting changes when the node restarts:" : `${count} settings change when the node restarts:`,
+  draftOutdated: (keys: string) => `Someone else changed ${keys} after you edited it. Applying your draft undoes their change.`,
   needsRestart: (count: number) =>
     count === 1 ? "1 of these changes applies after a restart." : `${count} of these changes apply after a restart.`,
   draft: (count: number) => (count === 1 ? "1 change in the draft" : `${count} changes in the draft`),

@@ -34,7 +34,7 @@ export const topics = {
   messagesSeen: (count: number, shown: string) =>
     `${shown} ${count === 1 ? "message" : "messages"} since you opened this page`,
   removedUnseen: "removed",
-  removedUnseenText: "The retained message was removed while this page was paused or disconnected.",
+  removedUnseenText: "The retained message has expired, or was removed while this page was paused or disconnected.",
   retained: "retained",
   binary: (size: string) => `binary, ${size}`,
   emptyTitle: "No messages yet",

@@ -179,6 +179,7 @@ export const access: typeof English = {
     added: (username) => `${username} se ha añadido.`,
     changed: (username) => `${username} se ha modificado.`,
     import: "Importar…",
+    previewOutdated: "Otra persona cambió los usuarios después de la vista previa. No se importó nada. Revise la nueva vista previa.",
     importTitle: "Importar usuarios",
     usernameColumn: "Columna de los nombres de usuario",
     passwordColumn: "Columna de las contraseñas",

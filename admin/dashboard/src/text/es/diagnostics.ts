@@ -79,6 +79,7 @@ export const diagnostics: typeof English = {
     deliver: "Entrega",
     queue: "Cola",
     size: "Tamaño",
+    "client-id": "ID de cliente",
     "shared-group": "Suscripción compartida",
     acknowledge: "Confirmación",
     filter: "Filtro de topic",

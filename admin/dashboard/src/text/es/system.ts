@@ -96,6 +96,7 @@ export const system: typeof English = {
     count === 1
       ? "1 parámetro cambiará cuando se reinicie el nodo:"
       : `${count} parámetros cambiarán cuando se reinicie el nodo:`,
+  draftOutdated: (keys) => `Otra persona cambió ${keys} después de que usted lo editara. Aplicar su borrador deshace ese cambio.`,
   needsRestart: (count) =>
     count === 1
       ? "1 de estos cambios se aplica tras un reinicio."

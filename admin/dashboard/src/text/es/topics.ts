@@ -34,7 +34,7 @@ export const topics: typeof English = {
   topicsBelow: (count, shown) => (count === 1 ? "1 topic" : `${shown} topics`),
   messagesSeen: (count, shown) => `${shown} ${count === 1 ? "mensaje" : "mensajes"} desde que abrió la página`,
   removedUnseen: "eliminado",
-  removedUnseenText: "El mensaje retenido se eliminó mientras esta página estaba en pausa o desconectada.",
+  removedUnseenText: "El mensaje retenido caducó, o se eliminó mientras esta página estaba en pausa o desconectada.",
   retained: "retenido",
   binary: (size) => `binario, ${size}`,
   emptyTitle: "Todavía no hay mensajes",

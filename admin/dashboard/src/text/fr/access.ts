@@ -182,6 +182,7 @@ export const access: typeof English = {
     added: (username) => `${username} a été ajouté.`,
     changed: (username) => `${username} a été modifié.`,
     import: "Importer…",
+    previewOutdated: "Quelqu’un d’autre a modifié les utilisateurs après l’aperçu. Rien n’a été importé. Vérifiez le nouvel aperçu.",
     importTitle: "Importer des utilisateurs",
     usernameColumn: "Colonne des noms d’utilisateur",
     passwordColumn: "Colonne des mots de passe",

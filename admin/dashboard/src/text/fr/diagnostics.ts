@@ -80,6 +80,7 @@ export const diagnostics: typeof English = {
     deliver: "Distribution",
     queue: "File",
     size: "Taille",
+    "client-id": "ID client",
     "shared-group": "Abonnement partagé",
     acknowledge: "Acquittement",
     filter: "Filtre de topic",

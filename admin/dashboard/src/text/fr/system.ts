@@ -95,6 +95,7 @@ export const system: typeof English = {
   afterRestart: "après un redémarrage",
   pendingRestart: (count) =>
     count === 1 ? "1 paramètre changera au redémarrage du nœud :" : `${count} paramètres changeront au redémarrage du nœud :`,
+  draftOutdated: (keys) => `Quelqu’un d’autre a modifié ${keys} après vous. Appliquer votre brouillon annule sa modification.`,
   needsRestart: (count) =>
     count === 1
       ? "1 de ces modifications s’applique après un redémarrage."

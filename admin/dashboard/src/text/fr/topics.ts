@@ -34,7 +34,7 @@ export const topics: typeof English = {
   topicsBelow: (count, shown) => (count === 1 ? "1 topic" : `${shown} topics`),
   messagesSeen: (count, shown) => `${shown} ${count < 2 ? "message" : "messages"} depuis l’ouverture de la page`,
   removedUnseen: "supprimé",
-  removedUnseenText: "Le message retenu a été supprimé pendant que cette page était en pause ou déconnectée.",
+  removedUnseenText: "Le message retenu a expiré, ou a été supprimé pendant que cette page était en pause ou déconnectée.",
   retained: "retenu",
   binary: (size) => `binaire, ${size}`,
   emptyTitle: "Pas encore de messages",

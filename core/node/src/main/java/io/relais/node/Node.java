@@ -348,7 +348,8 @@ public final class Node implements FeatureHost, AutoCloseable {
             controls().rules(),
             controls().bans(),
             features,
-            administration.access());
+            administration.access(),
+            administration.store());
     return new ApiParts(
         audit,
         rpc,

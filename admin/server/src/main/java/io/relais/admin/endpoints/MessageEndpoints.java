@@ -122,7 +122,8 @@ public final class MessageEndpoints {
       QuorumCheck.require(broker.store());
     }
     Audience found = audience.of(topic);
-    Deliveries deliveries = isDelayed ? null : Deliveries.of(broker, found, topic, qos, null);
+    Deliveries deliveries =
+        isDelayed ? null : Deliveries.of(broker, found, topic, qos, null).withMessage(message);
     AckLevel level = BrokerAnswers.await(broker.messages().publish(message));
     return deliveries == null
         ? new PublishResult(0, level.label(), found.missing(), "delayed", 0)

@@ -421,6 +421,11 @@ public final class Subscriptions {
     return clientsWhere(clientIds, outbound -> outbound.flow().isStalled());
   }
 
+  /// Returns the Maximum Packet Size of each of these clients that is connected to this node.
+  public CompletableFuture<Map<String, Integer>> packetBytesMax(List<String> clientIds) {
+    return adminExecutor.querySessions(clientIds, session -> session.outbound().packetBytesMax());
+  }
+
   private CompletableFuture<Set<String>> clientsWhere(
       List<String> clientIds, Predicate<Outbound> condition) {
     return adminExecutor

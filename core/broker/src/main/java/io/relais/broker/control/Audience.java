@@ -5,6 +5,7 @@ import io.relais.broker.view.Recipients;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +28,14 @@ public record Audience(
   ///   topic
   /// @param stalled whether the client's in-flight window is full of messages whose
   ///   acknowledgements are long overdue
+  /// @param packetBytesMax the client's Maximum Packet Size, or null if it is unknown
   public record Subscriber(
-      String clientId, List<Match> matches, boolean connected, boolean heldBack, boolean stalled) {}
+      String clientId,
+      List<Match> matches,
+      boolean connected,
+      boolean heldBack,
+      boolean stalled,
+      @Nullable Integer packetBytesMax) {}
 
   /// Finds the subscribers of a topic on this node.
   ///
@@ -41,6 +48,7 @@ public record Audience(
     Set<String> heldBack =
         BrokerAnswers.await(broker.subscriptions().withoutPermission(ids, topic));
     Set<String> stalled = BrokerAnswers.await(broker.subscriptions().stalled(ids));
+    Map<String, Integer> sizes = BrokerAnswers.await(broker.subscriptions().packetBytesMax(ids));
     List<Subscriber> sessions = new ArrayList<>();
     for (Recipients.Recipient recipient : found.sessions()) {
       List<Match> matches =
@@ -53,7 +61,8 @@ public record Audience(
               matches,
               recipient.connected(),
               recipient.deniedOffline() || heldBack.contains(recipient.clientId()),
-              stalled.contains(recipient.clientId())));
+              stalled.contains(recipient.clientId()),
+              sizes.get(recipient.clientId())));
     }
     return new Audience(
         sessions,

@@ -5,7 +5,10 @@ import static java.util.stream.Collectors.joining;
 
 import io.relais.api.Explanation.Step;
 import io.relais.broker.administration.Administration;
+import io.relais.broker.outbound.PublishSize;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Message;
+import io.relais.storage.QueueEntry;
 import io.relais.storage.Records;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param groups the state of each shared group in `recipients`
 /// @param publisher the publisher's client ID, or null if no client publishes the message
+/// @param message the message, or null if its contents are unknown
 public record Deliveries(
     Audience recipients,
     Map<String, Group> groups,
     String topic,
     int qos,
-    @Nullable String publisher) {
+    @Nullable String publisher,
+    @Nullable Message message) {
 
   /// @param hasReader whether a connected member may read the topic
   /// @param queues whether the group keeps the message for a member that may read it
@@ -34,6 +39,7 @@ public record Deliveries(
     QUEUED("queued"),
     OFFLINE("dropped"),
     NO_LOCAL("dropped"),
+    TOO_LARGE("dropped"),
     DENIED("denied");
 
     final String outcome;
@@ -59,7 +65,12 @@ public record Deliveries(
         groups.put(text, new Group(members > 0, members > denied, queues.contains(group)));
       }
     }
-    return new Deliveries(recipients, groups, topic, broker.messages().qosOf(topic, qos), by);
+    return new Deliveries(recipients, groups, topic, broker.messages().qosOf(topic, qos), by, null);
+  }
+
+  /// Returns the prediction for a message whose size is known.
+  public Deliveries withMessage(Message known) {
+    return new Deliveries(recipients, groups, topic, qos, publisher, known);
   }
 
   /// Returns `delivered`, `queued`, `dropped` or `no-subscriber`.
@@ -128,6 +139,12 @@ public record Deliveries(
     if (subscriber.heldBack()) {
       return Fate.DENIED;
     }
+    Integer bytesMax = subscriber.packetBytesMax();
+    if (message != null
+        && bytesMax != null
+        && PublishSize.of(message, given, QueueEntry.NO_IDS) > bytesMax) {
+      return Fate.TOO_LARGE;
+    }
     if (subscriber.connected() && !(subscriber.stalled() && given > 0)) {
       return Fate.SENT;
     }
@@ -168,6 +185,7 @@ public record Deliveries(
           case NO_LOCAL ->
               "not sent to %s: the client published it, and does not want its own messages (No Local)"
                   .formatted(receiver);
+          case TOO_LARGE -> "not sent to " + receiver + ": it exceeds the Maximum Packet Size";
           case DENIED ->
               "not sent to %s: a rule or a plugin does not allow the client to receive this topic"
                   .formatted(receiver);
@@ -187,7 +205,7 @@ public record Deliveries(
           case QUEUED -> "queued for '" + group + "': " + reason;
           case OFFLINE ->
               "not queued for '" + group + "': " + reason + ", and QoS 0 messages are not stored";
-          case NO_LOCAL, DENIED ->
+          case NO_LOCAL, TOO_LARGE, DENIED ->
               "not sent to '" + group + "': no member that could get it may read this topic";
         };
     return new Step("shared-group", fate.outcome, detail);

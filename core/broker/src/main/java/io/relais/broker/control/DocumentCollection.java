@@ -57,6 +57,11 @@ public final class DocumentCollection<T> {
     return text == null ? null : read(text);
   }
 
+  /// Returns a document as it is stored, with its secrets encrypted, or null if there is none.
+  public @Nullable String text(String id) {
+    return texts().get(id);
+  }
+
   private T read(String text) {
     return afterRead.apply(Json.MAPPER.readValue(text, type));
   }

@@ -84,25 +84,10 @@ public final class Explainer {
       @Nullable String address,
       @Nullable String listener,
       List<Step> steps) {
-    ClientState state =
-        clientId == null ? null : BrokerAnswers.await(broker.clients().get(clientId));
-    if (state != null
-        && state.version() != null
-        && username == null
-        && address == null
-        && listener == null) {
-      steps.add(
-          new Step(
-              "client",
-              "connected",
-              "'%s' is connected from %s as %s"
-                  .formatted(clientId, state.address(), user(state.username()))));
-      Client connected = BrokerAnswers.await(broker.access().identity(state.clientId()));
-      return reportGroups(
-          connected == null
-              ? identity(clientId, state.username(), state.address(), listener(null))
-              : connected,
-          steps);
+    Client connected =
+        username == null && address == null && listener == null ? connected(clientId, steps) : null;
+    if (connected != null) {
+      return reportGroups(connected, steps);
     }
     InetSocketAddress from = address(address);
     steps.add(
@@ -115,7 +100,46 @@ public final class Explainer {
                     user(username),
                     from.getAddress().getHostAddress())));
     Client assumed = reportGroups(identity(clientId, username, from, listener(listener)), steps);
-    return placed(assumed, username, steps);
+    List<Step> login = new ArrayList<>();
+    if (username != null
+        && hasUsers(listener(listener))
+        && !mayLogIn(listener(listener), username, false, login)) {
+      String reason = login.getLast().detail() + "; this assumes that you add that user";
+      steps.add(new Step("authentication", "assumed", reason));
+    }
+    Client placed = placed(assumed, username, steps);
+    return placed == null || isBanned(placed, steps) ? null : placed;
+  }
+
+  /// Returns null if no client is connected with this ID.
+  private @Nullable Client connected(@Nullable String clientId, List<Step> steps) {
+    ClientState state =
+        clientId == null ? null : BrokerAnswers.await(broker.clients().get(clientId));
+    if (state == null || state.version() == null) {
+      return null;
+    }
+    steps.add(
+        new Step(
+            "client",
+            "connected",
+            "'%s' is connected from %s as %s"
+                .formatted(clientId, state.address(), user(state.username()))));
+    Client known = BrokerAnswers.await(broker.access().identity(state.clientId()));
+    return known == null
+        ? identity(clientId, state.username(), state.address(), listener(null))
+        : known;
+  }
+
+  private boolean isBanned(Client client, List<Step> steps) {
+    Ban ban = broker.access().ban(client);
+    if (ban != null) {
+      steps.add(
+          new Step(
+              "bans",
+              "denied",
+              "the %s '%s' is banned".formatted(ban.kind().label(), ban.value())));
+    }
+    return ban != null;
   }
 
   /// Assigns the client to its tenant, if it has one. Returns null if the client cannot connect.
@@ -487,6 +511,12 @@ public final class Explainer {
 
   public Explanation connect(ExplainConnect request) {
     List<Step> steps = new ArrayList<>();
+    boolean hasOnlyId =
+        request.username() == null && request.address() == null && request.listener() == null;
+    Client connected = hasOnlyId ? connected(request.clientId(), steps) : null;
+    if (connected != null && broker.store().hasQuorum()) {
+      return admit(connected, steps);
+    }
     Listener listener = listener(request.listener());
     steps.add(
         new Step(
@@ -504,18 +534,9 @@ public final class Explainer {
     }
     InetSocketAddress from = request.address() == null ? NOWHERE : address(request.address());
     Client unverified = identity(request.clientId(), request.username(), from, listener);
-    Ban ban =
-        broker
-            .access()
-            .ban(
-                requireNonNullElse(
-                    placed(unverified, request.username(), new ArrayList<>()), unverified));
-    if (ban != null) {
-      steps.add(
-          new Step(
-              "bans",
-              "denied",
-              "the %s '%s' is banned".formatted(ban.kind().label(), ban.value())));
+    if (isBanned(
+        requireNonNullElse(placed(unverified, request.username(), new ArrayList<>()), unverified),
+        steps)) {
       return new Explanation("denied", steps);
     }
     boolean isNamedByKey = "identity-as-username".equals(listener.psk());
@@ -580,6 +601,11 @@ public final class Explainer {
       steps.add(new Step("tenant", "denied", "the tenant has reached its connection limit"));
       return new Explanation("denied", steps);
     }
+    return admit(client, steps);
+  }
+
+  /// Explains the checks that follow the login.
+  private Explanation admit(Client client, List<Step> steps) {
     Rules rules = authorization.rules();
     Client withGroups = reportGroups(client, steps);
     Rules.Decision decision = rules.onConnect(withGroups);
@@ -591,10 +617,22 @@ public final class Explainer {
     return new Explanation(allowed ? "allowed" : "denied", steps);
   }
 
+  /// A single node does not store the users of clean sessions.
+  private @Nullable SessionUser userOf(String clientId) {
+    SessionUser stored = broker.store().userOf(clientId);
+    Client connected =
+        stored == null ? BrokerAnswers.await(broker.access().identity(clientId)) : null;
+    return connected == null ? stored : SessionUser.of(storedName(connected), false, false);
+  }
+
+  private static @Nullable String storedName(Client client) {
+    return client.username() == null ? null : SessionUser.storedName(client.username());
+  }
+
   private boolean mayHaveSession(Client client, Rules rules, List<Step> steps) {
-    SessionUser user = broker.store().userOf(client.clientId());
-    String name = client.username() == null ? null : SessionUser.storedName(client.username());
-    if (user == null || !user.refuses(name, false)) {
+    SessionUser user = userOf(client.clientId());
+    String name = storedName(client);
+    if (user == null || !user.refuses(name, true)) {
       return true;
     }
     boolean isBound =
@@ -606,6 +644,17 @@ public final class Explainer {
                     .withUsernameAsId()
                     .contains(client.listener()))
             || rules.bindsClientId(client, user.name());
+    if (!user.isOwner()) {
+      if (!isBound) {
+        steps.add(
+            new Step(
+                "client-id",
+                "assumed",
+                "another user's client is connected with this ID. A clean login replaces it, but a"
+                    + " login with a persistent session is refused"));
+      }
+      return true;
+    }
     String owned = "the session of this client ID belongs to the user '%s'".formatted(user.name());
     steps.add(
         isBound

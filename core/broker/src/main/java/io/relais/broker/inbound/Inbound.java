@@ -511,7 +511,8 @@ public final class Inbound {
     if (isSilent) {
       paths.onSilentStore();
     }
-    // A retained message waits for the majority at any QoS, and only a raised one is sent meanwhile.
+    // A retained message waits for the majority at any QoS, and only a raised one is sent
+    // meanwhile.
     if (isSilent && !message.retain() || !loop.lane().canOffer()) {
       loop.counters().increment(Counter.PUBLISH_NOT_UPGRADED);
       return message;

@@ -219,6 +219,11 @@ public final class Outbound implements Subscriber, MessageMemory.Sender, Turns.L
     return groupMember.load();
   }
 
+  /// See [PublishWriter#mountedPacketBytesMax].
+  public int packetBytesMax() {
+    return writer.mountedPacketBytesMax();
+  }
+
   // ---- new messages
 
   @Override

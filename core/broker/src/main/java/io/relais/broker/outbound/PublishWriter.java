@@ -10,7 +10,6 @@ import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.broker.settings.BrokerSettings;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
-import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.storage.DropReason;
@@ -80,6 +79,12 @@ final class PublishWriter {
     return packetBytesMax;
   }
 
+  /// Returns the limit for a packet whose topic still begins with the tenant's mount point.
+  int mountedPacketBytesMax() {
+    int mount = tenant == null ? 0 : Message.topicBytes(tenant.settings().mount().prefix()).length;
+    return (int) Math.min((long) packetBytesMax + mount, Integer.MAX_VALUE);
+  }
+
   /// Whether a message with this many [Delivery#contentBytes] is certain to fit within the client's
   /// Maximum Packet Size, with one subscription identifier.
   boolean fitsEasily(int contentBytes) {
@@ -89,25 +94,11 @@ final class PublishWriter {
   /// Whether a message fits within the client's Maximum Packet Size.
   boolean fits(Message message, int qos, int[] ids) {
     return !v5
-        || packetBytes(message, qos, ids) <= packetBytesMax
+        || PublishSize.of(message, qos, ids) <= packetBytesMax
         || tenant != null
-            && packetBytes(MountedMessages.unmounted(message, tenant.settings().mount()), qos, ids)
+            && PublishSize.of(
+                    MountedMessages.unmounted(message, tenant.settings().mount()), qos, ids)
                 <= packetBytesMax;
-  }
-
-  /// Returns the size of an MQTT 5 PUBLISH without a topic alias.
-  private static int packetBytes(Message message, int qos, int[] ids) {
-    int properties = message.properties().length + (message.expiresAtMillis() == 0 ? 0 : 5);
-    for (int id : ids) {
-      properties += 1 + PacketEncoder.variableSize(id);
-    }
-    int remaining =
-        (qos == 0 ? 2 : 4)
-            + message.topicBytes().length
-            + PacketEncoder.variableSize(properties)
-            + properties
-            + message.payload().length;
-    return 1 + PacketEncoder.variableSize(remaining) + remaining;
   }
 
   /// Writes a message into the outbox.

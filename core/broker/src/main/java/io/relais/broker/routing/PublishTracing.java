@@ -85,8 +85,9 @@ public final class PublishTracing {
     MessageTrace trace = begin(message, route, 0);
     otherNodes(trace, route);
     offlineSubscribers(trace, route);
-    if (stored && route.hasPersistents()) {
+    if (stored && (route.hasPersistents() || Math.min(trace.qos(), route.durableQosMax()) > 0)) {
       trace.queued();
+      queues(route, trace);
     }
     return trace;
   }

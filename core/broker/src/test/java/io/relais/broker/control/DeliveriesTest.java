@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DeliveriesTest {
   private static Deliveries toSession(Audience.Subscriber subscriber, int qos) {
     var recipients = new Audience(List.of(subscriber), 1, List.of(), null);
-    return new Deliveries(recipients, Map.of(), "t", qos, "publisher");
+    return new Deliveries(recipients, Map.of(), "t", qos, "publisher", null);
   }
 
   @ParameterizedTest
@@ -28,7 +28,8 @@ class DeliveriesTest {
     var matches = List.of(new Audience.Match("t", subscribed, false));
 
     Deliveries deliveries =
-        toSession(new Audience.Subscriber("s", matches, connected, false, stalled), published);
+        toSession(
+            new Audience.Subscriber("s", matches, connected, false, stalled, null), published);
 
     assertThat(deliveries.outcome()).isEqualTo(expected);
     assertThat(deliveries.steps().getLast().outcome()).isEqualTo(expected);
@@ -40,7 +41,7 @@ class DeliveriesTest {
     var matches = List.of(new Audience.Match("t", 2, true), new Audience.Match("#", 0, false));
 
     Deliveries deliveries =
-        toSession(new Audience.Subscriber("publisher", matches, true, false, false), 2);
+        toSession(new Audience.Subscriber("publisher", matches, true, false, false, null), 2);
 
     assertThat(deliveries.steps().getLast().detail()).startsWith("sent").endsWith("with QoS 0");
   }
@@ -60,6 +61,7 @@ class DeliveriesTest {
     var recipients = new Audience(List.of(), 0, List.of("$share/g/t"), null);
     var groups = Map.of("$share/g/t", new Deliveries.Group(hasMember, hasReader, queues));
 
-    assertThat(new Deliveries(recipients, groups, "t", qos, null).outcome()).isEqualTo(expected);
+    assertThat(new Deliveries(recipients, groups, "t", qos, null, null).outcome())
+        .isEqualTo(expected);
   }
 }

@@ -9,6 +9,7 @@ import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Bans;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.cluster.Store;
 import io.relais.node.config.Configuration;
 import io.relais.node.config.JwtConfiguration;
 import io.relais.node.config.ListenerConfiguration;
@@ -22,6 +23,8 @@ import io.relais.node.tenant.MovedMounts;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.node.tenant.UnprefixedRules;
 import io.relais.runtime.problem.ApiException;
+import io.relais.storage.StreamState;
+import io.relais.storage.Streams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +39,8 @@ public record ChangeReview(
     AccessRules rules,
     Bans bans,
     Features features,
-    AccessControl access) {
+    AccessControl access,
+    Store store) {
   private static final int WARNINGS_MAX = 100;
 
   /// @throws ApiException if known users would lose their tenant and `allowsOrphans` is false, or
@@ -65,7 +69,8 @@ public record ChangeReview(
     List<TenantSettings> withData =
         access.tenancy().all().stream().filter(Tenant::hasData).map(Tenant::settings).toList();
     MountHandover.check(withData, TenancySettings.tenants(next, false));
-    List<String> warnings = new ArrayList<>(DataWarnings.of(current, next, withData));
+    List<String> warnings =
+        new ArrayList<>(DataWarnings.of(current, next, withData, this::streamMessages));
     features
         .all(Feature.class)
         .forEach(feature -> warnings.addAll(feature.dataWarnings(current, next)));
@@ -95,6 +100,11 @@ public record ChangeReview(
       warnings.add(more + " more warnings are not shown");
     }
     return new TenantMembers.Plan(plan.records(), warnings);
+  }
+
+  private long streamMessages(String name) {
+    StreamState stream = store.replayStreams().get(Streams.REPLAY + name);
+    return stream == null ? 0 : stream.next() - stream.first();
   }
 
   /// Unchanged token settings pass, so that those of an earlier release do not block other changes.

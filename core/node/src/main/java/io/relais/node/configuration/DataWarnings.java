@@ -12,6 +12,7 @@ import io.relais.spi.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /// Warns about stored data that a configuration change would delete or leave without clients.
 /// Relais identifies configuration entries, such as streams and tenants, only by name, so a renamed
@@ -20,16 +21,22 @@ import java.util.Set;
 /// Owner: one comparison of two configurations.
 final class DataWarnings {
   private final Configuration to;
+  private final ToLongFunction<String> streamMessages;
   private final List<String> warnings = new ArrayList<>();
 
-  private DataWarnings(Configuration to) {
+  private DataWarnings(Configuration to, ToLongFunction<String> streamMessages) {
+    this.streamMessages = streamMessages;
     this.to = to;
   }
 
   /// @param tenantsWithData the tenants in `from` that have sessions, queues or stored messages
+  /// @param streamMessages counts the messages of the stream with a name
   static List<String> of(
-      Configuration from, Configuration to, List<TenantSettings> tenantsWithData) {
-    var comparison = new DataWarnings(to);
+      Configuration from,
+      Configuration to,
+      List<TenantSettings> tenantsWithData,
+      ToLongFunction<String> streamMessages) {
+    var comparison = new DataWarnings(to, streamMessages);
     from.streams().forEach(comparison::compareStream);
     from.queues().forEach(comparison::compareQueue);
     comparison.compareTenants(tenantsWithData);
@@ -44,8 +51,9 @@ final class DataWarnings {
               .formatted(name));
     } else if (after.retention().compareTo(before.retention()) < 0) {
       warnings.add(
-          "The shorter retention of the stream %s deletes its messages older than %s"
-              .formatted(name, Units.duration(after.retention())));
+          "The shorter retention of the stream %s deletes its messages older than %s. The stream holds %s in all"
+              .formatted(
+                  name, Units.duration(after.retention()), streamMessages.applyAsLong(name)));
     }
   }
 

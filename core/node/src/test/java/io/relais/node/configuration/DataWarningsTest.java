@@ -14,7 +14,7 @@ class DataWarningsTest {
   @ParameterizedTest
   @CsvSource({
     "streams.a.filter=x, streams.b.filter=x, the stream a pauses it",
-    "streams.a.filter=x, streams.a.filter=x streams.a.retention=1h, older than 1h",
+    "streams.a.filter=x, streams.a.filter=x streams.a.retention=1h, older than 1h. The stream holds 7",
     "streams.a.filter=x, streams.a.filter=x streams.a.retention=48h,",
     "queues.a.filter=x, queues.b.filter=x, relais ctl queues delete a",
     "queues.a.filter=x, queues.a.filter=y, with the filter x keeps its messages",
@@ -25,7 +25,7 @@ class DataWarningsTest {
   void a_change_warns_only_if_it_deletes_or_strands_data(String from, String to, String warning) {
     Configuration before = configuration(from);
     List<String> warnings =
-        DataWarnings.of(before, configuration(to), TenancySettings.tenants(before, false));
+        DataWarnings.of(before, configuration(to), TenancySettings.tenants(before, false), _ -> 7);
 
     if (warning == null) {
       assertThat(warnings).isEmpty();

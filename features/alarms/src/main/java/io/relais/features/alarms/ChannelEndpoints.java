@@ -83,17 +83,16 @@ record ChannelEndpoints(
         name -> Channels.withoutSecrets(requireNonNull(all.get(name)), problems.get(name)));
   }
 
-  private @Nullable Channel state(Call call) {
-    Channel channel = channels.all().get(call.path("name"));
-    return channel == null ? null : Channels.withoutSecrets(channel, null);
+  private @Nullable String state(Call call) {
+    return channels.state(call.path("name"));
   }
 
   private Channel show(Call call) {
-    Channel channel = state(call);
+    Channel channel = channels.all().get(call.path("name"));
     if (channel == null) {
       throw noChannel(call.path("name"));
     }
-    return channel;
+    return Channels.withoutSecrets(channel, null);
   }
 
   private static ApiException noChannel(String name) {

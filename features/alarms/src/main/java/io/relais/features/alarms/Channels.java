@@ -78,6 +78,11 @@ final class Channels {
     return new TreeMap<>(documents.all());
   }
 
+  /// Returns a value that changes with the channel, also with its secret, which it does not reveal.
+  @Nullable String state(String name) {
+    return documents.text(name);
+  }
+
   static Channel withoutSecrets(Channel channel, @Nullable String problem) {
     return with(
         channel,

@@ -1,6 +1,7 @@
 package io.relais.features.alarms;
 
 import io.relais.features.alarms.QueueCapacity.Fill;
+import io.relais.features.alarms.QueueCapacity.Limit;
 import io.relais.node.feature.QueueAge;
 import io.relais.storage.StoredQueue;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class QueueTrends {
   /// @param untilFull null if the queue is full, paused or not growing
   record Trend(Fill fill, Duration age, @Nullable Duration untilFull) {}
 
-  private record Sample(long millis, long messages, long bytes, double fullBytes) {}
+  private record Sample(long millis, long messages, long bytes, Limit limit, double fullBytes) {}
 
   /// The time from one sample until the latest one.
   private static final class Span {
@@ -49,6 +50,11 @@ final class QueueTrends {
     }
 
     void extend(Sample now) {
+      if (now.limit != end.limit) { // what it has lost under one limit says nothing about another
+        steadyLossBytes = 0;
+        largestStepBytes = 0;
+        secondStepBytes = 0;
+      }
       double step = end.fullBytes - now.fullBytes;
       double smaller = Math.min(step, largestStepBytes);
       largestStepBytes = Math.max(step, largestStepBytes);
@@ -100,7 +106,7 @@ final class QueueTrends {
     List<Trend> trends = new ArrayList<>();
     for (Fill fill : fills) {
       StoredQueue queue = fill.queue();
-      var now = new Sample(millis, queue.messages(), queue.bytes(), fill.fullBytes());
+      var now = new Sample(millis, queue.messages(), queue.bytes(), fill.limit(), fill.fullBytes());
       History history = byQueue.get(queue.id());
       if (history == null) {
         history =

@@ -94,6 +94,18 @@ class QueueAlarmsTest {
   }
 
   @Test
+  void the_room_that_was_lost_under_another_limit_is_no_part_of_a_forecast() {
+    for (int minute = 0; minute < 10; minute++) {
+      otherMessages += 1_000;
+      assertThat(after(60, 600 + minute)).isEmpty();
+    }
+    policy = QueueFull.REJECT;
+    messagesMax = 1_000;
+
+    assertThat(after(60, 610)).contains("full in 6 hours (1970-01-01T06:41:00Z)");
+  }
+
+  @Test
   void an_alarm_does_not_flap_at_its_threshold() {
     assertThat(after(1, 800_000)).startsWith("queue-full");
     assertThat(after(1, 799_000)).startsWith("queue-full");

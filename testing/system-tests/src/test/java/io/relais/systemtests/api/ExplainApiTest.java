@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
@@ -111,13 +112,9 @@ class ExplainApiTest {
 
       assertThat(explain("publish", request).text("outcome")).isEqualTo(expected);
       publisher.publish("t", "x", qos).expectSilence();
-      assertThat(
-              api.get("/api/v1/explain/messages?topic=t")
-                  .content()
-                  .at("/items/0/outcome")
-                  .asString())
-          .isEqualTo(expected);
+      assertThat(newestOutcome()).isEqualTo(expected);
       assertThat(api.post("/api/v1/publish", json(request)).text("outcome")).isEqualTo(expected);
+      assertThat(newestOutcome()).isEqualTo(expected);
 
       MqttSocket back = clients.open(MQTT_5);
       back.connect("s", options -> options.persistent().resuming());
@@ -127,6 +124,55 @@ class ExplainApiTest {
         back.expectSilence();
       }
     }
+  }
+
+  private String newestOutcome() {
+    return api.get("/api/v1/explain/messages?topic=t").content().at("/items/0/outcome").asString();
+  }
+
+  @Test
+  void a_message_that_is_too_large_for_its_subscriber_is_not_reported_as_delivered() {
+    MqttSocket small = clients.open(MQTT_5);
+    small.connect("small", options -> options.property(Property.MAXIMUM_PACKET_SIZE, 40));
+    small.subscribe("t", 1);
+    String request = json("{'topic': 't', 'qos': 1, 'payload': '?'}");
+
+    Api.Answer fits = api.post("/api/v1/publish", request.replace("?", "x".repeat(32)));
+    Api.Answer tooLarge = api.post("/api/v1/publish", request.replace("?", "x".repeat(33)));
+
+    assertThat(fits.text("outcome")).isEqualTo("delivered");
+    assertThat(tooLarge.text("outcome")).isEqualTo("dropped");
+    assertThat(small.receive().payload()).hasSize(32);
+    small.expectSilence();
+  }
+
+  @Test
+  void a_connected_client_is_explained_with_its_user_and_keeps_its_id() {
+    api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
+    api.post("/api/v1/users", json("{'username': 'ben', 'password': 'bens password'}")).is(201);
+    api.put(
+            "/api/v1/authorization/rules",
+            json("[{'effect': 'allow', 'action': 'connect', 'username': 'ben'}]"))
+        .is(204);
+    clients.open(MQTT_5).connect("c", options -> options.username("ben").password("bens password"));
+    assertThat(explain("connect", "{'clientId': 'c'}").text("outcome")).isEqualTo("allowed");
+
+    api.put("/api/v1/authorization/rules", "[]").is(204);
+    assertThat(explain("connect", "{'clientId': 'c', 'username': 'ann'}").body())
+        .contains("a login with a persistent session is refused");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"publish,topic", "subscribe,filter"})
+  void a_client_that_cannot_connect_is_explained_as_such(String action, String field) {
+    api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
+    api.post("/api/v1/bans", json("{'kind': 'client', 'value': 'bad'}")).is(201);
+
+    Api.Answer banned = explain(action, "{'" + field + "': 't', 'clientId': 'bad'}");
+    Api.Answer unknown = explain(action, "{'" + field + "': 't', 'username': 'nobody'}");
+
+    assertThat(steps(banned)).endsWith("bans denied");
+    assertThat(unknown.body()).contains("there is no user 'nobody'");
   }
 
   @Test

@@ -57,6 +57,50 @@ class EditsTest {
   }
 
   @Test
+  void forms_notice_that_somebody_else_has_changed_only_a_secret() {
+    String channel = json("{'type': 'slack', 'url': 'https://127.0.0.1:1/?'}");
+    String bridge =
+        json(
+            "{'changes': {'bridges.up': {'url': 'mqtts://127.0.0.1:1', 'username': 'u',"
+                + " 'password': '?', 'topics': [{'filter': 't'}]}}}");
+    api.put(API + "channels/chat", channel.replace("?", "first")).is(204);
+    api.send("PATCH", API + "configuration", bridge.replace("?", "first")).is(200);
+    try (Visitor visitor =
+        Visitor.of(relais).signedIn().expecting(fault -> fault.contains("412"))) {
+      visitor.switchTo("/alarms?tab=channels");
+      visitor.page().waitForResponse("**/channels/chat", () -> visitor.button("Edit").click());
+      api.put(API + "channels/chat", channel.replace("?", "second")).is(204);
+      visitor.button("Save channel").click();
+      assertThat(visitor.dialog()).containsText(CONFLICT);
+      visitor.button("Cancel").click();
+
+      visitor.switchTo("/bridges");
+      visitor.page().waitForResponse("**/revisions*", () -> visitor.button("Edit").click());
+      api.send("PATCH", API + "configuration", bridge.replace("?", "second")).is(200);
+      visitor.button("Save").click();
+      assertThat(visitor.dialog()).containsText(CONFLICT);
+    }
+  }
+
+  @Test
+  void a_review_names_what_it_would_undo_and_delete() {
+    String stream = json("{'changes': {'streams.plant': {'filter': 't', 'retention': '?'}}}");
+    api.send("PATCH", API + "configuration", stream.replace("?", "1d")).is(200);
+    relais.clients().connected(MQTT_5).publish("t", "1", 1).publish("t", "2", 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/configuration?q=streams.plant").button("Edit streams.plant").click();
+      visitor.dialog().locator("[type=submit]").click();
+      assertThat(visitor.dialog()).isHidden();
+      api.send("PATCH", API + "configuration", stream.replace("?", "30d")).is(200);
+
+      visitor.page().locator(".draft-bar button").last().click();
+
+      assertThat(visitor.dialog()).containsText("Someone else changed streams.plant");
+      assertThat(visitor.dialog()).containsText("older than 1d. The stream holds 2");
+    }
+  }
+
+  @Test
   void two_quick_removals_remove_both_tiles_and_can_be_undone() {
     String tile = "{'kind': 'value', 'title': '?', 'measurement': 'm', 'field': 'f'}";
     String tiles =
